@@ -1,6 +1,6 @@
-// A cycle of dependencies between transactions, in the form in which a report draws it: each
-// transaction with its operations, and each edge between the two operations that prove it. Elle
-// draws its anomalies in the same way.
+// A dependency cycle between transactions, prepared for a report's diagram. Each transaction lists
+// its operations, and each edge connects the two operations that prove the dependency. Elle draws
+// its anomalies in the same way.
 #pragma once
 
 #include <cstddef>
@@ -27,14 +27,14 @@ struct CycleNode {
   std::string because{};
 };
 
-/// Gives `node` the texts of its `count` operations. If there are many, lists only the first
-/// operation and those that the edges touch, and says how many lie between them. Before the call,
-/// `entered_at` and `left_at` index all operations. Afterwards they index the listed operations.
+/// Fills `node.operations` with the texts of `count` operations. A long list keeps only the first
+/// operation and the endpoints of the edges, and replaces each gap with a count. `entered_at` and
+/// `left_at` are adjusted to index the shortened list.
 void list_operations(CycleNode& node, std::size_t count,
                      const std::function<std::string(std::size_t)>& text_of);
 
-/// Returns the nodes of a cycle of `length` transactions. A single node stands for the middle of a
-/// long cycle.
+/// Returns the nodes of a cycle of `length` transactions. The middle of a long cycle is collapsed
+/// into a single node.
 std::vector<CycleNode> list_cycle(std::size_t length,
                                   const std::function<CycleNode(std::size_t)>& node_at);
 

@@ -20,7 +20,7 @@ struct RuleSet {
   std::array<std::string_view, 6> rules{};  // The rule names. Unused elements at the end are empty.
 };
 
-/// A RuleSet as a value, with the number of things that it was applied to.
+/// An owning copy of a RuleSet, with the number of items that its rules were applied to.
 struct Examined {
   std::string noun{};
   std::uint64_t count = 0;

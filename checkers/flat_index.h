@@ -56,7 +56,8 @@ class FlatIndex {
   std::size_t bytes() const { return slots_.capacity() * sizeof(std::uint32_t); }
 
  private:
-  /// colliding runs cause long probes, so keep the table sparse
+  /// The minimum number of slots per row. The table is kept sparse, because colliding runs of keys
+  /// cause long probe sequences.
   static constexpr std::size_t inverse_load = 4;
   static constexpr std::uint64_t neighbours = 16;
 

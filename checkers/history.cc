@@ -56,6 +56,7 @@ std::vector<EventRef> events_in_order(const LogHistory& history) {
     ENSURE(events[index].operation == no_event);
     events[index] = event;
   };
+
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
     position(operation.invoke_index, {i, false});
@@ -130,7 +131,7 @@ std::string describe(const LogHistory& history, std::uint32_t index) {
 
 std::string to_text(const Sentence& sentence, const LogHistory& history) {
   std::string text;
-  std::set<std::int32_t> told;  // clients
+  std::set<std::int32_t> told;  // The clients that the text has already mentioned.
   for (const Part& each : sentence.parts()) {
     text += to_text(each, history.names);
     if (const auto* process = std::get_if<part::Process>(&each)) told.insert(process->process);
@@ -174,6 +175,7 @@ void HistoryRecorder::add_records(LogOperation& operation, std::span<const LogRe
   operation.record_count += static_cast<std::uint32_t>(records.size());
   for (const LogRecord& record : records)
     ENSURE(record.partition.value() < history_.partitions.size());
+
   if (!attributes.empty()) {
     history_.attributes.resize(history_.records.size());
     history_.attributes.insert(history_.attributes.end(), attributes.begin(), attributes.end());
@@ -271,14 +273,16 @@ void HistoryRecorder::complete_txn(OperationId id, Time now, Outcome outcome,
   ENSURE(operation.kind == OperationKind::txn);
   fill_in_offsets(operation, offsets);
   if (polled.empty()) return;
-  // The records of one operation must be adjacent, so the sent records move to a position with room
-  // for the polled records.
+
+  // The records of one operation must be adjacent. So copy the sent records to the end of the
+  // array, and append the polled records there.
   const RecordRange sent = history_.sent_range(operation);
   const std::vector<LogRecord> records(history_.records.begin() + sent.begin,
                                        history_.records.begin() + sent.end);
   std::vector<RecordAttributes> known;
   for (std::uint32_t r = sent.begin; r < sent.end && !history_.attributes.empty(); ++r)
     known.push_back(history_.attributes[r]);
+
   operation.first_record = static_cast<std::uint32_t>(history_.records.size());
   operation.record_count = 0;
   add_records(operation, records, known);

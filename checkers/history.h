@@ -41,7 +41,7 @@ using PartitionIndex = Strong<PartitionIndexTag, std::uint32_t>;
 
 /// The event index that marks a missing completion.
 inline constexpr std::uint32_t no_event = std::numeric_limits<std::uint32_t>::max();
-/// The offset of a record whose position in the log the client was not told.
+/// The placeholder for an offset that the client does not know.
 inline constexpr std::int64_t no_offset = -1;
 
 enum class OperationKind : std::uint8_t {
@@ -85,9 +85,9 @@ struct LogRecord {
   bool operator==(const LogRecord&) const = default;
 };
 
-/// What is known of a record besides its position and value. `key`, `bytes` and `tombstone` belong
-/// to the value, whichever operation reports them. Producer, epoch, sequence and timestamp are as
-/// stored in the log (for a poll) or as sent (for a send).
+/// Optional attributes of a record. `key`, `bytes` and `tombstone` are properties of the record's
+/// value, so they are the same in every operation. The other fields hold what was stored in the log
+/// (for a poll) or what was sent (for a send).
 struct RecordAttributes {
   std::int64_t key = no_key;
   std::int64_t producer = -1;  // Kafka's producer id.
@@ -115,7 +115,7 @@ struct OperationDetails {
   /// Until then the txn was certainly open. no_event means not recorded: the client may have asked
   /// right after the invocation.
   std::uint32_t decided_at = no_event;
-  /// for a poll: partitions that the response lists without records
+  /// For a poll, the partitions that the response lists without records.
   std::vector<PartitionIndex> found_empty{};
 
   bool operator==(const OperationDetails&) const = default;
@@ -145,10 +145,10 @@ struct LogOperation {
   /// between a send and a poll of one transaction is not kept, because no verdict depends on it.
   std::uint32_t sent_count = 0;
   PartitionIndex end_partition;
-  /// A poll's exact end: the log end of `end_partition` that ListOffsets(latest) gave *during* this
-  /// operation. Every record below it that the log still has was returned. For a read_committed
-  /// poll it is the last stable offset. An empty poll is not exact. no_offset if there is no exact
-  /// end.
+  /// For a poll, the *exact end*: the log end of `end_partition`, as returned by
+  /// ListOffsets(latest) during this operation. All retained records below this offset were
+  /// returned. For a read_committed poll, it is the last stable offset. The value is `no_offset` if
+  /// the exact end is unknown; an empty poll does not establish it.
   std::int64_t end_offset = no_offset;
   std::uint32_t error = 0;    // An index into LogHistory::errors, where entry 0 is empty.
   std::uint32_t details = 0;  // An index into LogHistory::details, where entry 0 is empty.
@@ -165,7 +165,8 @@ struct RecordRange {
   std::uint32_t end = 0;
 };
 
-/// A fault that was in force from `begin` to `end`; an instantaneous one has both equal.
+/// A fault that was active from `begin` to `end`. For an instantaneous fault, the two times are
+/// equal.
 struct FaultInterval {
   std::string name;    // "crash", "partition"
   std::string target;  // "node 0"
@@ -183,7 +184,7 @@ struct LogHistory {
   std::vector<std::string> errors{""};
   std::vector<FaultInterval> faults;
   std::uint32_t event_count = 0;
-  /// for partitions whose topic and index are known
+  /// The topic and index of each partition, if known.
   std::map<PartitionIndex, TopicPartition> topic_partitions{};
   Names names{};  // The names of clients, servers and values.
 
@@ -261,11 +262,11 @@ std::string describe(const LogHistory& history, std::uint32_t operation);
 std::string to_text(const Sentence& sentence, const LogHistory& history);
 
 struct OperationIdTag;
-/// An operation of a recorder: the index it has in LogHistory::operations.
+/// Identifies a recorded operation by its index in LogHistory::operations.
 using OperationId = Strong<OperationIdTag, std::uint32_t>;
 
-/// Builds a history while a workload runs. One thread; a process may have several operations under
-/// way.
+/// Builds a history while a workload runs. The class is not thread-safe. A process may have several
+/// operations in progress.
 class HistoryRecorder {
  public:
   /// Returns the id of a partition. The same name always gets the same id. Call this function once
@@ -291,7 +292,8 @@ class HistoryRecorder {
   /// given to invoke_send(). It may be empty if no offset is known.
   void complete_send(OperationId id, Time now, Outcome outcome,
                      std::span<const std::int64_t> offsets, std::string_view error = {});
-  /// A poll ends, with the records it returned in their order, even when the outcome is not ok.
+  /// Records the end of a poll. `records` lists the returned records in order, even if the outcome
+  /// is not `ok`.
   void complete_poll(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> records,
                      std::string_view error = {},
                      std::span<const RecordAttributes> attributes = {});
@@ -316,8 +318,8 @@ class HistoryRecorder {
   void set_acks(OperationId id, Acks acks);
   void set_rebalanced(OperationId id);
   void set_read_committed(OperationId id);
-  /// The operation belongs to `group`, whose generation its process believes to be `generation`
-  /// (-1: it has none yet).
+  /// Assigns the operation to `group`. `generation` is the group's generation as known to the
+  /// process, or -1 if it knows none yet.
   void set_group(OperationId id, std::string_view group, std::int32_t generation = -1);
   /// Records that the client of a txn now asks to commit or abort it.
   void set_decided(OperationId id);
@@ -325,7 +327,7 @@ class HistoryRecorder {
   void set_decided(OperationId id, std::uint32_t events);
 
   void add_fault(FaultInterval fault) { history_.faults.push_back(std::move(fault)); }
-  /// What clients, servers and values are called.
+  /// Returns the display names of clients, servers and values.
   Names& names() { return history_.names; }
 
   const LogHistory& history() const { return history_; }

@@ -17,8 +17,8 @@
 
 namespace faultline::checkers {
 
-/// The minimum, maximum and count of some numbers. They decide whether a table can replace a hash
-/// index.
+/// The minimum, maximum and count of a set of numbers. If the numbers are dense, a directly indexed
+/// table can replace a hash index.
 struct Extent {
   std::int64_t low = std::numeric_limits<std::int64_t>::max();
   std::int64_t high = std::numeric_limits<std::int64_t>::min();
@@ -88,7 +88,8 @@ HistoryOverview overview_of(const LogHistory& history);
 /// because memory access dominates the time of a pass.
 template <class Visit>
 void for_each_operation(const LogHistory& history, Visit visit) {
-  /// far enough for the slowest cache, near enough not to be evicted
+  /// These distances are long enough to hide the latency of the slowest cache, and short enough
+  /// that the data is not evicted before use.
   constexpr std::size_t operations_ahead = 16;
   constexpr std::size_t records_ahead = 64;
   const auto count = static_cast<std::uint32_t>(history.operations.size());

@@ -1,8 +1,8 @@
 // The impact of a run or a history on its clients, counted in records.
 //
-// A finding says which rule is broken. The impact says how much was lost, whether or not a
-// guarantee covered it, and every report begins with it. checkers/log/loss.cc counts it. Reports
-// pass this value on, and format it with impact_text().
+// A finding reports which rule was broken. The impact reports how many records were lost, whether
+// or not a guarantee covered them. checkers/log/loss.cc computes the impact. Every report begins
+// with it, formatted by impact_text().
 #pragma once
 
 #include <cstdint>

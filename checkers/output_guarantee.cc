@@ -8,7 +8,7 @@
 namespace faultline::checkers {
 namespace {
 
-/// A topic, and an id or a key.
+/// A topic paired with either a record id or a record key.
 using OutputName = std::pair<std::string_view, std::string_view>;
 
 std::map<OutputName, std::size_t> copies_in(std::span<const OutputRecord> records) {
@@ -40,7 +40,8 @@ OutputDifference compare_last_values(std::span<const OutputRecord> required,
   return difference;
 }
 
-// A record that is expected several times has no single position, so its order is not checked.
+// Returns the indices of written records that are out of order within their key. A record that is
+// expected several times has no single position, so it is skipped.
 std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required,
                                       std::span<const OutputRecord> written) {
   const std::map<OutputName, std::size_t> copies = copies_in(required);
@@ -48,6 +49,7 @@ std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required,
   for (std::size_t i = 0; i < required.size(); ++i) {
     if (const OutputName id(required[i].topic, required[i].id); copies.at(id) == 1) unseen[id] = i;
   }
+
   std::map<OutputName, std::size_t> latest;  // The highest expected index seen for each key.
   std::vector<std::size_t> reordered;
   for (std::size_t i = 0; i < written.size(); ++i) {

@@ -1,4 +1,4 @@
-// Compares what a program has written under faults with its expected output. Pure.
+// Compares a program's output under faults with its expected output. The code does no I/O.
 //
 // The guarantees are those of Kafka's documentation ("Message Delivery Semantics"). Records with
 // the same id count as copies of one record, and a record that is expected twice has to be there
@@ -24,7 +24,7 @@ struct OutputRecord {
   std::string key;
   std::string id;       // The id distinguishes the record from the other records of its topic.
   std::string value{};  // The start of the value. It appears in reports and is never compared.
-  /// The record has the ids of the inputs with these numbers. No comparison uses them.
+  /// The numbers of the inputs whose ids appear in this record. Comparisons ignore this field.
   std::vector<std::size_t> inputs{};
 
   bool operator==(const OutputRecord& other) const {
@@ -37,25 +37,25 @@ struct OutputPromise {
   /// Whether the first copies of each key's records must come in the expected order.
   bool ordered = false;
   std::span<const OutputRecord> required{};
-  /// Copies beyond those in this list are duplicates. The list is usually the same as `required`.
+  /// The records that may appear, usually the same as `required`. Any further copy is a duplicate.
   std::span<const OutputRecord> permitted{};
 };
 
 /// Each member holds indices into a list, in ascending order.
 struct OutputDifference {
-  /// The lost records, as indices into `required`. With last_value, this lists the last record of
-  /// each key that was never written.
+  /// The lost records, as indices into `required`. With `last_value`, a record is lost if it is the
+  /// last one of its key and the program never wrote that key.
   std::vector<std::size_t> lost;
   /// The duplicates, as indices into `written`. They are also listed under at_least_once, where
   /// they break no promise.
   std::vector<std::size_t> duplicated;
-  /// The records of which no copy is permitted, as indices into `written`. They are also listed
-  /// under at_least_once.
+  /// The records that are not in `permitted`, as indices into `written`. They are also listed under
+  /// `at_least_once`.
   std::vector<std::size_t> unexpected;
-  /// The wrong last records of keys, as indices into `written`.
+  /// The records that leave their key with the wrong final value, as indices into `written`.
   std::vector<std::size_t> wrong_last;
-  /// The records that follow a record with the same key although they should precede it, as indices
-  /// into `written`.
+  /// The records that were written too late relative to another record with the same key, as
+  /// indices into `written`.
   std::vector<std::size_t> reordered;
 
   bool breaks(Guarantee guarantee) const;

@@ -1,10 +1,10 @@
 // The catalogue of rules that a run or a history must satisfy. Each rule is named after the anomaly
 // that breaks it.
 //
-// The names are those of the literature and of other checkers (Adya, Elle, Jepsen's workload
-// kafka), so that a finding can be looked up. Causes come before their consequences: a vote for two
-// candidates before two leaders in a term, a log that lost its end before the record that a client
-// misses. Reports list findings in this order.
+// The names come from the literature and from other checkers (Adya, Elle, Jepsen's Kafka workload),
+// so that a finding can be looked up. The catalogue lists causes before their consequences. For
+// example, a double vote precedes two leaders in a term, and a truncated log precedes a lost write.
+// Reports list findings in the same order.
 #pragma once
 
 #include <cstddef>
@@ -209,7 +209,7 @@ enum class Severity : std::uint8_t {
 };
 std::string_view to_string(Severity severity);
 
-/// The Rule::checker of the rules that hold beyond the fault model.
+/// The value of `Rule::checker` for rules that must hold even outside the fault model.
 inline constexpr std::string_view history_checker = "histories";
 
 struct Rule {
@@ -221,9 +221,9 @@ struct Rule {
   std::string_view source;
 };
 
-/// Adds the rules of a system under test, causes before their consequences. They come before the
-/// built-in rules, which check what clients see. A rule whose name is already known is left
-/// unchanged. Requires: no run has begun; the texts outlive all runs.
+/// Adds the rules of a system under test. `added` must list causes before their consequences. The
+/// new rules precede the built-in rules, which check what clients see. A rule is skipped if its
+/// name is already registered. Requires: no run has begun, and the strings outlive all runs.
 void register_rules(std::span<const Rule> added);
 
 /// Returns all rules, with causes before their consequences.

@@ -1,9 +1,9 @@
 // A RunEvent is one thing that happened in the system under test. For example, a node lost power, a
 // replica began to lead, or a key was written.
 //
-// A history says what clients saw, and events say what the system did meanwhile. No verdict depends
-// on them: they are the material of causal chains, timelines and pictures. Code decides by the
-// typed fields only. `text` is for people, and may be reworded freely.
+// A history records what clients saw, and events record what the system did meanwhile. Events never
+// affect a verdict. Reports use them for causal chains, timelines and pictures. Code must rely only
+// on the typed fields, because `text` is for people and may be reworded.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +18,7 @@
 namespace faultline::checkers {
 
 struct RunEvent {
-  /// A causal chain prefers the heavier events.
+  /// The importance of an event. Reports prefer higher weights when they build a causal chain.
   enum class Weight : std::uint8_t {
     detail,    // A line of a server's log, which is never part of a causal chain.
     routine,   // A healthy system's normal reaction to any fault.
@@ -28,11 +28,11 @@ struct RunEvent {
   enum class Role : std::uint8_t {
     change,  // A node changed its state.
     fault,   // A fault was injected on purpose.
-    /// its text continues the text of the fault that hits the same node at the same instant
+    /// A detail of a fault on the same node at the same instant. Its text extends the fault's text.
     circumstance,
     stall,  // A node has made no progress for a while. A stall explains only liveness violations.
-    /// a step in the life of the items at `offsets`; it explains only violations about one of these
-    /// items
+    /// A processing step of the items at `offsets`. It explains only violations that concern those
+    /// items.
     step,
     late_request,  // A request reached `node` after its sender had stopped waiting.
     // `node` sent a response, but the client closed the connection without receiving it.
@@ -50,9 +50,9 @@ struct RunEvent {
   Weight weight = Weight::notable;
   Role role = Role::change;
   Time at{};
-  /// For a step, the offsets, versions or other numbers that identify items of its subjects.
+  /// For `Role::step`, the numbers that identify the affected items, such as offsets or versions.
   std::vector<std::int64_t> offsets{};
-  /// For a step, the number of another item that caused it.
+  /// For `Role::step`, the number of the item that caused this step.
   std::optional<std::int64_t> because_of{};
 
   bool is_about(const Subject& subject) const {

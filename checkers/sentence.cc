@@ -67,6 +67,8 @@ const Senders::value_type* block_of(const Senders& senders, std::int64_t value) 
 }  // namespace
 
 std::string Names::value(std::int64_t value) const {
+  // The subtraction is unsigned, so a value below `first_text_value` wraps around and is out of
+  // range.
   const std::uint64_t text =
       static_cast<std::uint64_t>(value) - static_cast<std::uint64_t>(first_text_value);
   if (text < texts.size()) return texts[text];

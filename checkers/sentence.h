@@ -1,9 +1,9 @@
-// Sentence: a checker's message, in which the things that it refers to are stored separately from
-// the words.
+// A `Sentence` is a checker's message. It stores references to values, operations and nodes
+// separately from the surrounding words.
 //
-// A checker knows records, operations, clients and nodes by number. A sentence stores them as typed
-// parts. Each view (a terminal, JSON, a picture) prints them with the names that its reader knows
-// from the scenario or the file. So no code has to search the prose for them.
+// Checkers identify records, operations, clients and nodes by number, and a `Sentence` stores these
+// numbers as typed parts. Each output format (terminal, JSON, picture) can then substitute the
+// names from the scenario or history file, without parsing any prose.
 #pragma once
 
 #include <array>
@@ -50,7 +50,7 @@ struct Node {
   std::int32_t node = 0;
   bool operator==(const Node&) const = default;
 };
-/// An object of the history, where objects have numbers.
+/// An object in the history, identified by its number.
 struct Key {
   std::uint32_t key = 0;
   bool operator==(const Key&) const = default;
@@ -87,7 +87,7 @@ class Sentence {
   Sentence(P part) {
     add_named(Part(std::in_place_type<P>, part));
   }
-  /// A number that stands for itself.
+  /// Wraps a plain number, which is printed as is.
   template <std::integral I>
   explicit Sentence(I number) : Sentence(part::Number{static_cast<std::int64_t>(number)}) {}
 
@@ -101,7 +101,7 @@ class Sentence {
   Sentence& operator+=(const Sentence& more);
   friend Sentence operator+(Sentence first, const Sentence& second) { return first += second; }
 
-  /// Texts and named things in turn: no two texts in a row, and none is empty.
+  /// Returns the parts in order. Text parts are never empty and never adjacent.
   const std::vector<Part>& parts() const { return parts_; }
   bool empty() const { return parts_.empty(); }
   bool operator==(const Sentence&) const = default;
@@ -134,16 +134,16 @@ class SentencePattern {
 /// Returns `pattern` with its placeholders replaced by the arguments.
 Sentence assemble(std::string_view pattern, std::span<const Sentence> arguments);
 
-/// say("{} read value {}", part::Operation{3}, part::Value{17}): arguments are parts, texts,
-/// numbers and sentences.
+/// Builds a sentence, as in say("{} read value {}", part::Operation{3}, part::Value{17}). The
+/// arguments may be parts, strings, numbers or other sentences.
 template <class... Arguments>
 Sentence say(SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... arguments) {
   return assemble(pattern.text(),
                   std::array<Sentence, sizeof...(Arguments)>{Sentence(arguments)...});
 }
 
-/// The names that a run or a file gives to the things that checkers know by number. A thing without
-/// a name is shown as its number.
+/// Maps the numbers that checkers use to the names from a run or a file. A number without a name is
+/// printed as is.
 struct Names {
   /// The name of each process, such as "reader-1". Each start of a client is a separate process.
   std::map<std::int32_t, std::string> processes{};
@@ -168,8 +168,8 @@ struct Names {
 
 /// The maximum number of records per sender. The next sender's values begin after this range.
 inline constexpr std::int64_t values_per_sender = std::int64_t{1} << 32;
-/// The value that stands for Names::texts[0]. It is so far below zero that no test uses it. The
-/// smallest number of all is the checkers' nil.
+/// The code of Names::texts[0]. No test uses such a low value. INT64_MIN itself is reserved for the
+/// checkers' nil.
 inline constexpr std::int64_t first_text_value = std::numeric_limits<std::int64_t>::min() + 1;
 
 /// Returns text such as "1.203000 s".

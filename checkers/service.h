@@ -1,8 +1,9 @@
-// Service describes what the clients of a run experienced, whether or not a rule was broken.
+// `Service` holds the quality of service that a run's clients saw, whether or not a rule was
+// broken.
 //
-// A verdict says whether the promises were kept, and the impact says how much is gone. The service
-// says how long the clients waited and what they got twice. checkers/log/measure_service.cc
-// measures it for a log. Definitions: docs/testing/scenarios.md.
+// `Verdict` reports whether the guarantees held, and `Impact` how much data was lost. `Service`
+// reports how long clients waited and what they received twice. checkers/log/measure_service.cc
+// computes it for a log, and docs/testing/scenarios.md defines the metrics.
 #pragma once
 
 #include <cstddef>
@@ -14,8 +15,8 @@
 
 namespace faultline::checkers {
 
-/// Returns the index, from 0, of a percentile among `count` sorted samples: the first sample that
-/// `percent` percent of the samples do not exceed.
+/// Returns the zero-based index of the `percent`-th percentile among `count` sorted samples, using
+/// the nearest-rank method.
 /// Requires: count > 0, percent > 0.
 constexpr std::size_t nearest_rank(std::size_t count, std::size_t percent) {
   return (count * percent + 99) / 100 - 1;
@@ -47,7 +48,7 @@ struct Service {
   /// The latency of successful operations in a system that is not a log.
   Latency operation_latency{};
   std::uint64_t duplicated = 0;  // The number of extra copies of records in the logs.
-  /// records whose first copy comes after a later record of the same producer process
+  /// The number of records that first appear after a later record from the same producer process.
   std::uint64_t reordered = 0;
   /// The number of records that groups received. A record counts once for each group.
   std::uint64_t delivered = 0;
@@ -65,7 +66,7 @@ class OutageTimer {
   void request(Time at);
   /// Requires: a request is under way.
   void response(Time at, bool success);
-  /// Ends a wait in which no request is under way, without counting it.
+  /// Discards the current wait, unless a request is still under way.
   void forget_failures();
 
   /// Returns the time when the current wait began, or nothing if no client is waiting.

@@ -1,7 +1,8 @@
-// Subject: what a finding or an event is about: a partition, a consumer group, a key, a znode.
+// A `Subject` is what a finding or an event is about, such as a partition, a consumer group, a key
+// or a znode.
 //
-// The set of kinds is open. A system under test names its own, and nothing has to be registered:
-// Subject{"znode", "/lock"}.
+// A system under test can introduce its own kinds without registering them, as in Subject{"znode",
+// "/lock"}.
 #pragma once
 
 #include <compare>
@@ -31,8 +32,7 @@ struct Subject {
       : name(std::move(text)), kind(std::move(of_kind)) {}
   Subject(TopicPartition of_topic)
       : name(to_string(of_topic)), partition(std::move(of_topic)), kind("partition") {}
-  /// When a topic is deleted and created again, its new partitions get different subject names from
-  /// the old ones.
+  /// Gives a partition a custom name, to distinguish a recreated topic from its predecessor.
   Subject(std::string text, TopicPartition of_topic)
       : name(std::move(text)), partition(std::move(of_topic)), kind("partition") {}
 

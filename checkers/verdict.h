@@ -23,8 +23,8 @@
 
 namespace faultline::checkers {
 
-/// The times of a finding that no client operation shows. It was seen at `at`, and its causes may
-/// have happened since `from`.
+/// The time range of a finding that no client operation reveals. The violation was detected at
+/// `at`, and its causes may go back to `from`.
 struct Sighting {
   Time from{};
   Time at{};
@@ -46,9 +46,9 @@ struct Finding {
   std::optional<Sighting> seen{};  // This field is set for a finding that no operation shows.
   /// The offset of the offending record, if the sentence begins with other records.
   std::optional<std::int64_t> record{};
-  /// A stable id of the way in which the rule is broken, if there are several: "leaderless". Two
-  /// findings are the same failure if anomaly and variant are equal. Two ways to observe the same
-  /// impact are one variant.
+  /// A stable id, such as "leaderless", that distinguishes different ways to break the same rule.
+  /// Two findings count as the same failure if `anomaly` and `variant` are equal. Different
+  /// observations of the same impact share one variant.
   std::string variant{};
   std::vector<Subject> also_about{};  // Additional subjects, such as the consumer group.
   std::vector<CycleNode> cycle{};     // This field is set if the anomaly is a dependency cycle.
@@ -62,7 +62,8 @@ struct AnomalyCount {
   std::uint64_t count = 0;
 };
 
-/// How much a run has tested. All are counts, so that shares need no floating point.
+/// Measures how much a run has tested. The metrics are integer counts, so ratios can be compared
+/// exactly.
 struct Vacuity {
   std::uint64_t operations = 0;
   std::uint64_t sends = 0;
@@ -84,7 +85,7 @@ struct Vacuity {
   std::uint64_t faults_overlapping = 0;
   std::uint64_t partitions = 0;
   std::vector<std::string> never_polled;  // The partitions from which no ok poll returned a record.
-  /// partitions in which no final read reached a stated end
+  /// The partitions in which no final read reached the reported log end.
   std::vector<std::string> never_read_to_end;
 };
 

@@ -32,6 +32,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
       "Faultline: a deterministic simulator, with a Kafka-compatible broker and a "
       "ZooKeeper-compatible service");
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
+
   add_app_command(app, line);
   add_assess_command(app, line);
   add_verify_command(app, line);
@@ -46,6 +47,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_client_commands(app, line);
   add_zookeeper_commands(app, line);
   add_reference_commands(app, line);
+
   sort_commands(app);
   add_removed_command(
       app, line, "bench",

@@ -67,9 +67,11 @@ RunResult System::run(const SampledScenario& sampled, const RunOptions& options)
     run.work();
     run.settle();
   }
+
   run.measure();
   deployment->check();
   RunResult result = run.conclude();
+
   // The processes use the deployment, so they are killed before it is destroyed.
   for (std::size_t i = 0; i < world.node_count(); ++i) {
     const sim::NodeId node(static_cast<sim::NodeId::rep>(i));

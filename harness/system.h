@@ -1,9 +1,10 @@
 // The system under test. Faults, seeds, shrinking, `why`, the hunt and the reports know a system
 // only through this file.
 //
-// A System is one kind of system: "Kafka", or yours. It is constant, and reads scenarios. A
-// Deployment is that system in one run. Three functions are required; each optional one adds one
-// feature. The models are Jepsen's DB, Client and Checker, and the workloads of FoundationDB.
+// A System describes one kind of system, such as Kafka or your own. It is immutable, and interprets
+// scenarios. A Deployment is an instance of that system in one run. Three functions are required:
+// topology(), deploy() and Deployment::check(). Each optional function adds a feature. The design
+// follows Jepsen's DB, Client and Checker, and FoundationDB's workloads.
 // docs/testing/your-own-system.md is the tutorial.
 #pragma once
 
@@ -57,7 +58,8 @@ class Deployment {
 
   /// Returns the nodes that currently have this role of the Topology.
   virtual NodeNames resolve(std::string_view /*role*/) const { return {}; }
-  /// The server that a probe names as its subject; empty if there is none.
+  /// Returns the name of the server with the id that a probe reported, or an empty string if there
+  /// is none.
   virtual std::string server_with_id(std::int32_t /*id*/) const { return {}; }
   /// A fault is about to end the process of `node`.
   virtual void before_end(const std::string& /*node*/) {}
@@ -97,7 +99,7 @@ struct Catalog {
   /// Human-readable names for settings, keyed by "key=value".
   std::vector<std::pair<std::string_view, std::string_view>> setting_names{};
 
-  /// nullptr if there is none of that name.
+  /// Each returns nullptr if the name is unknown.
   const Bug* find_bug(std::string_view name) const;
   const Probe* find_probe(std::string_view name) const;
 };
@@ -121,8 +123,8 @@ void erase_marked(std::vector<T>& items, const std::vector<bool>& out) {
   }
 }
 
-/// A program on this machine that a scenario starts. It is shown to the user before a page may run
-/// it.
+/// A program on this machine that a scenario starts. It is shown to the user before a scenario from
+/// a report page may run it.
 struct ExternalProgram {
   /// Everything that determines the program's behaviour: its command, directory, variables and
   /// files.
@@ -147,7 +149,7 @@ class System {
   /// implement this function.
   virtual std::unique_ptr<Deployment> deploy(Run& run) const = 0;
 
-  // --- tables of its own in the scenario's file ---
+  // --- the system's own tables in a scenario file ---
 
   /// Returns the default values of the system's tables. The shrinker tries to replace each setting
   /// with its default.
@@ -164,8 +166,8 @@ class System {
   /// Called once before the runs of a command. Their processes inherit what this function computes.
   /// Errors: a message for the user.
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
-  /// A system whose scenarios can start programs has to name them here, or a page could run them
-  /// without consent.
+  /// Returns the programs that the scenario starts. They must all be listed, or a scenario from a
+  /// report page could run them without the user's consent.
   virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const {
     return {};
   }
@@ -191,10 +193,10 @@ class System {
                              std::string_view /*rule*/) const {
     return true;
   }
-  /// Removes the requirements whose only purpose is to make a run test enough.
+  /// Removes the requirements that only check whether a run has tested enough.
   virtual void drop_requirements(Scenario& /*scenario*/) const {}
-  /// The system makes every loss of data a failure, even if the loss breaks no promise. The events
-  /// of a run do not change.
+  /// Changes the scenario so that any data loss is a failure, even if it breaks no promise. The
+  /// events of a run do not change.
   virtual void forbid_loss(Scenario& /*scenario*/) const {}
 
   // --- hunting ---
@@ -208,7 +210,8 @@ class System {
   /// Returns the profiles that a built-in file expands to. Their names begin with the name of the
   /// file.
   virtual std::vector<Scenario> variants_of(const Scenario& profile) const { return {profile}; }
-  /// A program that a built-in profile runs, and that is not installed; empty if there is none.
+  /// Returns the name of a program that the built-in profile needs but that is not installed, or an
+  /// empty string.
   virtual std::string missing_program(const Scenario& /*profile*/) const { return {}; }
   /// Adds the faults that the system should survive to a scenario that has no faults. Default:
   /// crashes, pauses and partitions.
@@ -238,8 +241,8 @@ class System {
   const Catalog catalog_;
 };
 
-/// A scenario from the folder of a hunt may start only the programs that the user's own scenario
-/// starts.
+/// Returns whether both scenarios start the same external programs. A scenario loaded from a hunt's
+/// folder may start only the programs that the user's own scenario starts.
 bool starts_same_programs(const Scenario& one, const Scenario& other);
 
 }  // namespace faultline::harness

@@ -49,7 +49,8 @@ struct PartExperiment {
   std::string fault_id;  // The id of the fault, if the part is a fault.
 };
 
-/// The branches of the run from one instant on, each with fresh random streams.
+/// The failure rates of runs that branch off the original run at one instant, each with fresh
+/// random streams.
 struct Outlook {
   Duration at{};
   Odds as_planned;  // The odds of failure if the remaining faults are injected.

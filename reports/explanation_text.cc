@@ -39,10 +39,12 @@ std::string curve_text(const Explanation& explanation) {
       "When it was decided (branches that fail, with fresh random streams from an instant on):\n";
   text += fmt::format("  {:>9}  {:<24}  {}\n", "from", "with the faults to come",
                       "with no further fault");
+
   const auto bars = [&](std::size_t i) {
     return odds_bar(curve[i].as_planned) + "  " + odds_bar(curve[i].fault_free);
   };
   for (std::size_t i = 0; i < curve.size(); ++i) {
+    // Skip a row that equals both of its neighbours.
     if (i > 0 && i + 1 < curve.size() && bars(i - 1) == bars(i) && bars(i) == bars(i + 1)) continue;
     const bool decides = explanation.decided && explanation.decided->until == curve[i].at;
     text += fmt::format("  {:>9}  {}{}", instant_text(curve[i].at), bars(i),
@@ -59,6 +61,7 @@ std::string wrapped(std::string line, const std::string& text) {
   if (const std::size_t end = text.find('\n'); end != std::string::npos)
     return wrapped(line, text.substr(0, end)) +
            wrapped(std::string(indent, ' '), text.substr(end + 1));
+
   std::string lines;
   std::istringstream words(text);
   for (std::string word; words >> word; line += " " + word) {

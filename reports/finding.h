@@ -20,7 +20,7 @@ std::string finding_text(const checkers::Finding& finding, const checkers::LogHi
 nlohmann::ordered_json finding_json(const checkers::Finding& finding,
                                     const checkers::LogHistory* history);
 
-/// The offset of the record that the finding is about; else checkers::no_offset.
+/// Returns the offset of the record that the finding concerns, or checkers::no_offset.
 std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history);
 
 }  // namespace faultline::reports

@@ -4,8 +4,8 @@
 //   void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs",
 //   it.runs); }
 //
-// That function is in the namespace of the struct. An enum is written by name if there is a
-// names_of() for it, else by number.
+// Define list_fields() in the struct's namespace. An enum is written by name if it has a
+// names_of(), and otherwise by number.
 #pragma once
 
 #include <algorithm>
@@ -31,6 +31,7 @@ struct JsonFields {
     return *this;
   }
 
+  /// Reads `value` from `json` if `reading` is set, and otherwise writes it to `json`.
   template <class T>
   void carry(T& value) const {
     if constexpr (requires { list_fields(*this, value); }) {

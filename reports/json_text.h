@@ -7,7 +7,8 @@
 
 namespace faultline::reports {
 
-/// Replaces bytes that are not UTF-8. `indent`: spaces for each level; -1: all on one line.
+/// Serializes `json`, and replaces bytes that are not valid UTF-8. `indent` is the number of spaces
+/// per level, or -1 for a single line.
 std::string json_text(const nlohmann::ordered_json& json, int indent = -1);
 
 }  // namespace faultline::reports

@@ -77,6 +77,7 @@ class Lanes {
     const double end =
         operation.indefinite ? right_edge() : across(columns_.at(operation.completion_index));
     const double width = end - begin;
+
     const auto letters = static_cast<std::size_t>(width / letter_width);
     std::string label = operation.text.size() <= letters * 2
                             ? operation.text
@@ -85,13 +86,16 @@ class Lanes {
     std::string shown;
     for (const char c : label)
       shown += c == '\n' ? std::string("\\n") : escaped(std::string_view(&c, 1));
+
     const char* unordered_note = operation.stuck ? "\\nno position" : "";
     const std::string location =
         operation.placed ? fmt::format("\\n{}", operation.position + 1) : unordered_note;
+
     std::string_view style = "style=filled fillcolor=white color=gray60 fontcolor=gray40";
     if (operation.placed) style = "style=filled fillcolor=\"#d8e2f7\" color=\"#27408b\"";
     if (operation.indefinite) style = "style=\"filled,dashed\" fillcolor=\"#f4f4f4\" color=gray50";
     if (operation.stuck) style = "style=filled fillcolor=\"#f7c6c5\" color=\"#b3261e\" penwidth=2";
+
     text_ += fmt::format(
         "  \"op{}\" [label=\"{}{}\" tooltip=\"op {}\" pos=\"{:.2f},{:.2f}!\" fixedsize=true "
         "width={:.2f} height={} {}];\n",

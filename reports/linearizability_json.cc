@@ -29,6 +29,7 @@ Json linearizability_json(const linearizability::Result& result) {
   json["configurations"] = result.configurations;
   if (result.outcome == Outcome::unknown) json["placed"] = result.linearization.size();
   if (result.outcome != Outcome::invalid) return json;
+
   json["text"] = result.text;
   json["minimal"] = result.minimal;
   json["left_out"] = result.witness_left_out;

@@ -80,10 +80,11 @@ std::vector<Scene::Event> events_in(std::span<const RunEvent> events, const Find
   for (const RunEvent& event : events) {
     const bool concerns =
         event.subjects.empty() || finding.subject.empty() || event.is_about(finding.subject);
-    // A fault is shown by its interval.
+    // Fault events are skipped, because the scene lists faults as intervals.
     if (event.role == RunEvent::Role::fault || event.at < span.begin || event.at > span.end ||
         !concerns)
       continue;
+
     if (!shown.empty() && shown.back().event->node == event.node &&
         shown.back().event->text == event.text) {
       ++shown.back().times;
@@ -106,6 +107,7 @@ Scene scene_of(const LogHistory& history, const Finding& finding, std::span<cons
   scene.witness = finding.witness;
   std::sort(scene.witness.begin(), scene.witness.end());
   scene.witness.erase(std::unique(scene.witness.begin(), scene.witness.end()), scene.witness.end());
+
   const Span span = span_of(history, finding);
   if (!scene.witness.empty())
     scene.operations = operations_around(history, scene.witness, span, limits.max_operations);

@@ -1,6 +1,6 @@
-// A scene is the part of a run that is worth showing for a finding. Out of many thousand
-// operations, it selects those that belong to the finding and what happened around them, but no
-// more than a person can read. Both the picture and the timeline are drawn from a scene.
+// A scene is a short excerpt of a run that illustrates one finding. It contains the operations that
+// prove the finding (its witness) and a limited amount of context. Both the space-time diagram and
+// the text timeline are built from a scene.
 #pragma once
 
 #include <cstddef>
@@ -21,14 +21,15 @@ struct SceneLimits {
   std::size_t max_events = 40;
 };
 
-/// Holds events, and operations and faults with their start and end times.
+/// The operations, faults and events that were selected for display.
 struct Scene {
   struct Event {
     const checkers::RunEvent* event = nullptr;
     std::size_t times = 1;  // The number of consecutive repetitions.
   };
 
-  std::vector<std::uint32_t> witness;  // ascending
+  /// The indices of the witness's operations, in ascending order.
+  std::vector<std::uint32_t> witness;
   /// The operation indices in ascending order, including the witness.
   std::vector<std::uint32_t> operations;
   /// The faults, in the same order as in the history.
@@ -39,15 +40,14 @@ struct Scene {
   std::size_t events_left_out = 0;
 };
 
-/// The scene covers the time span of the witness. Without a witness it covers the time of the
-/// sighting, and without either the whole run. Events about partitions other than the finding's are
-/// left out.
+/// Returns the scene for the time span of the finding's witness. If there is no witness, it falls
+/// back to `finding.seen`, and then to the whole run. Events about other partitions are left out.
 ///
-/// `events`: what is known besides the history, in order of time.
+/// `events` are the run's events in chronological order.
 Scene scene_of(const checkers::LogHistory& history, const checkers::Finding& finding,
                std::span<const checkers::RunEvent> events, const SceneLimits& limits);
 
-/// Returns the time at which an operation ended, as far as the history shows.
+/// Returns the operation's completion time, or its invocation time if it never completed.
 Time end_of(const checkers::LogOperation& operation);
 
 /// Whether the operation is part of the witness.

@@ -79,7 +79,8 @@ std::vector<Box> boxes_of(const LogHistory& history, const Finding& finding, con
   return boxes;
 }
 
-// Graphviz's neato keeps everything where it is put ("pos" with '!').
+// Writes the boxes as DOT with fixed coordinates. Graphviz's neato does not move a node whose "pos"
+// ends with '!'.
 class Diagram {
  public:
   explicit Diagram(std::vector<Box> boxes) : grid_(lay_out(std::move(boxes))) {}

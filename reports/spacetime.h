@@ -12,9 +12,8 @@ namespace faultline::reports {
 
 /// Returns a space-time diagram of `finding` in DOT, for `dot -Tsvg`. Time runs downwards. There is
 /// a lane for each client, each target of a fault and each server with an event. Operations and
-/// faults are boxes from their start to their end. The witness's boxes are filled, in red if the
-/// finding is a failure. A finding that no operation shows gets its own box at the time when it was
-/// seen.
+/// faults are boxes from their start to their end. The witness's boxes are highlighted, in red if
+/// the finding is a failure. A finding without a witness gets its own box at its detection time.
 std::string spacetime_dot(const checkers::LogHistory& history, const checkers::Finding& finding,
                           std::span<const checkers::RunEvent> events = {},
                           const SceneLimits& limits = {});

@@ -60,6 +60,7 @@ void add_outcome(OutcomeCount& sum, const OutcomeCount& more) {
 
 void add_distribution(Distribution& sum, const Distribution& more) {
   add_counts(sum.runs, more.runs);
+  // In a tie the lower seed wins, so that the order of additions does not matter.
   if (more.worst < sum.worst || (more.worst == sum.worst && sum.worst_seed <= more.worst_seed))
     return;
   sum.worst = more.worst;
@@ -101,6 +102,7 @@ Statistics& Statistics::operator+=(const Statistics& other) {
   add_by_key(examined, other.examined, &checkers::Examined::noun,
              [](auto& sum, const auto& more) { sum.count += more.count; });
   add_by_key(distributions, other.distributions, &Distribution::label, add_distribution);
+
   std::ranges::sort(outcomes, {}, &OutcomeCount::verdict);
   std::ranges::sort(examined, {}, &checkers::Examined::noun);
   std::ranges::sort(distributions, {}, [](const Distribution& one) {
@@ -131,6 +133,7 @@ std::vector<Distribution> distributions_of(const Service& service,
     ++label;
   };
 
+  // These calls must follow the order of `measure_labels`.
   add_time(service.has_writers, service.write_outage);
   add_time(service.has_readers, service.read_outage);
   for (const Latency& latency :
@@ -209,6 +212,7 @@ void to_json(nlohmann::json& json, const Statistics& statistics) {
 void from_json(const nlohmann::json& json, Statistics& statistics) {
   nlohmann::ordered_json fields = json;
   JsonFields{fields, true}.carry(statistics);
+  // Drop distributions that are empty or have values out of range.
   std::erase_if(statistics.distributions, [](const Distribution& one) {
     return one.size() == 0 || one.runs.begin()->first < 0 ||
            one.runs.rbegin()->first > Duration::max().count() / 1000;

@@ -46,7 +46,7 @@ struct OutcomeCount {
 struct Statistics {
   std::vector<OutcomeCount> outcomes{};
   std::map<std::string, std::uint64_t> broken{};  // The number of runs that broke each rule.
-  /// counts the runs with each anomaly that is not a failure
+  /// The number of runs in which each tolerated anomaly occurred.
   std::map<std::string, std::uint64_t> tolerated{};
   std::map<std::string, std::uint64_t> faults{};  // The number of injected faults of each kind.
   std::vector<checkers::Examined> examined{};

@@ -1,7 +1,8 @@
-// Verdicts for a terminal: the findings in prose with their witnesses, what the run has tested.
+// Formats verdicts for a terminal: the findings with their witnesses, and a summary of what the run
+// has tested.
 //
-// Plain ASCII, at most 100 columns where the material allows it, no colours: the caller knows what
-// its terminal can do.
+// The output is plain ASCII, wrapped at 100 columns where possible. Colours are left to the caller,
+// which knows the terminal's capabilities.
 #pragma once
 
 #include <span>
@@ -23,7 +24,7 @@ std::string rows_text(std::span<const Row> rows);
 /// `history` is the checked history, or nullptr for findings whose witnesses are not in a history.
 std::string findings_text(const checkers::Verdict& verdict, const checkers::LogHistory* history);
 
-/// What the run has tested, a row per subject.
+/// Returns rows that summarise how much the run has tested.
 std::vector<Row> vacuity_rows(const checkers::Vacuity& vacuity);
 std::string vacuity_text(const checkers::Vacuity& vacuity);
 

@@ -10,8 +10,8 @@ namespace faultline::reports {
 /// One line: "   1.500000 s    broker-1: control.active term=3".
 std::string event_line(const checkers::RunEvent& event);
 
-/// Operations of the witness are marked with '>', faults with '!'. A finding that no operation
-/// shows ends with a '>' of its own, at the moment when it was seen.
+/// Returns the timeline, with '>' marking the witness's operations and '!' marking faults. A
+/// finding without a witness gets its own '>' line at its detection time.
 std::string timeline_text(const checkers::LogHistory& history, const checkers::Finding& finding,
                           std::span<const checkers::RunEvent> events = {},
                           const SceneLimits& limits = {});

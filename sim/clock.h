@@ -1,9 +1,10 @@
-// A node's two clocks as functions of virtual time: monotonic = base + elapsed * rate, wall =
-// monotonic + start + offset.
+// A node's two clocks, as functions of virtual time:
+// - monotonic = base + elapsed * rate
+// - wall = monotonic + start + offset
 //
-// The rate differs from one by the drift; arithmetic is exact in 128-bit integers, so that the
-// conversion in both directions agrees on every machine. A frozen clock does not advance, and its
-// timers do not fire until it runs again.
+// The rate is 1 plus the drift. Conversions use 128-bit integers, so that they give the same
+// results on every machine. A frozen clock does not advance, and its timers do not fire until it is
+// unfrozen.
 #pragma once
 
 #include <cstdint>

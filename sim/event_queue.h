@@ -1,8 +1,8 @@
 // EventQueue: the future events of the world, in order of (virtual time, order of scheduling).
 //
-// Events are small typed values in one 4-ary heap: no allocation per event, no closure. An event
-// names its connection or node by slot and generation. So an event that outlives its target is
-// recognised and dropped, and nothing is ever removed from the middle of the heap.
+// Events are small values in a 4-ary heap, so they need no allocations or closures. An event refers
+// to its connection or node by slot and generation. Stale events can thus be dropped when they
+// fire, and never need to be removed from the middle of the heap.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// FaultLog: records every injected fault, so that a report can show it, and a check can recognise a
-// test that tested nothing.
+// FaultLog records every injected fault. Reports display the log, and checks use it to detect
+// vacuous tests.
 #pragma once
 
 #include <array>
@@ -51,7 +51,7 @@ enum class FaultKind : std::uint8_t {
 };
 inline constexpr std::size_t fault_kinds = static_cast<std::size_t>(FaultKind::buggify) + 1;
 
-/// The lower-case name of `kind`, as in the enum; a crash is a "power_loss", as in scenarios.
+/// Returns the enumerator's name, except that `crash` is called "power_loss", as in scenario files.
 std::string_view to_string(FaultKind kind);
 
 struct FaultEvent {

@@ -12,14 +12,15 @@ bool NodeBuggify::fires(std::string_view location) {
   if (options.site_enabled.numerator == 0) return false;
   auto site = sites_.find(location);
   if (site == sites_.end()) {
-    // A buggify site is enabled on all nodes or on none. Each node samples separately when the site
-    // fires.
+    // A buggify site is enabled on all nodes or on none. Each node decides independently whether an
+    // enabled site fires.
     RandomStream enabled = kernel_.random.child("buggify sites").stream(location);
     site =
         sites_
             .emplace(location, Site{enabled.chance(options.site_enabled), random_.stream(location)})
             .first;
   }
+
   if (!site->second.enabled || !site->second.random.chance(options.fires)) return false;
   kernel_.record(node_, TraceKind::fault, static_cast<std::uint64_t>(FaultKind::buggify),
                  hash_text(location));
@@ -69,6 +70,7 @@ void Node::start() {
                                .child("start " + std::to_string(incarnation_));
   env_ =
       std::make_unique<Env>(Env{clock_, network_, disk_, own, *this, trace_, buggify_, secrets_});
+
   disk_.process_starts();
   state_ = State::running;
   host_.severed = false;
@@ -120,6 +122,7 @@ void Node::run_turn() {
   if (paused_ || !running()) return;
   run_ready();
   if (!root_returned_) return;
+
   // As in a real process, the other fibers are cancelled and run to their end.
   cancel_all();
   if (fiber_count() > 0) return;
@@ -129,6 +132,7 @@ void Node::run_turn() {
   disk_.process_ended();
 }
 
+/// Queues the node for a turn. A slowed node gets its turn only after a delay.
 void Node::on_ready() {
   if (paused_ || queued_) return;
   if (slowness_ == 1) {

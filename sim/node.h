@@ -1,11 +1,11 @@
-// Node: one simulated machine and the process on it: fibers, clock, network, disk, trace, and the
-// Env made of them.
+// Node is one simulated machine and its process. It owns the fibers, clock, network, disk and
+// trace, and the `Env` that exposes them.
 //
-// A process is started by running the node's root function as its first fiber; it is over when that
-// function returns, when it is killed, or when the machine loses power. A process always ends in
-// the same order. First the Env is severed: every call returns `cancelled` and has no effect. Then
-// the fibers are dropped, and their destructors cannot change the world. Then the kernel and the
-// disk decide what is left.
+// A process starts by running the node's root function as its first fiber. It ends when that
+// function returns, when it is killed, or when the machine loses power. Teardown always has the
+// same order. First the `Env` is severed: every call returns `cancelled` and has no effect. Then
+// the fibers are destroyed, so their destructors cannot change the world. Finally the network and
+// the disk decide which data survives.
 #pragma once
 
 #include <functional>
@@ -60,8 +60,8 @@ class NodeBuggify final : public Buggify {
   std::map<std::string, Site, std::less<>> sites_;
 };
 
-/// The files outlive the node's process and its disk, like those that an operator has put into
-/// /etc.
+/// A node's secret files and random bytes. The files survive the loss of the process and of its
+/// disk, as if an operator had put them in /etc.
 class NodeSecrets final : public Secrets {
  public:
   explicit NodeSecrets(RandomStream random) : random_(random) {}

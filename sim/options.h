@@ -1,5 +1,5 @@
-// All settings of a simulated world. A probability is an exact fraction, a time is integer
-// nanoseconds: no floating point decides anything.
+// All settings of a simulated world. Probabilities are exact fractions and times are integer
+// nanoseconds, so no decision depends on floating-point arithmetic.
 //
 // The defaults give a fault-free world: a fast network, healthy disks and exact clocks. Faults are
 // added by a scenario, by swarm sampling, or by hand through World.

@@ -84,6 +84,7 @@ std::string RunLog::format(std::size_t index, const TraceLegend& legend) const {
   if (record.node != no_node) line += " " + legend.nodes.at(record.node.value());
   if (record.kind != TraceKind::point)
     return line + " " + std::string(to_string(record.kind)) + arguments_of(record);
+
   const Point& point = points_[record.a];
   line += " " + std::string(point.point->name);
   for (std::uint32_t i = point.first_field; i < point.first_field + point.field_count; ++i) {
@@ -179,6 +180,7 @@ std::optional<Divergence> first_divergence(const RunLog& first, const RunLog& se
       high = middle;
     }
   }
+
   if (low == first.records().size() && low == second.records().size()) return std::nullopt;
   const auto text = [low](const RunLog& log) {
     return low < log.records().size() ? log.format(low) : std::string("(the run ended)");

@@ -60,7 +60,7 @@ struct TraceRecord {
   Time at;
   TraceKind kind;
   NodeId node;
-  std::uint64_t a;  // The meaning of `a` and `b` depends on the kind: see TraceLog::format.
+  std::uint64_t a;  // The meaning of `a` and `b` depends on the kind: see RunLog::format().
   std::uint64_t b;
   std::uint64_t hash;  // The run's hash up to and including this event.
 };
@@ -91,7 +91,7 @@ class RunLog {
   const std::vector<TraceRecord>& records() const { return records_; }
   /// Returns the number of events that happened before the first record.
   std::uint64_t skipped() const { return skipped_; }
-  /// Formats an event as one line, such as "0.001250000 broker-1 write connection 7, 100 bytes".
+  /// Formats an event as one line, such as "0.001250000 broker-1 read connection 7 bytes 100".
   std::string format(std::size_t index) const { return format(index, legend_); }
 
  private:
@@ -140,8 +140,8 @@ class TraceLog {
   /// were added, and must not call the world.
   void on_event(std::function<void(const TraceEvent&)> listener);
 
-  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the
-  /// world, except for schedule().
+  /// Passes every event of `points` to `listener`, regardless of its level. A nullptr entry selects
+  /// all points. The listener must not call the world, except for schedule().
   void on_points(const std::vector<const TracePoint*>& points,
                  const std::function<void(const TraceEvent&)>& listener) {
     for (const TracePoint* point : points) watchers_.emplace_back(point, listener);

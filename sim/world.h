@@ -1,15 +1,15 @@
 // World simulates many nodes on one thread, in virtual time and from one seed. This is the
 // simulator's public interface.
 //
-//   sim::World world({.seed = 7});
-//   const sim::NodeId server = world.add_node("server", {"server.example"}, [](Env& env) {
-//   serve(env); }); world.schedule(Time{} + 2s, [&] { world.crash(server); world.restart(server,
-//   500ms); }); world.run_for(60s);
+// sim::World world({.seed = 7});
+// const auto server = world.add_node("server", {"server.example"}, [](Env& env) { serve(env); });
+// world.schedule(Time{} + 2s, [&] { world.crash(server); world.restart(server, 500ms); });
+// world.run_for(60s);
 //
-// A node's code sees nothing but its Env. Everything that happens is decided by the seed; two
-// worlds with equal options and calls have equal hash(). Faults can be ordered at any time, also
-// from a node's own code. If such a fault ends the node's process, it waits until the process's
-// fibers have run. docs/testing/simulator.md is the guide.
+// A node's code sees nothing but its `Env`. The seed determines everything that happens, so two
+// worlds with equal options and calls have the same hash(). Faults can be injected at any time,
+// even from a node's own code. If such a fault would end that node's process, the fault is deferred
+// until the process's fibers have run. Guide: docs/testing/simulator.md.
 #pragma once
 
 #include <cstdint>
@@ -66,7 +66,7 @@ class World {
   /// Returns no_node if no node has that name.
   NodeId node_named(std::string_view name) const;
   bool is_running(NodeId node) const;
-  /// The node whose turn it is; no_node between turns.
+  /// Returns the node that is running now, or `no_node` between turns.
   NodeId current_node() const;
   /// Returns the node's view of the world, for tests and probes. Requires: the node has been
   /// started.
@@ -83,7 +83,7 @@ class World {
   void run_for(Duration duration) { run_until(after(now(), duration)); }
   /// Runs until there are no more events, or until `end`. Returns: whether the world is idle.
   bool run_until_idle(Time end);
-  /// Calls `callback`, outside of any fiber, at `at`, or now if that is past.
+  /// Calls `callback` outside any fiber at time `at`. A time in the past counts as now.
   void schedule(Time at, std::function<void()> callback);
 
   // --- processes and machines ---
@@ -102,12 +102,11 @@ class World {
   void slow(NodeId node, std::uint32_t factor);
   /// Replaces the node's disk with an empty one. Requires: the node is not running.
   void wipe(NodeId node);
-  /// A copy of the node's files, also of those that are not synced.
+  /// Returns a copy of the node's files, including data that is not synced.
   DiskImage back_up(NodeId node) const;
   /// Replaces the node's disk with one that holds these files. Requires: the node is not running.
   void restore(NodeId node, const DiskImage& image);
-  /// From now on the node has the names `hosts` only, as after a change of DNS. Established
-  /// connections stay.
+  /// Replaces the node's host names, as a DNS change would. Established connections stay open.
   void rename_hosts(NodeId node, std::vector<std::string> hosts);
 
   // --- network ---
@@ -131,7 +130,7 @@ class World {
   /// Clogs all traffic of the nodes, one after the other in random order within `over`, and then
   /// releases them in another order.
   void swizzle(const std::vector<NodeId>& nodes, Duration over);
-  /// The next request that fits the rule, or its response, does not arrive until release().
+  /// Holds back the next request that matches `rule`, or its response, until release().
   Hold hold_next(HoldRule rule);
   void release(Hold hold);
   /// Breaks all connections between two nodes.
@@ -150,7 +149,7 @@ class World {
   void stall_disk(NodeId node, Duration duration);
   /// Passing `false` also repairs the disk after a failed directory operation.
   void set_read_only(NodeId node, bool read_only);
-  /// Flips a bit at rest in a file whose path contains `path`. Returns: whether there was a bit to
+  /// Flips a stored bit in a file whose path contains `path`. Returns: whether there was a bit to
   /// flip.
   bool rot(NodeId node, std::string_view path);
   std::uint64_t disk_used_bytes(NodeId node) const;
@@ -169,8 +168,8 @@ class World {
   /// From now on `listener` gets every TraceEvent, after the listeners added earlier. It must not
   /// call the world, except for name_of().
   void on_event(std::function<void(const TraceEvent&)> listener);
-  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the
-  /// world, except for schedule().
+  /// Passes every event of `points` to `listener`, regardless of its level. A nullptr entry selects
+  /// all points. The listener must not call the world, except for schedule().
   void on_points(const std::vector<const TracePoint*>& points,
                  const std::function<void(const TraceEvent&)>& listener);
   /// Changes apply from now on.

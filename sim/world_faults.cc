@@ -138,6 +138,8 @@ void World::unclog(NodeId from, NodeId to) {
   state_->internet.unblock(from, to);
 }
 
+/// Clogs all links of each node at a random time within `over`, and unclogs them at a random time
+/// within the following `over`.
 void World::swizzle(const std::vector<NodeId>& nodes, Duration over) {
   RandomStream random = state_->kernel.random.stream(
       "swizzle at " + std::to_string(now().time_since_epoch().count()));

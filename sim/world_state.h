@@ -12,15 +12,15 @@
 
 namespace faultline::sim {
 
-/// The worlds of a thread share their stacks, so that a run does not have to map and touch them
-/// again.
+/// Returns the thread's pool of fiber stacks. All worlds on a thread share it, so that each run
+/// does not map new stacks.
 FiberStackPool& stacks_of_thread();
 
 struct World::State {
   explicit State(const Options& options) : kernel(options), internet(kernel) {}
   ~State() {
-    // Processes end without a trace event. Connections and disks still exist then, for the
-    // destructors.
+    // End the processes first, without trace events, because their destructors use the connections
+    // and disks.
     nodes.clear();
   }
 
@@ -67,7 +67,8 @@ struct World::State {
   std::vector<std::uint32_t> free_callbacks;
   std::vector<Partition> partitions;
   std::vector<Clog> clogs;
-  /// A delayed step of a fault is skipped if heal_all() was called after the fault began.
+  /// The number of heal_all() calls. A delayed step of a fault is skipped if this count has
+  /// changed.
   std::uint64_t times_healed = 0;
   /// Maps each active fault to its index in the fault log.
   std::map<std::pair<NodeId, FaultKind>, std::size_t> open_faults;

@@ -92,11 +92,13 @@ ClientResult<> Cluster::refresh(Time deadline) {
   // If two more refreshes have completed, the second refresh began after this call, and so included
   // all topics that this call needs.
   if (refreshes_ >= seen + 2) return {};
+
   // Request only the topics that are still in use. A request for a topic that was deleted long ago
   // could create the topic again.
   std::erase_if(wanted_at_, [&](const auto& entry) {
     return after(entry.second, config_.metadata_age_max) < clock_.now();
   });
+
   protocol::MetadataRequest request;
   request.topics.emplace();
   for (const auto& [topic, when] : wanted_at_) request.topics->push_back({{}, topic});
@@ -125,6 +127,7 @@ ClientResult<Metadata> Cluster::describe(std::optional<std::vector<std::string>>
     request.topics.emplace();
     for (std::string& topic : *topics) request.topics->push_back({{}, std::move(topic)});
   }
+
   const protocol::MetadataResponse response =
       TRY(retrying(deadline, [&] { return ask_metadata(request, deadline); }));
   Metadata fresh;
@@ -154,6 +157,7 @@ ClientResult<std::shared_ptr<Connection>> Cluster::connection(std::int32_t id, L
       {env_, tasks_, config_.connection, reconnect_}, [&] { return endpoint_of(id); }, deadline);
 }
 
+/// Returns the ids of the brokers to try. Leaves out `avoided` unless there is no alternative.
 std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoided) const {
   std::vector<std::int32_t> ids;
   for (const auto& [id, endpoint] : metadata_.brokers) ids.push_back(id);
@@ -161,9 +165,9 @@ std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoide
     ids.push_back(-1 - static_cast<std::int32_t>(i));
 
   if (config_.like_java) {
-    // The Java client has one connection to each broker and prefers those that are open. It goes
-    // back to the bootstrap list only when no broker is left. So it does not ask a broker that has
-    // just timed out, as this client would on another connection.
+    // The Java client has one connection per broker and prefers open connections. It falls back to
+    // the bootstrap list only when no broker is left, so it avoids a broker that has just timed
+    // out. Without this filter, our client would try that broker again on another connection.
     std::vector<std::int32_t> unbroken = ids;
     std::erase_if(unbroken, [](std::int32_t id) { return id < 0; });
     for (const auto& [key, kept] : connections_) {
@@ -202,9 +206,8 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
         connection(id, Lane::normal, attempt_deadline);
     if (opened) return id;
     last = std::move(opened).error();
-    // Brokers that were not tried for lack of time have not failed, and need no pause before the
-    // next attempt.
-    // If one broker refuses the login, all brokers will.
+    // Stop if the login is refused, because every broker would refuse it. Also stop at the
+    // deadline, so that the untried brokers are not counted as failed and get no reconnect delay.
     const bool is_refused = !last.is_transport() && !last.retriable();
     if (last.is_cancelled() || is_refused || clock_.now() >= deadline) break;
   }

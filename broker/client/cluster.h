@@ -1,5 +1,5 @@
-// Cluster: one client's view of the cluster: brokers, leaders, and a connection to each broker that
-// is needed.
+// Cluster is one client's view of the cluster. It tracks brokers and partition leaders, and keeps
+// connections to the brokers in use.
 //
 // The producer, the consumer and the admin client each own a Cluster. It fetches metadata when a
 // needed topic is unknown, stale or old. Callers that arrive while a request is in flight share its
@@ -47,10 +47,9 @@ class Cluster {
   /// The leader, if it is known and its metadata are not stale.
   std::optional<Leader> known_leader(const TopicPartition& partition) const;
   /// Returns the leader. Asks brokers until the leader is known. Suspends.
-  /// Errors: the last reason why the leader is not known, when the deadline passes or retrying
-  /// cannot help.
+  /// Errors: the error of the last lookup, once the deadline passes or a retry cannot help.
   ClientResult<Leader> leader(const TopicPartition& partition, Time deadline);
-  /// How many partitions the topic has. Suspends, errors: as leader().
+  /// Returns the topic's partition count. Suspends. Errors: as leader().
   ClientResult<std::int32_t> partition_count(const std::string& topic, Time deadline);
   /// Call when a broker has contradicted the cached metadata of `topic`.
   void mark_stale(std::string_view topic);
@@ -112,8 +111,9 @@ class Cluster {
     return connection->send_only(request, options);
   }
 
-  /// Calls `attempt()` until it succeeds, fails with a permanent error, or there is no time for
-  /// another attempt. Suspends.
+  /// Calls `attempt()` until it succeeds, fails with a permanent error, or runs out of time.
+  /// `passes` returns true for transient errors. If any attempt may have taken effect, the returned
+  /// error is indefinite. Suspends.
   template <class Attempt>
   auto retrying(
       Time deadline, Attempt&& attempt,

@@ -44,7 +44,7 @@ struct ClusterConfig {
   BackoffConfig reconnect{50ms, 1s};       // reconnect.backoff.ms, reconnect.backoff.max.ms
   bool auto_create_topics_allowed = true;  // allow.auto.create.topics
   /// Makes the client retry as Kafka's Java client does, even where that reorders or duplicates
-  /// records. It has no configuration key. Scenarios that ask about Kafka set it
+  /// records. It has no configuration key, and is set by scenarios that model Kafka's behaviour
   /// (docs/testing/scenarios.md#whose-behaviour).
   bool like_java = false;
 

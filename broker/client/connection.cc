@@ -18,8 +18,8 @@ using protocol::Version;
 
 constexpr TracePoint connected_point{"client.connected", TraceLevel::info};
 
-/// A guard that removes a call when the call's fiber gives up or is dropped. A disarmed guard does
-/// nothing.
+/// A guard that removes a call from the connection when the calling fiber stops waiting or is
+/// dropped.
 template <class Core, class Call>
 struct Abandon {
   Core& core;
@@ -44,10 +44,12 @@ ClientResult<std::unique_ptr<Connection>> Connection::open(const Env& env, TaskG
   if (const tls::Context* const tls =
           config.security != nullptr ? TRY(config.security->tls_context(env)) : nullptr)
     stream = TRY(tls->connect(std::move(stream), broker.host, give_up));
+
   auto core = std::make_shared<Core>(env, std::move(stream), config);
   std::unique_ptr<Connection> connection(new Connection(core));
   group.spawn("client.writer", [core] { core->write_loop(); });
   group.spawn("client.reader", [core] { core->read_loop(); });
+
   TRY(connection->agree_on_versions(give_up));
   if (config.security != nullptr && uses_sasl(config.security->protocol))
     TRY(connection->log_in(give_up));
@@ -128,25 +130,27 @@ ClientResult<Slice> Connection::call(ApiKey key, Version version, const codec::W
                                      const void* request, const CallOptions& options) {
   protocol::RequestHeader header{key, version, next_correlation_id(), client_id()};
   const Slice history = core_->config.history ? core_->config.history() : Slice();
-  const bool shows_history = history.data() != core_->shown_history.data() &&
+  // Send the node's history only if it has changed and the header version can carry it.
+  const bool sends_history = history.data() != core_->shown_history.data() &&
                              version >= protocol::api_info(key).flexible_since;
-  if (shows_history) header.history.assign(history.data(), history.data() + history.size());
+  if (sends_history) header.history.assign(history.data(), history.data() + history.size());
 
   Slice response = TRY(exchange({key, version, header.correlation_id},
                                 protocol::request_frame(header, type, request), options));
-  if (shows_history) core_->shown_history = history;
+  if (sends_history) core_->shown_history = history;
   return response;
 }
 
 ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> frame,
                                          const CallOptions& options) {
   Core& core = *core_;
-  const bool is_of_login =
+  const bool is_login_request =
       sent.key == ApiKey::sasl_handshake || sent.key == ApiKey::sasl_authenticate;
   const bool is_renewal_due =
       core.renewal_due != no_deadline && core.clock.now() >= core.renewal_due;
-  if (!is_of_login && (is_renewal_due || core.calls_before_renewal > 0))
+  if (!is_login_request && (is_renewal_due || core.calls_before_renewal > 0))
     TRY(renew_login(options.deadline));
+
   const Time now = core.clock.now();
   // The fiber of an earlier request may have had a shorter deadline and stopped waiting. In that
   // case, only the next call notices that the request has expired.
@@ -161,6 +165,8 @@ ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> fr
   core.queued_changed.notify_one();
   const Result<> waited = call.done.wait(std::min(options.deadline, expires));
   if (!waited && !call.response.has_value()) {
+    // Only the request timeout breaks the connection. Cancellation or the caller's own deadline
+    // fails just this call.
     if (!(waited.error() == Errc::timed_out) || options.deadline < expires) {
       return ClientError(waited.error()).indefinite_if(call.was_written);
     }
@@ -173,6 +179,7 @@ ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> fr
   return **std::move(call.response);
 }
 
+/// Breaks the connection after a malformed response, and returns the error for the caller.
 ClientError Connection::not_understood(ApiKey key, const Error& error) {
   Error reason(Errc::malformed,
                fmt::format("response to {}: {}", protocol::to_string(key), to_string(error)));

@@ -6,13 +6,13 @@
 // another fiber reads. Both run in the caller's task group and share the connection's state with
 // the handle, so that no destructor here has to wait for them.
 //
-//   deadline         of a call: the call fails, the connection stays, and a late response is
-//                    dropped
-//   request_timeout  no response for so long: the connection is closed, as Kafka's own client does.
-//                    A missing response also delays all later ones, and a half-open connection can
-//                    only be found in this way
-//   broken           every call in flight fails; the error is definite for those of which no byte
-//                    was written
+// A call can fail in three ways:
+// - Its deadline passes. The connection stays open, and a late response is dropped.
+// - No response arrives within `request_timeout`. The connection is closed, as in Kafka's own
+//   client. A missing response blocks all later ones, and only a timeout can detect a half-open
+//   connection.
+// - The connection breaks, which fails every pending call. The error is definite if no byte of the
+//   request was written.
 #pragma once
 
 #include <cstdint>

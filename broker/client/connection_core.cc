@@ -25,8 +25,8 @@ void Connection::Core::fail(const Error& error) {
                             {"in_flight", in_flight.size()}});
 
   // Requests with acks=0 may still be on their way, and a reset would discard them.
-  const bool only_leaves = error == Errc::cancelled && in_flight.empty() && queued.empty();
-  if (!only_leaves) stream->reset();
+  const bool is_clean_shutdown = error == Errc::cancelled && in_flight.empty() && queued.empty();
+  if (!is_clean_shutdown) stream->reset();
 
   const auto end_call = [&](Call* call) {
     if (call == nullptr) return;

@@ -65,7 +65,7 @@ struct Connection::Core {
   std::optional<Error> broken;
   std::deque<Queued> queued;
   std::deque<InFlight> in_flight;
-  /// calls that expect no response; they complete when the current write ends
+  /// The calls that expect no response. They complete when the current write ends.
   std::vector<Call*> unanswered;
   Condition queued_changed;
   std::int32_t last_correlation_id = 0;

@@ -32,6 +32,7 @@ ClientResult<> log_in_by_scram(const Env& env, const ClientSecurity& security,
                          salt_password(security.mechanism, security.password, salt, iterations)};
     return security.salted.bytes;
   };
+
   std::array<std::uint8_t, sasl::nonce_bytes> random{};
   env.secrets.fill(random);
   sasl::ScramClient scram(security.mechanism, security.user, sasl::printable_nonce(random));
@@ -114,6 +115,7 @@ ClientResult<> Connection::renew_login(Time deadline) {
     if (!renewed) core_->fail(Error(Errc::closed, "the login was not renewed"));
   }
   --core_->calls_before_renewal;
+
   if (renewed) return {};
   ClientError error = std::move(renewed).error();
   error.definite = true;  // The caller's own request was not sent.

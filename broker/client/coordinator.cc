@@ -18,8 +18,8 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   request.key_type = static_cast<std::int8_t>(kind_);
   request.coordinator_keys = {key_};
 
-  // The client asks the brokers in turn: a broker that is cut off from its cluster names the old
-  // coordinator for ever.
+  // The client asks the brokers in turn, because an isolated broker keeps reporting the old
+  // coordinator.
   ClientResult<protocol::FindCoordinatorResponse> response =
       cluster_.call_next(informant_, request, {.deadline = deadline});
   if (!response) {
@@ -61,6 +61,8 @@ void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
   }
 }
 
+/// Converts a response's error code to a ClientError, and forgets the coordinator if it may have
+/// moved.
 ClientError Coordinator::refused(protocol::ApiKey api, ErrorCode code) {
   // A coordinator also returns these errors after it has appended records that it could not commit.
   // The next coordinator may have those records.

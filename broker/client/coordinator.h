@@ -1,9 +1,9 @@
 // Coordinator is a client's view of the broker that manages one consumer group or one transactional
 // id.
 //
-// The coordinator is the leader of a partition of an internal topic, and moves when that leadership
-// does. This class finds it (FindCoordinator), remembers it, and forgets it when it cannot be
-// reached or says that it is not the coordinator any more.
+// The coordinator is the leader of a partition of an internal topic, so it changes with that
+// leadership. This class looks up the broker (FindCoordinator) and caches its id. The id is dropped
+// when the broker is unreachable or reports that it is no longer the coordinator.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace faultline::client {
 /// The values are the numbers used on the wire.
 enum class CoordinatorKind : std::int8_t { group = 0, transaction = 1 };
 
-/// Converts a timeout to milliseconds, as requests state it.
+/// Converts a timeout to milliseconds for a request field, rounding up.
 inline std::int32_t wire_milliseconds(Duration time) {
   return static_cast<std::int32_t>(std::min<std::int64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(time).count(), INT32_MAX));
@@ -64,7 +64,7 @@ class Coordinator {
   template <class Request, class ErrorOf = TopLevelError>
   ClientResult<ResponseTo<Request>> call(const Request& request, CallOptions options,
                                          ErrorOf error_of = {}) {
-    // This client keeps offsets by the names of their topics.
+    // This client identifies the topics of offsets by name, not by id.
     if constexpr (requires { Request::last_version_by_name; })
       options.version_max = std::min(options.version_max, Request::last_version_by_name);
     const std::int32_t broker = TRY(find(options.deadline));

@@ -63,7 +63,7 @@ bool wants_metadata(ErrorCode code) {
 
 bool append_may_have_happened(ErrorCode code) {
   switch (code) {
-    // Brokers refuse with these codes when they read the request, or check it before the append.
+    // Brokers return these codes before the append, while they parse or validate the request.
     case ErrorCode::corrupt_message:
     case ErrorCode::message_too_large:
     case ErrorCode::record_list_too_large:

@@ -1,5 +1,5 @@
-// ClientError: the error of an operation: the broker's code, or why there was no usable response,
-// and whether the operation may have taken effect all the same.
+// ClientError describes a failed operation. It holds the broker's error code, or the reason why no
+// usable response arrived. It also records whether the operation may still have taken effect.
 //
 // History checkers need `definite`. A request without a response may have been carried out, or may
 // be carried out later. The same is true for a refused request, if an earlier attempt of the same

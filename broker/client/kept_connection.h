@@ -27,9 +27,9 @@ class KeptConnection {
     OpenStream open_stream = {};
   };
 
-  /// Returns the open connection, or opens one to the broker's current address, `endpoint()`.
+  /// Returns the open connection, or connects to the broker's current address, `endpoint_of()`.
   /// Suspends, unless a connection is open.
-  /// Errors: those of `endpoint` and of Connection::open; timed_out (the pause after the last
+  /// Errors: those of `endpoint_of` and of Connection::open; timed_out (the pause after the last
   /// failure is not over).
   template <class EndpointOf>
   ClientResult<std::shared_ptr<Connection>> get(const Shared& shared, EndpointOf&& endpoint_of,
@@ -53,7 +53,7 @@ class KeptConnection {
   bool usable() const { return connection_ != nullptr && connection_->usable(); }
   /// Returns the open connection, or nullptr.
   std::shared_ptr<Connection> current() const { return usable() ? connection_ : nullptr; }
-  /// Nothing is sent before `time`: the broker has asked for a pause.
+  /// Delays further requests until `time`, because the broker has asked for a pause.
   void pause_until(Time time) { not_before_ = std::max(not_before_, time); }
 
  private:

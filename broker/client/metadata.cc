@@ -8,6 +8,8 @@ PartitionMetadata partition_of(const protocol::MetadataResponse::Topic::Partitio
           said.isr_nodes, said.offline_replicas, said.error_code};
 }
 
+/// Converts a topic of a response. A partition keeps its entry from `known` if the response has the
+/// same topic id but an older leader epoch.
 TopicMetadata topic_of(const protocol::MetadataResponse::Topic& said, const TopicMetadata* known,
                        Time now) {
   TopicMetadata topic;
@@ -15,6 +17,7 @@ TopicMetadata topic_of(const protocol::MetadataResponse::Topic& said, const Topi
   topic.is_internal = said.is_internal;
   topic.fetched_at = now;
   topic.error = said.error_code;
+
   for (const auto& partition : said.partitions) {
     PartitionMetadata fresh = partition_of(partition);
     if (known != nullptr && known->id == topic.id) {

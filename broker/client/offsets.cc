@@ -73,6 +73,7 @@ Found ask_leaders(Cluster& cluster, const std::map<TopicPartition, std::int64_t>
       found.insert_or_assign(partition, std::move(leader).error());
     }
   }
+
   TaskGroup asking(Fiber::current()->tasks());
   for (const auto& [broker, partitions] : by_leader) {
     asking.spawn("client.list_offsets", [&, broker_id = broker] {

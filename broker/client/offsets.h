@@ -1,5 +1,5 @@
-// Offsets by time, and the two ends of partitions (ListOffsets): for the consumer's seek and for
-// admin tools.
+// Looks up a partition's earliest offset, its latest offset, or the offset for a timestamp
+// (ListOffsets). The consumer's seek and the admin tools use this.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +27,7 @@ struct FoundOffset {
 /// Returns, for each partition, the offset of the first record at or after its timestamp
 /// (milliseconds), or the offset that one of the constants above selects.
 ///
-/// Suspends; asks all leaders at the same time and tries again where that may help, until the
-/// deadline.
+/// Suspends. Queries all leaders concurrently, and retries transient errors until the deadline.
 /// Errors: cancelled. Each partition also has its own error in the result.
 ClientResult<std::map<TopicPartition, ClientResult<FoundOffset>>> list_offsets(
     Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted, Isolation isolation,

@@ -1,6 +1,6 @@
-// Records as the user of a client sees them. Keys, values and headers are shared bytes: a
-// consumer's record points into the response it came with, or into its decompressed batch, and
-// keeps that in memory.
+// Records as the user of a client sees them. Keys, values and headers are shared bytes. A
+// consumer's record points into the buffer of its response or decompressed batch, and keeps that
+// buffer alive.
 #pragma once
 
 #include <compare>
@@ -21,7 +21,8 @@ using Header = protocol::RecordHeader;
 
 struct ProducerRecord {
   std::string topic;
-  /// If absent, the key decides. Without a key, the producer chooses.
+  /// If the partition is absent, it is derived from the key. Without a key, the producer chooses a
+  /// partition.
   std::optional<std::int32_t> partition;
   std::optional<Slice> key;
   std::optional<Slice> value;

@@ -37,8 +37,9 @@ struct ClientSecurity {
 
   tls::Settings tls_settings;
   mutable std::shared_ptr<tls::Context> opened_tls;  // Copies of this object share the context.
-  /// Reads the stores at the first call. Returns: nullptr if the protocol has no TLS. Errors: as
-  /// tls::Context::open.
+  /// Returns the TLS context, or nullptr if the protocol has no TLS. The first call reads the key
+  /// and trust stores.
+  /// Errors: as tls::Context::open.
   Result<const tls::Context*> tls_context(const Env& env) const;
 };
 

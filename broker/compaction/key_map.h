@@ -52,7 +52,8 @@ class KeyMap {
     std::vector<Slot> slots;  // Unless the vector is empty, at least one slot is free.
     std::size_t used = 0;
 
-    /// The slot that has the digest, or the free one where it belongs. Requires: there are slots.
+    /// Returns the slot that holds `digest`, or else the free slot in which to insert it.
+    /// Requires: `slots` is not empty.
     Slot& slot_of(const Digest& digest);
     void grow_to(std::size_t slot_count);
   };

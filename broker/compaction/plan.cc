@@ -17,6 +17,7 @@ std::int64_t Plan::dirty_ppm() const {
   constexpr std::int64_t million = 1'000'000;
   if (dirty_bytes == 0) return 0;
   const std::int64_t bytes = clean_bytes + dirty_bytes;
+  // For very large sizes, divide first to avoid overflow.
   return dirty_bytes > INT64_MAX / million ? dirty_bytes / (bytes / million)
                                            : dirty_bytes * million / bytes;
 }

@@ -1,8 +1,9 @@
 // Decides when a log is compacted, how far, and which of its segments are merged.
 //
-//   log start           clean end                  end of the pass
-//       |---- clean ------|-------- dirty ----------------|---- too young, not stable, or active
-//       ----|
+// A log consists of three consecutive parts:
+// - The clean part extends from the log start to the clean end.
+// - The dirty part extends from the clean end to the end of the pass.
+// - The remaining segments are too young, not yet stable, or active.
 //
 // A pass rewrites both the clean and the dirty part, so it waits until enough is dirty to justify
 // the work.
@@ -43,6 +44,7 @@ struct Plan {
   std::int64_t clean_bytes = 0;
   std::int64_t dirty_bytes = 0;
 
+  /// Returns the dirty share of the bytes in the pass, in millionths.
   std::int64_t dirty_ppm() const;
 };
 

@@ -22,8 +22,9 @@ bool RecordFilter::is_aborted(const BatchView& batch) const {
          transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
 }
 
-// Many clients commit the offset after the last record that they received, and not the offset after
-// the marker that follows the record.
+// Returns whether the batch is the last one before the last stable offset. Committed data also
+// counts as last if only its marker follows. This is because many clients commit the offset after
+// their last record, rather than the offset after the marker.
 bool RecordFilter::is_last(const BatchView& batch) const {
   const bool is_committed_data =
       batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
@@ -31,8 +32,8 @@ bool RecordFilter::is_last(const BatchView& batch) const {
          (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
 }
 
-// An earlier pass may have changed the batch's base timestamp. A record of seven bytes then grows
-// by up to nine bytes.
+// The size limit is tripled because records can grow. If an earlier pass changed the batch's base
+// timestamp, a record of seven bytes may have grown by up to nine bytes.
 Result<protocol::RecordIterator> RecordFilter::records_of(const BatchView& batch) const {
   return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default,
                                         config_.pause);
@@ -85,8 +86,8 @@ bool RecordFilter::holds_producer_state(const BatchView& batch) const {
          (batch.is_control() ? found->second.marker : found->second.data.front());
 }
 
-// A delete horizon above the clean end is ignored. It came from another replica or from a failed
-// pass, so this log may still have older records.
+// Returns the batch's delete horizon, unless the batch extends past the clean end. Such a horizon
+// came from another replica or from a failed pass, so this log may still have older records.
 std::optional<std::int64_t> RecordFilter::own_horizon(const BatchView& batch) const {
   return batch.next_offset() <= config_.clean_end ? delete_horizon_of(batch) : std::nullopt;
 }
@@ -98,6 +99,7 @@ bool RecordFilter::is_purge_due(const BatchView& batch, const Moment& moment) co
          own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
 }
 
+/// Returns the delete horizon for a batch that is kept, and updates `last_horizon_ms_`.
 std::int64_t RecordFilter::keep_until(const BatchView& batch, const Moment& moment) {
   const std::int64_t horizon_ms =
       own_horizon(batch).value_or(moment.now_ms + config_.delete_retention_ms);
@@ -125,6 +127,8 @@ Result<BatchView> RecordFilter::apply(const BatchView& batch, const Moment& mome
   return kept;
 }
 
+/// Keeps a transaction marker while its transaction still has batches or the producer's state
+/// depends on it. Otherwise treats the marker like a tombstone.
 Result<BatchView> RecordFilter::filter_marker(const BatchView& batch, const Moment& moment) {
   const bool has_batches = needs_marker_.erase(batch.producer_id()) != 0;
   const bool needed = has_batches || holds_producer_state(batch);

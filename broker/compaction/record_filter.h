@@ -6,8 +6,7 @@
 // - A tombstone gets a delete horizon in the pass that removes the older records of its key. A
 //   later pass purges the tombstone once the horizon has passed. So a consumer that has read an
 //   older record has time to read the tombstone too.
-// - A marker is treated like a tombstone, starting with the pass that leaves no batch of its
-//   transaction.
+// - A marker is treated like a tombstone once a pass has removed all batches of its transaction.
 // - A producer that the log remembers keeps its last marker and its last five batches, which may be
 //   empty. A replica that copies the log must reach the same producer state.
 // - The last batch below the last stable offset always keeps its last record. Many clients advance
@@ -54,7 +53,8 @@ class RecordFilter {
   /// the log's last stable offset.
   RecordFilter(const RecordFilterConfig& config, const replication::ProducerStates& producers);
 
-  /// Returns: whether to go on; false if the map is full. Errors: as RecordIterator.
+  /// Adds the batch's keys to the map. Returns false if the map is full.
+  /// Errors: as RecordIterator.
   Result<bool> note(const BatchView& batch);
   /// Returns the offset below which keys are mapped, which is the next pass's clean end. It may lie
   /// inside a batch.

@@ -33,10 +33,13 @@ struct Contents {
   std::int32_t count = 0;
 };
 
+/// Builds a batch from a copy of `header` and the encoded records in `stored`, with a new length
+/// and checksum.
 BatchView assemble(Bytes header, const Contents& contents, Bytes stored) {
   Buffer buffer(batch_header_bytes + stored.size());
   std::uint8_t* const at = buffer.data();
   std::copy(stored.begin(), stored.end(), std::copy_n(header.data(), batch_header_bytes, at));
+
   store_be(at + length_at, static_cast<std::int32_t>(buffer.size() - protocol::batch_prefix_bytes));
   store_be(at + attributes_at, static_cast<std::uint16_t>(contents.attributes));
   store_be(at + base_timestamp_at, contents.base_timestamp);
@@ -46,7 +49,8 @@ BatchView assemble(Bytes header, const Contents& contents, Bytes stored) {
   return BatchView::parse(std::move(buffer).freeze()).value();
 }
 
-unsigned marked(unsigned attributes, bool has_horizon, bool purged) {
+/// Sets or clears the delete horizon flag. The purged flag can be set, but is never cleared.
+unsigned with_compaction_flags(unsigned attributes, bool has_horizon, bool purged) {
   return (attributes & ~protocol::delete_horizon_bit) |
          (has_horizon ? protocol::delete_horizon_bit : 0) | (purged ? protocol::purged_bit : 0);
 }
@@ -56,6 +60,7 @@ void write_record(codec::Encoder& out, const protocol::RawRecord& record) {
     std::array<std::uint8_t, codec::varint_bytes_max> scratch;
     out.bytes(Bytes(scratch.data(), codec::write_varint(scratch.data(), value)));
   };
+
   const Bytes key = record.key.value_or(Bytes());
   const Bytes value = record.value.value_or(Bytes());
   const std::int64_t key_length = record.key ? std::ssize(key) : -1;
@@ -92,7 +97,7 @@ BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_
   header[magic_at] = 2;
   store_be(header.data() + last_offset_delta_at,
            static_cast<std::int32_t>(next_offset - base_offset - 1));
-  return assemble(header, {.attributes = marked(0, false, purged)}, {});
+  return assemble(header, {.attributes = with_compaction_flags(0, false, purged)}, {});
 }
 
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end) {
@@ -107,8 +112,8 @@ std::optional<BatchView> joined(const BatchView& first, const BatchView& second)
   if (!is_filler(first) || !is_filler(second)) return std::nullopt;
   // Followers learn from the batches where a leader epoch begins.
   if (first.partition_leader_epoch() != second.partition_leader_epoch()) return std::nullopt;
-  // The purged flag must not spread to later offsets, because a follower that lacks only those
-  // offsets has missed nothing.
+  // The purged flag must not spread to later offsets. A follower that lacks only those offsets has
+  // not missed a purged record.
   if (first.is_purged() && !second.is_purged()) return std::nullopt;
   if (second.next_offset() - first.base_offset() > INT32_MAX) return std::nullopt;
   return filler(first.base_offset(), second.next_offset(), first.partition_leader_epoch(),
@@ -118,16 +123,18 @@ std::optional<BatchView> joined(const BatchView& first, const BatchView& second)
 // The maximum timestamp is kept, because with LogAppendTime it is part of the response to a
 // duplicate batch.
 BatchView emptied(const BatchView& batch, bool purged) {
-  const unsigned attributes = marked(batch.attributes() & ~codec_bits, false, purged);
+  const unsigned attributes =
+      with_compaction_flags(batch.attributes() & ~codec_bits, false, purged);
   return assemble(batch.bytes(), {.attributes = attributes, .max_timestamp = batch.max_timestamp()},
                   {});
 }
 
 Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records,
                           const Thinning& thinning, Pause pause) {
-  Contents contents{.attributes = marked(batch.attributes(), thinning.delete_horizon_ms.has_value(),
-                                         thinning.purged),
-                    .max_timestamp = INT64_MIN};
+  Contents contents{
+      .attributes = with_compaction_flags(batch.attributes(),
+                                          thinning.delete_horizon_ms.has_value(), thinning.purged),
+      .max_timestamp = INT64_MIN};
   codec::Encoder out(batch.size());
   out.set_pause(pause);
 
@@ -136,10 +143,12 @@ Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator recor
     TRY(records.next(record));
     out.end_element();
     if (!keep) continue;
+
     const std::int64_t timestamp = records.timestamp_of(record);
     if (contents.count++ == 0)
       contents.base_timestamp = thinning.delete_horizon_ms.value_or(timestamp);
     contents.max_timestamp = std::max(contents.max_timestamp, timestamp);
+    // The subtraction is unsigned, so that extreme timestamps wrap around instead of overflowing.
     record.timestamp_delta =
         static_cast<std::int64_t>(static_cast<std::uint64_t>(timestamp) -
                                   static_cast<std::uint64_t>(contents.base_timestamp));

@@ -28,8 +28,8 @@ std::optional<std::int64_t> delete_horizon_of(const BatchView& batch);
 /// Requires: 0 < next_offset - base_offset <= INT32_MAX.
 BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch,
                  bool purged);
-/// Returns the part of a filler from `begin` to `end`. Other batches, and fillers without such a
-/// part, are returned unchanged.
+/// Trims a filler to the offsets from `begin` to `end`. Returns the batch unchanged if it is not a
+/// filler or does not overlap that range.
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end);
 /// Returns one filler that covers both batches, if they are fillers that may be merged. Requires:
 /// `second` follows `first`.

@@ -14,8 +14,8 @@ namespace {
 
 using BrokerKey = ConfigKey<BrokerConfig>;
 
-// The limit is about thirty years, because times are counted in nanoseconds and some are
-// multiplied.
+// Durations are limited to about thirty years to avoid overflow: they are converted to nanoseconds,
+// and some are multiplied.
 constexpr std::int64_t ms_max = 1'000'000'000'000;
 // This limit leaves room to add up several memory sizes.
 constexpr std::int64_t memory_bytes_max = std::int64_t{1} << 50;
@@ -405,6 +405,7 @@ constexpr std::array topic_defaults{
     TopicDefaultKey{"log.roll.jitter.hours", "segment.jitter.ms", 3'600'000},
 };
 
+/// Sets a topic default through its broker key, and converts the value to the topic key's unit.
 Result<> set_topic_default(BrokerConfig& config, const TopicDefaultKey& alias,
                            std::string_view value) {
   if (alias.scale == 1) {
@@ -415,6 +416,7 @@ Result<> set_topic_default(BrokerConfig& config, const TopicDefaultKey& alias,
                                                set.error().detail.substr(alias.topic_key.size()));
     return {};
   }
+
   const std::int64_t units =
       TRY(config_detail::parse_integer(alias.broker_key, value, -1, INT64_MAX / alias.scale));
   return topic_config_table().set(config.topic_defaults, alias.topic_key,
@@ -457,13 +459,13 @@ Result<> BrokerConfig::validate() const {
                  "message.max.bytes is larger than socket.request.max.bytes");
   }
 
-  // Snapshots are sent in pieces, and records in groups. The extra space is for a record that
+  // Controllers send snapshots in pieces and records in groups. The extra MiB is for a record that
   // exceeds the intended size of a group.
-  const std::int64_t quorum_needs = controller_quorum_fetch_max_bytes + (1 << 20);
-  if (!is_alone() && socket_request_max_bytes < quorum_needs) {
+  const std::int64_t quorum_request_bytes = controller_quorum_fetch_max_bytes + (1 << 20);
+  if (!is_alone() && socket_request_max_bytes < quorum_request_bytes) {
     return Error(Errc::invalid_argument,
                  "socket.request.max.bytes: the controllers of a cluster send each other up to " +
-                     std::to_string(quorum_needs) + " bytes at once");
+                     std::to_string(quorum_request_bytes) + " bytes at once");
   }
 
   if (queued_max_request_bytes < socket_request_max_bytes) {
@@ -503,11 +505,13 @@ Result<Endpoint> BrokerConfig::controller_listen_endpoint() const {
 Result<std::map<std::int32_t, Endpoint>> BrokerConfig::bootstrap_servers() const {
   std::map<std::int32_t, Endpoint> servers;
   if (is_alone()) return servers;
+
   std::string_view rest = controller_quorum_bootstrap_servers;
   while (!rest.empty()) {
     const std::size_t comma = std::min(rest.find(','), rest.size());
     const std::string_view one = rest.substr(0, comma);
     rest.remove_prefix(std::min(comma + 1, rest.size()));
+
     const std::size_t at = std::min(one.find('@'), one.size());
     const Result<std::int64_t> id =
         config_detail::parse_integer("node id", one.substr(0, at), 0, INT32_MAX);
@@ -527,11 +531,13 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
     if (alias.broker_key == key) return set_topic_default(config, alias, value);
   }
   if (broker_table.find(key) != nullptr) return broker_table.set(config, key, value);
+
   const std::vector<std::string_view> foreign = other_kafka_keys();
   if (std::ranges::find(foreign, key) != foreign.end()) {
     return Error(Errc::invalid_argument,
                  std::string(key) + " is a setting of Kafka that has no effect here");
   }
+
   std::vector<std::string_view> known = broker_table.names();
   for (const TopicDefaultKey& alias : topic_defaults) known.push_back(alias.broker_key);
   known.insert(known.end(), foreign.begin(), foreign.end());
@@ -541,6 +547,7 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
 Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value) {
   TRY(refuse_protection(key, value));
   if (find_security_key(key) != nullptr) return set_security_entry(config.security, key, value);
+
   const std::string_view name = usual_key(key);
   const std::optional<bool> effect = broker_key_has_effect(name);
   const bool is_foreign = !effect.has_value() &&

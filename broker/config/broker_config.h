@@ -1,5 +1,5 @@
-// The settings of a broker, under the names of Kafka's server.properties. Topic defaults are the
-// topic keys with Kafka's "log." names; they fill `topic_defaults`.
+// The settings of a broker, under the names of Kafka's server.properties. Broker keys such as
+// "log.retention.ms" set the defaults of topic settings, which are kept in `topic_defaults`.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ struct OwnFeatures {
   bool eligible_leaders = true;  // Enables KIP-966, which Kafka has had since 4.1.
   /// If no replica is known to have all records, the replica with the longest log leads.
   bool compares_logs = true;
-  /// a coordinator confirms that it still leads before it returns stable offsets
+  /// A coordinator confirms that it is still the leader before it returns stable offsets.
   bool confirms_offsets = true;
   /// Internal topics are synced regardless of log.flush.interval.messages.
   bool syncs_internal_topics = true;
@@ -43,23 +43,25 @@ struct OwnFeatures {
 struct BrokerConfig {
   std::int32_t node_id = 1;
   std::string process_roles = "broker,controller";
-  /// empty: taken from the data directory, or generated at random for a single-node cluster
+  /// If empty, the id is read from the data directory, or generated at random for a single-node
+  /// cluster.
   std::string cluster_id;
   /// The format is HOST:PORT. A controller in a cluster needs this setting.
   std::string controller_listeners;
   /// A list of ID@HOST:PORT. An empty list means a single-node cluster.
   std::string controller_quorum_bootstrap_servers;
   std::string listeners = "localhost:9092";  // [NAME://]HOST:PORT,...
-  /// the addresses for clients; by default the listeners' addresses
+  /// The addresses that clients connect to. They default to the listeners' addresses.
   std::string advertised_listeners;
   std::string controller_listener_names;
   std::string inter_broker_listener_name;
   std::string listener_security_protocol_map;
   std::string metrics_listener;  // The format is HOST:PORT. An empty value disables the listener.
-  /// Has no key: the program decides whether the trace gets the events of broker/monitor.
+  /// Whether the events of broker/monitor are traced. The program sets this; it has no
+  /// configuration key.
   bool reports_changes = false;
   std::string security_inter_broker_protocol;
-  /// TLS and SASL; security_settings_of() returns the settings of one listener
+  /// The TLS and SASL settings. security_settings_of() selects the settings of one listener.
   SecurityEntries security;
   std::int32_t max_login_cpu_percent = 25;
   std::string log_dirs;  // A comma-separated list of paths. See data_directories.h.
@@ -88,10 +90,12 @@ struct BrokerConfig {
   bool allow_everyone_if_no_acl_found = false;
   std::int32_t max_log_lines_per_second = 100;
   std::int64_t log_cache_bytes = 256 * 1024 * 1024;
-  /// has no key: this limit applies even if max.connections is raised later
+  /// The file descriptors available for connections. This limit has no configuration key, and
+  /// applies even if max.connections is raised later.
   std::int32_t connection_descriptors = INT32_MAX;
   std::int32_t spare_descriptors = 256;  // This setting has no key. See fit_to_descriptors().
-  /// Has no key: the program generates it, because the seam's random numbers are not secret.
+  /// The program generates this secret, because the seam's random numbers are not secret. It has no
+  /// configuration key.
   Uuid producer_id_secret = Uuid::of(1, 1);
   std::int64_t connections_max_idle_ms = 600'000;
   std::int32_t socket_request_max_bytes = 100 * 1024 * 1024;
@@ -147,7 +151,8 @@ struct BrokerConfig {
   bool transaction_partition_verification_enable = true;
   TopicConfig topic_defaults;
   OwnFeatures own;
-  /// Not a setting, so that no client can ask for it. The program reads the key from its file.
+  /// The program reads the cluster key from its file. The key is not a setting, so no client can
+  /// request it.
   std::optional<ClusterKey> cluster_key;
   bool log_cleaner_enable = true;
   std::int64_t log_cleaner_backoff_ms = 15'000;
@@ -156,7 +161,8 @@ struct BrokerConfig {
   std::int32_t log_cleaner_io_buffer_size = 524'288;
   std::string log_cleaner_io_max_bytes_per_second = "Infinity";
   std::int32_t log_cleaner_threads = 1;
-  /// Has no key: the machine's name, which is advertised for a listener without a host.
+  /// The machine's name, which is advertised for a listener without a host. It has no configuration
+  /// key.
   std::string host_name = "localhost";
   std::set<std::string> keys_without_effect;  // set_property() collects these keys.
   // These settings have no effect. They are only checked and stored, because Kafka's administrators

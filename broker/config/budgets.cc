@@ -40,21 +40,23 @@ std::int64_t unwritten_bytes_max(const BrokerConfig& config) {
 }
 
 MemoryBudget memory_budget(const BrokerConfig& config) {
-  // This covers one check and one search, each with its codec's window.
+  // One batch check and one search may decompress at the same time, each with its own codec window.
   constexpr std::int64_t decompression = 2 * (128 * mebibyte);
   constexpr std::int64_t program_and_metadata = 128 * mebibyte;
   // A connection has two stacks and its own share of each pool.
   constexpr std::int64_t connection = 128 * kibibyte;
   constexpr std::int64_t partition = 48 * kibibyte;
+
   // A compaction pass may hold both a decompressed batch and the records that it keeps.
   const std::int64_t cleaner =
       config.log_cleaner_dedupe_buffer_size + config.log_cleaner_threads * (192 * mebibyte);
   const std::int64_t nodes =
       config.is_alone() ? 0 : sum_of(node_pool_sizes) + follower_sessions_bytes_max(config);
-  // This is their size at the limit that LogCommons sets.
+  // The memory that aborted transactions take at the limit that `LogCommons` sets.
   constexpr std::int64_t aborted_transactions = 112 * mebibyte;
   const std::int64_t coordinators =
       config.group_coordinator_max_bytes + config.transaction_coordinator_max_bytes;
+
   return {.traffic = sum_of(client_pool_sizes(config)) + nodes + unwritten_bytes_max(config) +
                      config.log_cache_bytes + decompression + cleaner +
                      consumer_sessions_bytes_max(config),
@@ -67,12 +69,15 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
 
 void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors) {
   // These descriptors are for the reactor, the listeners and the quorum's files.
-  constexpr std::int64_t of_the_process = 32;
+  constexpr std::int64_t for_the_process = 32;
   lower(config.spare_descriptors, descriptors / 32);
   // These descriptors are for the metrics listener and its connections.
   const std::int64_t for_monitoring = config.metrics_listener.empty() ? 0 : 18;
   const std::int64_t shared =
-      descriptors - of_the_process - for_monitoring - 4 * std::int64_t{config.spare_descriptors};
+      descriptors - for_the_process - for_monitoring - 4 * std::int64_t{config.spare_descriptors};
+
+  // Connections may use three fifths of the shared descriptors, or more if the partitions need
+  // fewer.
   const std::int64_t for_connections =
       std::max(shared * 3 / 5, shared - config.max_partitions_per_broker);
   if (for_connections < config.max_connections) {

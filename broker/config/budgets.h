@@ -38,9 +38,11 @@ struct MemoryBudget {
 MemoryBudget memory_budget(const BrokerConfig& config);
 
 /// Lowers the limits on connections and partitions so that the process needs at most `descriptors`
-/// descriptors. Reserves four times `spare_descriptors`: for connections on probation, for old
-/// segments that are being read, for segments that wait for their last sync, and for other nodes
-/// and briefly opened files.
+/// file descriptors. Reserves `spare_descriptors` for each of four uses:
+/// - connections on probation;
+/// - old segments that are being read;
+/// - segments that wait for their last sync;
+/// - connections to other nodes, and briefly opened files.
 void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors);
 
 }  // namespace faultline

@@ -14,22 +14,23 @@ std::string_view broker_key_of(std::string_view topic_key) {
   return topic_key;
 }
 
-/// Returns the value that the metadata have for `broker` under any key that sets this default.
-/// `broker` is a broker id, or "" for all brokers.
+/// Returns the default for topic setting `key` that the cluster metadata sets for `broker`, under
+/// any of its broker keys. `broker` is a broker id, or "" for all brokers.
 std::optional<Value> ConfigSources::dynamic(const ConfigKey<TopicConfig>& key,
                                             const std::string& broker, ConfigSource source) const {
-  BrokerConfig set_there;
+  BrokerConfig from_metadata;
   bool is_set = false;
   for (const auto& [name, value] : image_.config(ConfigScope::broker, broker)) {
-    const auto sets_it = [&](const TopicDefaultKey& alias) {
+    const auto is_alias_of_key = [&](const TopicDefaultKey& alias) {
       return alias.broker_key == name && alias.topic_key == key.name;
     };
-    if (std::ranges::any_of(topic_default_keys(), sets_it))
-      is_set |= set_broker_config(set_there, name, value).has_value();
+    if (std::ranges::any_of(topic_default_keys(), is_alias_of_key))
+      is_set |= set_broker_config(from_metadata, name, value).has_value();
   }
+
   if (!is_set) return std::nullopt;
   return Value{std::string(broker_key_of(key.name)),
-               topic_config_table().get(set_there.topic_defaults, key), source};
+               topic_config_table().get(from_metadata.topic_defaults, key), source};
 }
 
 std::optional<Value> ConfigSources::of_all_brokers(const ConfigKey<TopicConfig>& key) const {
@@ -54,6 +55,7 @@ std::vector<Value> ConfigSources::of_default(const ConfigKey<TopicConfig>& key) 
   if (auto own = dynamic(key, std::to_string(config_.node_id), ConfigSource::this_broker))
     values.push_back(*std::move(own));
   if (auto all = of_all_brokers(key)) values.push_back(*std::move(all));
+
   const std::string started_with = topic_config_table().get(config_.topic_defaults, key);
   const std::string built_in = topic_config_table().get(TopicConfig{}, key);
   if (started_with != built_in)

@@ -13,7 +13,8 @@
 
 namespace faultline {
 
-/// Numbers of the protocol (org.apache.kafka.clients.admin.ConfigEntry.ConfigSource).
+/// The values are those of the Kafka protocol
+/// (org.apache.kafka.clients.admin.ConfigEntry.ConfigSource).
 enum class ConfigSource : std::int8_t {
   topic = 1,
   this_broker = 2,  // The metadata set the value for this broker.
@@ -58,8 +59,8 @@ class ConfigSources {
   const metadata::ClusterImage& image_;
 };
 
-/// The broker key that sets the default of a topic key in the same unit; the topic key if there is
-/// none.
+/// Returns the broker key that sets the default of `topic_key` in the same unit. Returns
+/// `topic_key` itself if there is no such key.
 std::string_view broker_key_of(std::string_view topic_key);
 
 }  // namespace faultline

@@ -27,6 +27,7 @@ Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, 
   constexpr std::size_t digits_max = 40;
   if (text.size() > digits_max)
     return bad_value(key, std::string(text.substr(0, digits_max)) + "...", "a shorter integer");
+
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (text.empty() || error != std::errc{} || end != text.data() + text.size())

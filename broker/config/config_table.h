@@ -18,7 +18,8 @@ namespace faultline {
 /// A key and its value, as written in a properties file or sent by a client.
 using ConfigEntry = std::pair<std::string, std::string>;
 
-/// Numbers of the protocol (org.apache.kafka.clients.admin.ConfigEntry.ConfigType).
+/// The values are those of the Kafka protocol
+/// (org.apache.kafka.clients.admin.ConfigEntry.ConfigType).
 enum class ConfigType : std::int8_t {
   boolean = 1,
   string = 2,
@@ -109,6 +110,7 @@ class ConfigTable {
     const Key* key = find(name);
     if (key == nullptr) return config_detail::unknown_key(name, names());
     if (key->form != nullptr) TRY(config_detail::check_form(name, value, *key->form));
+
     if (auto* flag = std::get_if<bool Config::*>(&key->member)) {
       config.** flag = TRY(config_detail::parse_bool(name, value));
     } else if (auto* narrow = std::get_if<std::int32_t Config::*>(&key->member)) {

@@ -12,7 +12,8 @@ namespace faultline {
 /// else the first of log.dirs.
 std::vector<std::string> data_directories(const BrokerConfig& config);
 
-/// False if metadata.log.dir is not among log.dirs.
+/// Returns whether the first directory also holds partition logs. It does not if both settings are
+/// given and metadata.log.dir is not among log.dirs.
 bool first_directory_takes_logs(const BrokerConfig& config);
 
 }  // namespace faultline

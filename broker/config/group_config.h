@@ -1,5 +1,5 @@
-// The settings that one group can have for itself (resource type GROUP). The broker's setting
-// "group.NAME" is the default of NAME.
+// The settings that can be overridden for a single group (resource type GROUP). The default of the
+// group setting NAME is the broker setting "group.NAME".
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,8 @@ const ConfigTable<GroupConfig>& group_config_table();
 Result<GroupConfig> group_config_of(const BrokerConfig& broker,
                                     const metadata::ConfigValues& overrides);
 
-/// Returns only the broker's defaults if the group's own settings conflict with them.
+/// Returns the broker's defaults with the group's overrides applied. If the result would be
+/// invalid, the overrides are ignored.
 GroupConfig effective_group_config(const BrokerConfig& broker, const metadata::ClusterImage& image,
                                    std::string_view group_id);
 

@@ -13,11 +13,13 @@ protocol::CreateTopicsRequest::Topic internal_topic(const BrokerConfig& config,
                                         : config.transaction_state_log_replication_factor;
   const std::int32_t segment_bytes =
       offsets ? config.offsets_topic_segment_bytes : config.transaction_state_log_segment_bytes;
+
   protocol::CreateTopicsRequest::Topic topic;
   topic.name = name;
   topic.num_partitions =
       offsets ? config.offsets_topic_num_partitions : config.transaction_state_log_num_partitions;
   topic.replication_factor = static_cast<std::int16_t>(config.is_alone() ? 1 : replicas);
+
   topic.configs = {{"cleanup.policy", "compact"},
                    {"compression.type", "producer"},
                    {"segment.bytes", std::to_string(segment_bytes)},

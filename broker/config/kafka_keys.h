@@ -1,6 +1,6 @@
-// The keys of Kafka's server.properties that are not in this broker's table. A file that was
-// written for Kafka should start a broker, and a misspelt key should not: only the full list of
-// names tells the two apart.
+// The keys of Kafka's server.properties that this broker does not use. The broker should accept a
+// file that was written for Kafka, but reject a misspelt key. To distinguish the two cases, it
+// needs the full list of Kafka's keys.
 #pragma once
 
 #include <string_view>
@@ -17,16 +17,16 @@ std::vector<std::string_view> other_kafka_keys();
 /// broker.
 bool is_static_kafka_key(std::string_view key);
 
-/// Returns whether the value of `key` is hidden from clients, as in Kafka. Meant for unknown keys
-/// that a running broker has accepted.
+/// Returns whether the value of `key` must be hidden from clients, as in Kafka. Use it for keys
+/// that were set at run time but are not in this broker's table.
 bool may_be_secret(std::string_view key);
 
-/// Kafka has two keys for some settings. Returns: the key in this broker's table ("node.id" for
-/// "broker.id"), or else `key`.
+/// Resolves an alias to the key that this broker uses, such as "broker.id" to "node.id". Returns
+/// any other key unchanged.
 std::string_view usual_key(std::string_view key);
 
-/// Fails with invalid_argument if the setting asks for access control or encryption. A broker must
-/// not start without the protection that was requested.
+/// Fails with `invalid_argument` if the setting configures a policy class, which this broker does
+/// not support. A broker must not start without the protection that the operator requested.
 Result<> refuse_protection(std::string_view key, std::string_view value);
 
 }  // namespace faultline

@@ -28,6 +28,8 @@ bool is_controller_listener(const BrokerConfig& config, const ListenerConfig& li
   return std::ranges::count(list_items(names), listener.name) > 0;
 }
 
+/// Parses "[NAME://][HOST]:PORT". Without a host, the listener binds to all interfaces and
+/// advertises `host_name`.
 Result<ListenerConfig> parse_listener(std::string_view text, const std::string& host_name) {
   constexpr std::string_view separator = "://";
   std::string name(plaintext);
@@ -35,6 +37,7 @@ Result<ListenerConfig> parse_listener(std::string_view text, const std::string& 
     name = in_capitals(text.substr(0, end));
     text.remove_prefix(end + separator.size());
   }
+
   const bool has_host = text.rfind(':') != 0;
   const Endpoint bound =
       TRY(parse_endpoint(std::string(has_host ? "" : all_interfaces).append(text)));
@@ -60,6 +63,7 @@ Result<Listeners> all_listeners(const BrokerConfig& config) {
   Listeners listeners = TRY(parse_listeners("listeners", config.listeners, config.host_name));
   for (ListenerConfig& listener : listeners)
     listener.security = TRY(security_protocol_of(config, listener.name));
+
   const Listeners advertised =
       TRY(parse_listeners("advertised.listeners", config.advertised_listeners, config.host_name));
   for (const ListenerConfig& told : advertised) {
@@ -90,6 +94,7 @@ Result<Listeners> client_listeners(const BrokerConfig& config) {
                                                     " with a host name that they can reach");
   }
 
+  // Move the inter-broker listener to the front.
   const bool has_name = !config.inter_broker_listener_name.empty();
   const std::string named = in_capitals(has_name ? config.inter_broker_listener_name
                                                  : config.security_inter_broker_protocol);
@@ -134,9 +139,10 @@ Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& conf
     }
     if (pair[0] == listener) security = named;
   }
+
   if (security) return *security;
-  // An operator who has set up TLS or SASL must not get an open listener because the map lacks a
-  // name.
+  // If TLS or SASL is configured, a client listener that is missing from the map must not silently
+  // fall back to plaintext.
   if (config.security.empty() || listener == controller_listener_name(config))
     return protocol::SecurityProtocol::plaintext;
   return bad_listener("listener.security.protocol.map",
@@ -150,12 +156,15 @@ bool is_its_own_quorum(const BrokerConfig& config) {
   const std::vector<std::string_view> servers =
       list_items(config.controller_quorum_bootstrap_servers);
   if (servers.size() != 1) return false;
+
   // With a cluster id this is the first voter of a cluster that other nodes can join.
   if (servers.front().starts_with(std::to_string(config.node_id) + "@"))
     return config.cluster_id.empty();
+
   const Result<Endpoint> server = parse_endpoint(servers.front());
   if (!server) return false;
   const bool is_local = server->host == "localhost" || server->host == "127.0.0.1";
+
   const Result<ListenerConfig> own = named_controller_listener(config);
   if (!own) return is_local;
   return *server == own->advertised ||

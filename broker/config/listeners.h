@@ -22,8 +22,8 @@ struct ListenerConfig {
   bool operator==(const ListenerConfig&) const = default;
 };
 
-/// Returns all listeners except the controller's. There is at least one, and other brokers use the
-/// first. Errors: invalid_argument.
+/// Returns all listeners except the controller's. The result is never empty and begins with the
+/// inter-broker listener. Errors: invalid_argument.
 Result<std::vector<ListenerConfig>> client_listeners(const BrokerConfig& config);
 
 /// Returns the listener that is named in controller.listener.names. Errors: invalid_argument.
@@ -38,8 +38,8 @@ std::string controller_listener_name(const BrokerConfig& config);
 Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config,
                                                         const std::string& listener);
 
-/// Whether the settings describe a single node in Kafka's way: it has both roles, and the quorum's
-/// only address is its own.
+/// Returns whether the settings describe a Kafka-style single-node cluster: the node is both broker
+/// and controller, and it is the only member of the quorum.
 bool is_its_own_quorum(const BrokerConfig& config);
 
 }  // namespace faultline

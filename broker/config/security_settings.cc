@@ -131,10 +131,11 @@ Result<> set_security_entry(SecurityEntries& entries, std::string_view key,
 
 SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener,
                                       std::string_view mechanism) {
-  const std::string of_listener = std::string(listener_prefix) + in_lower_case(listener) + ".";
+  const std::string own_prefix = std::string(listener_prefix) + in_lower_case(listener) + ".";
   SecuritySettings settings;
+  // More specific prefixes come later, so that their values override the general settings.
   for (const std::string& prefix :
-       {std::string(), of_listener, of_listener + in_lower_case(mechanism) + "."}) {
+       {std::string(), own_prefix, own_prefix + in_lower_case(mechanism) + "."}) {
     for (const SecurityKey& key : security_keys) {
       const auto found = entries.find(prefix + std::string(key.name));
       if (found != entries.end())

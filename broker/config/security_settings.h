@@ -62,7 +62,8 @@ std::string_view without_listener_prefix(std::string_view key);
 /// or SASL setting.
 const ConfigKey<SecuritySettings>* find_security_key(std::string_view key);
 
-/// Requires: find_security_key(key). Errors: invalid_argument.
+/// Validates `value` and stores it under `key`. Requires: find_security_key(key). Errors:
+/// invalid_argument.
 Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std::string_view value);
 
 /// Returns the settings of a listener, or of one of its SASL mechanisms. The names are
@@ -70,11 +71,12 @@ Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std:
 SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener,
                                       std::string_view mechanism = {});
 
-/// Returns whether `key` configures a listener's key store or trust store. Such a key may be set
-/// for one running broker.
+/// Returns whether `key` configures a listener's key store or trust store. Such a key may be
+/// changed at run time for an individual broker.
 bool is_store_of_listener(std::string_view key);
 
-/// Whether the value is a password or a private key, which no client is shown.
+/// Returns whether the key's value is a password or a private key. Such values are hidden from
+/// clients.
 bool is_secret(const ConfigKey<SecuritySettings>& key);
 
 }  // namespace faultline

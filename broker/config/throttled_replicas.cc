@@ -10,6 +10,7 @@ std::optional<ThrottledReplicas> ThrottledReplicas::parse(std::string_view text)
   ThrottledReplicas replicas;
   replicas.all_ = without_blanks(text) == "*";
   if (replicas.all_) return replicas;
+
   for (const std::string_view item : list_items(text)) {
     if (item.empty()) continue;
     const std::size_t colon = item.find(':');

@@ -1,5 +1,5 @@
-// ThrottledReplicas: the replicas of a topic that a replication throttle applies to (KIP-73):
-// "PARTITION:BROKER,...", or "*".
+// ThrottledReplicas: the replicas of a topic that are subject to a replication throttle (KIP-73).
+// The text form is "PARTITION:BROKER,...", or "*" for all replicas.
 #pragma once
 
 #include <cstdint>

@@ -51,7 +51,7 @@ struct TopicConfig {
   std::int32_t segment_index_bytes = 10'485'760;
   std::int64_t segment_jitter_ms = 0;
 
-  /// Returns whether cleanup.policy lists the policy.
+  /// These return whether cleanup.policy includes "compact" or "delete", respectively.
   bool compacts() const { return cleanup_policy.find("compact") != std::string::npos; }
   bool deletes() const { return cleanup_policy.find("delete") != std::string::npos; }
 

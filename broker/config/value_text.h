@@ -1,5 +1,4 @@
-// The values of settings that are more than a word or an integer: lists with commas, and decimal
-// numbers.
+// Helpers for setting values that are comma-separated lists or decimal numbers.
 #pragma once
 
 #include <cstddef>
@@ -14,9 +13,9 @@ namespace faultline {
 /// The longest list that a client may set, as in Kafka.
 inline constexpr std::size_t list_bytes_max = 32'767;
 
-/// Normalises a client's value for storage. Kafka allows blanks around a value, a plus before a
-/// number, and capitals in "true" and "false". This function removes them, so that readers of
-/// stored values need not handle them.
+/// Normalises a client's value for storage: trims blanks, drops a plus sign before a number, and
+/// converts "true" and "false" to lower case. Kafka accepts these variants, but readers of stored
+/// values need not handle them.
 std::string plain_value(std::string_view text);
 
 /// Returns `list`, followed by the items of `more` that are not in `list`.

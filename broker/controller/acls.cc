@@ -14,6 +14,7 @@ Outcome<> Controller::create_acl(const acl::Binding& binding) {
   if (image_.acls().size() >= config_.limits.acls)
     return ApiError(ErrorCode::policy_violation,
                     fmt::format("the cluster has {} ACLs, which is max.acls", config_.limits.acls));
+
   TRY(spend(1));
   Footprint growth;
   growth.add_acl(binding);
@@ -31,11 +32,13 @@ std::vector<Outcome<std::vector<acl::Binding>>> Controller::delete_acls(
     std::vector<acl::Binding> found = image_.acls().matching(filter);
     const Outcome<> allowed = spend(found.size());
     if (allowed) return found;
-    // The matches have already been copied, so the request may not search again.
+    // Copying the matches has already exceeded the request's budget. Charge for it anyway, so that
+    // the request cannot search again.
     effort_ += found.size();
     return allowed.error();
   };
 
+  // Evaluate all filters before deleting anything, so that they all see the same ACLs.
   std::vector<Outcome<std::vector<acl::Binding>>> results;
   for (const acl::Filter& filter : filters) results.push_back(search(filter));
 

@@ -18,6 +18,8 @@ namespace faultline::controller {
 using metadata::BrokerRecord;
 using metadata::contains;
 
+/// Validates the proposed ISR and returns its broker ids. Every member must be active and still
+/// have the broker epoch that the leader reported.
 Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& request,
                                                         const PartitionRecord& partition) const {
   std::vector<BrokerId> isr;
@@ -55,6 +57,7 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
       image_.partition(request.partition.topic_id, request.partition.partition);
   if (found == nullptr) return ApiError(ErrorCode::unknown_topic_id);
   const PartitionRecord partition = *found;
+
   if (request.leader_epoch > partition.leader_epoch ||
       request.partition_epoch > partition.partition_epoch) {
     reachable(probes::controller_behind_leader);
@@ -63,6 +66,7 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
     return ApiError(ErrorCode::not_controller,
                     "the leader knows of a later epoch: this controller is not the active one");
   }
+
   if (request.leader_epoch < partition.leader_epoch)
     return ApiError(ErrorCode::fenced_leader_epoch);
   if (partition.leader != request.leader)
@@ -74,6 +78,7 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   wanted.isr = TRY(eligible_isr(request, partition));
   wanted.recovering = request.recovering;
   complete_reassignment(partition, min_insync_replicas(partition.topic_id), wanted);
+
   // Every accepted request begins a new partition epoch, even if the ISR is the same, so that a
   // late copy of the request is refused.
   PartitionRecord next = settle(partition, wanted, rules_of(partition)).value_or(partition);
@@ -93,9 +98,11 @@ Outcome<> Controller::elect_leader(const TopicIdPartition& id, Election election
                           ? partition.leader != partition.replicas.front()
                           : partition.leader == metadata::no_broker;
   if (!needed) return ApiError(ErrorCode::election_not_needed);
+
   PartitionChange wanted;
   wanted.election = election;
   change(partition, wanted);
+
   const BrokerId leader = image_.partition(id.topic_id, id.partition)->leader;
   if (election == Election::preferred && leader != partition.replicas.front()) {
     return ApiError(ErrorCode::preferred_leader_not_available);

@@ -13,15 +13,19 @@ Outcome<> Controller::alter_client_quotas(std::vector<metadata::ClientQuotaRecor
                                 "brokers are upgraded",
                                 metadata::metadata_version_of_security));
   }
+
   TRY(spend(changes.size()));
+  // Drop changes that have no effect. The value 0 means that no quota is set.
   std::erase_if(changes, [&](const metadata::ClientQuotaRecord& change) {
     const metadata::QuotaTable& quotas = image_.quotas(change.kind);
     const auto old = quotas.find(change.entity);
     return change.value == (old == quotas.end() ? 0 : old->second);
   });
+
   Footprint growth;
   for (const metadata::ClientQuotaRecord& change : changes) growth.follow(image_, change);
   TRY(footprint_.check_growth(growth, config_.limits));
+
   if (validate_only) return {};
   for (metadata::ClientQuotaRecord& change : changes) decide(std::move(change));
   return {};

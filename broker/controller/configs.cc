@@ -26,7 +26,9 @@ bool same_value(std::string_view key, const ConfigValues& a, const ConfigValues&
   return in_a->second == in_b->second;
 }
 
-Outcome<> check_position(const metadata::ClusterImage& image, ConfigScope scope,
+/// Checks that `name` identifies a resource that can have settings. An empty broker name selects
+/// the cluster-wide defaults.
+Outcome<> check_resource(const metadata::ClusterImage& image, ConfigScope scope,
                          const std::string& name) {
   if (scope == ConfigScope::topic) {
     if (image.topic(name) != nullptr) return {};
@@ -46,9 +48,9 @@ Outcome<> check_position(const metadata::ClusterImage& image, ConfigScope scope,
                   fmt::format("there is no broker '{}'", name));
 }
 
-// These settings decide which replicas are eligible. If a leader and the controller used different
-// minimum ISR sizes, the leader could commit records that no eligible replica has. KIP-966 removes
-// the per-broker settings for the same reason.
+// Refuses per-broker values for the two settings that decide which replicas may lead. If a leader
+// and the controller used different minimum ISR sizes, the leader could commit records that no
+// eligible replica has. KIP-966 removes the per-broker settings for the same reason.
 Outcome<> check_not_shared(ConfigScope scope, const std::string& name,
                            const std::vector<ConfigEdit>& edits) {
   if (scope != ConfigScope::broker || name.empty()) return {};
@@ -65,11 +67,10 @@ Outcome<> check_not_shared(ConfigScope scope, const std::string& name,
 
 }  // namespace
 
-// An operator changes the configuration files one process at a time. If each process used its own
-// file, a leader with a lower minimum ISR size than the controller would commit records that no
-// eligible replica has. So the files only provide a cluster's initial value, as in Kafka with
-// KIP-966. A cluster that an earlier version of this program created gets the record when its next
-// controller is elected.
+// Stores the cluster-wide min.insync.replicas in the metadata if it is missing, as it is in a new
+// or upgraded cluster. The configuration files provide only this initial value, as in Kafka
+// (KIP-966), because they can differ while an operator edits them. A leader with a lower minimum
+// than the controller would commit records that no eligible replica has.
 void Controller::begin_shared_settings() {
   if (image_.config(ConfigScope::broker, "").contains(minimum_key)) return;
   decide(ConfigRecord{ConfigScope::broker, "", std::string(minimum_key),
@@ -78,9 +79,10 @@ void Controller::begin_shared_settings() {
 
 Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
                                    const std::vector<ConfigEdit>& edits, bool validate_only) {
-  TRY(check_position(image_, scope, name));
+  TRY(check_resource(image_, scope, name));
   TRY(check_not_shared(scope, name, edits));
   TRY(spend(1));
+
   const ConfigValues before = image_.config(scope, name);
   ConfigValues wanted = before;
   for (const ConfigEdit& edit : edits) {
@@ -90,6 +92,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
       wanted.erase(edit.key);
     }
   }
+
   if (scope == ConfigScope::topic) TRY(keep_compacted(name, wanted));
   TRY(check_settings(scope, edits, before, wanted));
   Footprint growth;
@@ -103,6 +106,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
   }
   if (validate_only) return {};
 
+  // If the change affects elections, remember the old minimum ISR size of each affected topic.
   const bool concerns_leaders =
       !same_value(minimum_key, before, wanted) || !same_value(unclean_key, before, wanted);
   std::map<Uuid, std::int32_t> minimum_before;
@@ -112,6 +116,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
   } else if (concerns_leaders) {
     for (const auto& [id, topic] : image_.topics()) minimum_before[id] = min_insync_replicas(id);
   }
+
   for (const auto& [key, value] : wanted) {
     const auto old = before.find(key);
     if (old == before.end() || old->second != value) decide(ConfigRecord{scope, name, key, value});
@@ -119,6 +124,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
   for (const auto& [key, value] : before) {
     if (!wanted.contains(key)) decide(ConfigRecord{scope, name, key, std::nullopt});
   }
+
   for (const auto& [id, minimum] : minimum_before) follow_settings(id, minimum);
   return {};
 }
@@ -141,8 +147,8 @@ void Controller::follow_settings(const Uuid& topic, std::int32_t minimum_before)
   }
 }
 
-// This runs before the first registration, so that every broker that serves clients knows the
-// secret.
+// Stores the cluster's secret for producer ids if it has none yet. This runs before the first
+// registration, so every broker knows the secret before it serves clients.
 void Controller::begin_producer_ids() {
   if (!image_.producer_ids().secret.is_zero() || config_.producer_id_secret.is_zero()) return;
   decide(metadata::ProducerIdsRecord{image_.next_producer_id(), config_.producer_id_secret,

@@ -17,7 +17,8 @@ using metadata::ConfigValues;
 
 namespace {
 
-// Values were checked when they were set.
+// Returns the integer value of `key`, or `otherwise` if it is not set. Parse errors are ignored,
+// because values are validated when they are set.
 std::int64_t number_in(const ConfigValues& values, std::string_view key, std::int64_t otherwise) {
   const auto found = values.find(key);
   if (found == values.end()) return otherwise;
@@ -31,22 +32,24 @@ std::int64_t number_in(const ConfigValues& values, std::string_view key, std::in
 Controller::Controller(ControllerConfig config, RandomStream random)
     : config_(std::move(config)), random_(random), sessions_(config_.session_timeout) {}
 
-// If the previous controller's process has died, the session of that process's broker is timed from
-// the last contact. So the broker's partitions need not wait for a whole session timeout after the
-// election. The broker always gets at least half a timeout, because after a long election it may
-// still be looking for the new controller.
+// The previous controller's process may have died, together with the broker that it hosted. That
+// broker's session is therefore timed from the last contact, so that its partitions fail over
+// sooner. The broker still gets at least half a timeout, because after a long election it may not
+// have found the new controller yet.
 void Controller::lead(Time now, ClusterImage committed, std::optional<LastController> last) {
   resign();
   leading_ = true;
   noticed_ = now;
   image_ = std::move(committed);
   footprint_ = Footprint::of(image_);
+
   for (const auto& [id, broker] : image_.brokers()) {
     if (broker.fenced) continue;
     const bool was_controller = config_.fast_failover && last && last->node == id;
     sessions_.touch(
         id, was_controller ? std::max(last->heard, now - config_.session_timeout / 2) : now, 0);
   }
+
   if (image_.features().empty()) begin_features();
   begin_shared_settings();
   begin_producer_ids();
@@ -101,12 +104,14 @@ ElectionRules Controller::rules_of(const PartitionRecord& partition) const {
   };
   const bool of_all =
       flag_in(image_.config(ConfigScope::broker, ""), config_.default_unclean_election);
+
   ElectionRules rules{image_};
   rules.min_insync_replicas = min_insync_replicas(partition.topic_id);
   rules.unclean_allowed =
       flag_in(image_.config(ConfigScope::topic, image_.topic(partition.topic_id)->name), of_all);
   rules.eligible_leaders = config_.eligible_leaders;
   rules.compares_logs = config_.compares_logs;
+
   const TopicIdPartition id{partition.topic_id, partition.partition};
   rules.longest_log = longest_log(id, partition.replicas);
   std::vector<BrokerId> established = partition.replicas;
@@ -132,12 +137,14 @@ void Controller::change(const PartitionRecord& partition, const PartitionChange&
     complete_reassignment(*next, min_insync_replicas(next->topic_id), finish);
     if (finish.replicas) next = settle(*next, finish, rules_of(*next)).value_or(*next);
   }
+
   // Reported log ends become invalid once the partition has a leader. They are also discarded when
   // a log comparison becomes necessary, because a replica that reported earlier may still have been
   // following a leader.
   const bool logs_decide = needs_log_ends(*next) && !needs_log_ends(partition);
   if (next->leader != metadata::no_broker || logs_decide)
     log_ends_.erase({next->topic_id, next->partition});
+
   // A removed replica's log is deleted. If the replica is added again, it has a different log.
   if (const auto ends = log_ends_.find({next->topic_id, next->partition}); ends != log_ends_.end())
     std::erase_if(ends->second,

@@ -2,10 +2,10 @@
 // state machine on the quorum's log. Its inputs are requests and the time, and its outputs are
 // records.
 //
-// The leader of the quorum is the active controller. It checks each request against the image of
-// all earlier decisions, committed or not, so that it can keep deciding while commits are in
-// progress. A new decision is part of that image at once, and is queued for take_records(). The
-// driver has three duties:
+// The leader of the quorum is the active controller. It checks each request against a metadata
+// image that includes all earlier decisions, committed or not, so it need not wait for commits. A
+// new decision is applied to that image at once, and is queued for take_records(). The calling code
+// (the driver) has three duties:
 //
 // 1. It calls one of the functions below and then take_records(). It proposes the records as *one*
 // entry of the quorum's log before any other call to the controller, without suspending.
@@ -62,8 +62,8 @@ struct ControllerConfig {
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
   /// The initial users of a new cluster (KIP-900).
   std::vector<metadata::ScramRecord> first_users;
-  /// Checks that the values are legal together. They are the resource's complete settings after the
-  /// change. Errors: INVALID_CONFIG.
+  /// Validates a resource's complete settings as they would be after a change. Errors:
+  /// INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, const metadata::ConfigValues&)> check_config;
   /// Checks that a setting exists. Used when a setting is reset to its default, since its name may
   /// be misspelt. Errors: INVALID_CONFIG.
@@ -78,9 +78,9 @@ class Controller {
   // --- role ---
 
   /// Becomes the active controller, starting from the committed image. Every unfenced broker gets a
-  /// full session, except the broker in the last controller's process: its session counts from when
-  /// that controller was last heard. In a new cluster this also makes the first decisions, on the
-  /// features and on the min.insync.replicas of all brokers.
+  /// full session. The exception is the broker in the previous controller's process, whose session
+  /// counts from the last contact with that controller. In a new cluster this also sets the feature
+  /// levels and the cluster-wide min.insync.replicas.
   void lead(Time now, ClusterImage committed, std::optional<LastController> last = std::nullopt);
   void resign();
   bool leading() const { return leading_; }
@@ -95,18 +95,18 @@ class Controller {
 
   // --- brokers (registration.cc, liveness.cc) ---
 
-  /// Errors: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION (of a feature that
-  /// the cluster has on),
-  ///         DUPLICATE_BROKER_REGISTRATION (another process is alive as this broker).
+  /// Errors: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION (the broker does
+  /// not support an enabled feature), DUPLICATE_BROKER_REGISTRATION (another live process has this
+  /// broker id).
   Outcome<BrokerEpoch> register_broker(Time now, const Registration& request);
-  /// Errors: BROKER_ID_NOT_REGISTERED; INVALID_REQUEST (it is not fenced).
+  /// Errors: BROKER_ID_NOT_REGISTERED; INVALID_REQUEST (the broker is not fenced).
   Outcome<> unregister_broker(BrokerId broker);
   /// Errors: STALE_BROKER_EPOCH.
   Outcome<HeartbeatResult> heartbeat(Time now, const Heartbeat& request);
   /// Errors: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID.
   Outcome<> report_log_end(const LogEndReport& report);
-  /// The process with this broker epoch has ended, so its session ends now. Does nothing if the
-  /// broker has registered again.
+  /// Ends the broker's session at once, because its process has exited. Does nothing if the broker
+  /// has registered again since `epoch`.
   void departed(BrokerId broker, BrokerEpoch epoch);
   /// Fences brokers whose session has ended, and gives preferred leaders their partitions back.
   /// Call it at next_deadline(). If the call comes much later, this process has been paused, and
@@ -117,8 +117,7 @@ class Controller {
   // --- topics (topics.cc, configs.cc) ---
 
   /// Errors: INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS, INVALID_PARTITIONS,
-  /// INVALID_REPLICATION_FACTOR,
-  ///         INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG.
+  /// INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG.
   Outcome<CreatedTopic> create_topic(const NewTopic& topic, bool validate_only);
   /// Errors: UNKNOWN_TOPIC_ID.
   Outcome<> delete_topic(const Uuid& topic);
@@ -128,8 +127,8 @@ class Controller {
   Outcome<> create_partitions(std::string_view topic, std::int32_t count,
                               const std::vector<std::vector<BrokerId>>& assignment,
                               bool validate_only);
-  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, INVALID_CONFIG (also if a
-  /// setting that must be set for all brokers would be unset there, or set for a single broker).
+  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, INVALID_CONFIG (also for
+  /// removing a required cluster-wide setting, or overriding it for a single broker).
   Outcome<> alter_config(metadata::ConfigScope scope, const std::string& name,
                          const std::vector<ConfigEdit>& edits, bool validate_only);
 
@@ -146,7 +145,7 @@ class Controller {
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE,
   /// ELIGIBLE_LEADERS_NOT_AVAILABLE.
   Outcome<> elect_leader(const TopicIdPartition& partition, Election election);
-  /// Moves the partition to `replicas`. If `replicas` is absent, cancels the move in progress.
+  /// Reassigns the partition to `replicas`, or cancels its reassignment if `replicas` is absent.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, NO_REASSIGNMENT_IN_PROGRESS.
   Outcome<> reassign(const TopicIdPartition& partition,
                      const std::optional<std::vector<BrokerId>>& replicas);
@@ -155,9 +154,8 @@ class Controller {
 
   /// Applies all changes to one user's credentials, or none.
   /// Errors: UNSUPPORTED_VERSION (an older broker is registered), UNACCEPTABLE_CREDENTIAL,
-  /// UNSUPPORTED_SASL_MECHANISM,
-  ///         DUPLICATE_RESOURCE (two changes of one credential), RESOURCE_NOT_FOUND (of a
-  ///         deletion), POLICY_VIOLATION.
+  /// UNSUPPORTED_SASL_MECHANISM, DUPLICATE_RESOURCE (a credential is changed twice),
+  /// RESOURCE_NOT_FOUND (the credential to delete does not exist), POLICY_VIOLATION.
   Outcome<> alter_user(const std::vector<CredentialChange>& changes);
 
   // --- ACLs (acls.cc) ---
@@ -175,8 +173,8 @@ class Controller {
   /// Errors: STALE_BROKER_EPOCH.
   Outcome<ProducerIdBlock> allocate_producer_ids(BrokerId broker, BrokerEpoch epoch);
   /// Applies all updates or none.
-  /// Errors: INVALID_UPDATE_VERSION (unknown, not known to every broker, or the wrong direction);
-  /// INVALID_REQUEST (a feature is named twice).
+  /// Errors: INVALID_UPDATE_VERSION (a feature is unknown, a broker does not support it, or its
+  /// level would change in the wrong direction); INVALID_REQUEST (a feature is listed twice).
   Outcome<> update_features(const std::vector<FeatureUpdate>& updates, bool validate_only);
 
   // --- client quotas (client_quotas.cc) ---
@@ -187,6 +185,7 @@ class Controller {
                                 bool validate_only);
 
  private:
+  /// Applies `record` to the image and queues it for take_records().
   void decide(metadata::Record record);
   ElectionRules rules_of(const PartitionRecord& partition) const;
   std::int64_t flush_messages(const Uuid& topic, BrokerId broker) const;
@@ -216,7 +215,8 @@ class Controller {
   /// Charges `effort` to the current request. Call it before doing the work. Errors:
   /// POLICY_VIOLATION.
   Outcome<> spend(std::size_t effort);
-  /// Applying `edits` to `before` gives `wanted`. Errors: INVALID_CONFIG.
+  /// Validates `wanted`, which is the result of applying `edits` to `before`. Errors:
+  /// INVALID_CONFIG.
   Outcome<> check_settings(metadata::ConfigScope scope, const std::vector<ConfigEdit>& edits,
                            const metadata::ConfigValues& before,
                            const metadata::ConfigValues& wanted);

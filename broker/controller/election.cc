@@ -26,6 +26,7 @@ std::vector<BrokerId> united(std::vector<BrokerId> ids, const std::vector<Broker
   return ids;
 }
 
+/// Computes a partition's next record by the rules in election.h.
 class Settlement {
  public:
   Settlement(const PartitionRecord& before, const PartitionChange& change,
@@ -37,10 +38,12 @@ class Settlement {
     if (change_.adding.has_value()) next_.adding = *change_.adding;
     if (change_.removing.has_value()) next_.removing = *change_.removing;
     if (change_.recovering.has_value()) next_.recovering = *change_.recovering;
+
     shrink_isr();
     find_eligible();
     elect();
     number();
+
     if (next_ == before_) return std::nullopt;
     next_.partition_epoch = before_.partition_epoch + 1;
     return std::move(next_);
@@ -69,21 +72,24 @@ class Settlement {
                                           });
   }
 
+  // Computes the eligible leader replicas (ELR) and the last known ELR.
   void find_eligible() {
     next_.elr.clear();
     next_.last_known_elr.clear();
     if (isr_is_large_enough()) return;
+
     const std::vector<BrokerId> had_all =
         change_.forget_elr ? before_.isr : united(before_.isr, before_.elr);
     const auto still_has_all = [&](BrokerId id) {
       return contains(next_.replicas, id) && !contains(next_.isr, id) && !lost(id);
     };
     next_.elr = filtered(had_all, still_has_all);
-    if (bug(bugs::kip_966)) trust_the_last();
-    if (!rules_.eligible_leaders) trust_the_last();
+    if (bug(bugs::kip_966)) trust_last_isr_member();
+    if (!rules_.eligible_leaders) trust_last_isr_member();
+
     if (!rules_.compares_logs) return remember_last_leader(had_all);
-    // These replicas had all committed records, and nothing has been committed since. If no replica
-    // has all records any more, it is worth waiting for the records that these replicas still have.
+    // These replicas once had all committed records, and nothing has been committed since. If no
+    // complete replica is left, their logs are worth waiting for.
     const std::vector<BrokerId> worth_asking =
         change_.ask_all ? next_.replicas
                         : united(before_.last_known_elr, united(before_.elr, before_.isr));
@@ -105,7 +111,7 @@ class Settlement {
 
   // Before KIP-966, only the last member of the ISR may lead again, regardless of what has happened
   // to its disk.
-  void trust_the_last() {
+  void trust_last_isr_member() {
     next_.elr.clear();
     if (!next_.isr.empty()) return;
     next_.elr = filtered(before_.isr.empty() ? before_.elr : before_.isr,
@@ -158,7 +164,9 @@ class Settlement {
       if (next_.leader == no_broker) elect_uncleanly();
     }
     if (next_.leader == no_broker) return ask_all_replicas();
+
     if (contains(next_.isr, next_.leader)) return;
+    // The leader was elected from the ELR, and now moves to the ISR.
     next_.isr = {next_.leader};
     reachable(probes::elected_from_elr, next_.leader);
     std::erase(next_.elr, next_.leader);
@@ -167,8 +175,8 @@ class Settlement {
     next_.last_known_elr.clear();
   }
 
-  // Handles the case that all replicas that last had every record have since lost their disks. A
-  // replica that had fallen behind then has more records than they do.
+  // Makes every replica a candidate if all complete replicas have lost their disks. A replica that
+  // had been lagging then has more records than they do.
   void ask_all_replicas() {
     if (next_.isr.empty() && next_.elr.empty() && next_.last_known_elr.empty())
       next_.last_known_elr = next_.replicas;

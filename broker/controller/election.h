@@ -45,7 +45,7 @@ enum class Election : std::uint8_t {
 
 struct ElectionRules {
   const ClusterImage& image;
-  /// as configured; capped at the number of replicas when it is used
+  /// The configured value. It is capped at the number of replicas when it is used.
   std::int32_t min_insync_replicas = 1;
   bool unclean_allowed = false;  // unclean.leader.election.enable
   // For an unclean election: the replicas with the longest logs, as far as that is known.
@@ -64,8 +64,8 @@ struct PartitionChange {
   /// The replicas that may lack records that they have acknowledged.
   std::vector<BrokerId> lost_data{};
   std::vector<BrokerId> lost_disk{};  // The replicas that have lost all their records.
-  /// It is unknown whether data or the whole disk was lost. If no other replica is left, all logs
-  /// are compared.
+  /// Set if it is unknown whether a replica lost some data or its whole disk. If no other replica
+  /// is left, all logs are then compared.
   bool ask_all = false;
   std::optional<std::vector<BrokerId>> replicas{};
   std::optional<std::vector<BrokerId>> adding{};

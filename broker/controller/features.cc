@@ -1,5 +1,5 @@
-// The feature levels that the cluster has agreed on. A level may rise once every registered broker
-// knows it, and is lowered only on request.
+// Manages the cluster's feature levels. A level may be raised once every registered broker supports
+// it, and is lowered only on request.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -112,6 +112,7 @@ Outcome<> Controller::update_features(const std::vector<FeatureUpdate>& updates,
     }
     TRY(check_level(update));
   }
+
   if (validate_only) return {};
   for (const FeatureUpdate& update : updates) {
     const std::int16_t level = level_of(image_, update.name);

@@ -12,7 +12,7 @@ namespace {
 // The size of a record's type, ids, numbers and lengths.
 constexpr std::int64_t fixed_record_bytes = 48;
 
-// A replica is in three of a partition's lists at most.
+// A replica appears in at most three of a partition's lists.
 std::int64_t partition_bytes(const std::vector<metadata::BrokerId>& replicas) {
   return fixed_record_bytes + 3 * std::int64_t{sizeof(metadata::BrokerId)} * std::ssize(replicas);
 }
@@ -73,12 +73,14 @@ Footprint Footprint::of(const metadata::ClusterImage& image) {
   const auto add_broker = [&](const std::string& name) {
     all.add_settings(name, image.config(metadata::ConfigScope::broker, name));
   };
+
   for (const auto& [resource, values] : image.configs()) {
     if (resource.first == metadata::ConfigScope::group) all.add_settings(resource.second, values);
   }
   for (const metadata::QuotaTable& quotas : image.quotas()) {
     for (const auto& [entity, value] : quotas) all.weight_ += quota_weight(entity);
   }
+
   add_broker("");
   for (const auto& [id, broker] : image.brokers()) add_broker(std::to_string(id));
   for (const auto& [name, credential] : image.scram_credentials())
@@ -91,7 +93,8 @@ void Footprint::add_name(std::string_view topic, int times) {
   weight_ += times * text_record_bytes(topic);
 }
 
-// The only replica of a partition may be fenced and registered again in one decision.
+// A partition counts at least twice, because one decision may both fence its only replica and
+// register it again.
 void Footprint::add_partition(const std::vector<metadata::BrokerId>& replicas, int times) {
   weight_ += times * std::max<std::int64_t>(std::ssize(replicas), 2) * partition_bytes(replicas);
   partitions_ += times;
@@ -103,7 +106,8 @@ void Footprint::add_settings(std::string_view resource, const metadata::ConfigVa
   for (const auto& [key, value] : values) weight_ += times * setting_weight(resource, key, value);
 }
 
-// One request may remove all ACLs, and may write at most half of the weight.
+// An ACL counts twice, because one request may remove all ACLs but must not write more than half of
+// the total weight.
 void Footprint::add_acl(const acl::Binding& binding, int times) {
   weight_ += 2 * acl_bytes(binding) * times;
 }
@@ -148,6 +152,7 @@ Outcome<> Footprint::check_growth(const Footprint& growth, const MetadataLimits&
                     fmt::format("the cluster would have {} partitions; max.partitions is {}",
                                 partitions_ + growth.partitions_, limits.partitions));
   }
+
   for (const auto& [broker, more] : growth.replicas_) {
     const auto held = replicas_.find(broker);
     const std::int64_t then = more + (held == replicas_.end() ? 0 : held->second);
@@ -157,6 +162,7 @@ Outcome<> Footprint::check_growth(const Footprint& growth, const MetadataLimits&
         fmt::format("broker {} would hold {} partitions; max.partitions.per.broker is {}", broker,
                     then, limits.partitions_per_broker));
   }
+
   if (growth.weight_ <= 0 || weight_ + growth.weight_ <= limits.weight) return {};
   return ApiError(ErrorCode::policy_violation,
                   "the cluster's metadata are as large as they may be: delete topics or settings");

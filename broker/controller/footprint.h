@@ -1,10 +1,10 @@
-// Footprint: how much of the cluster's metadata clients have made, and how much they may make
+// Footprint: measures and limits the cluster metadata that clients create
 // (docs/broker/resource-limits.md).
 //
-// One decision is one entry of the quorum's log. When brokers fail, a decision may rewrite each
-// partition once per replica, and cannot be refused. So a partition is given that weight when it is
-// created, and the weight of all metadata stays below the maximum size of an entry. A snapshot is
-// even smaller.
+// Each controller decision is one entry in the quorum's log. When brokers fail, a decision may
+// rewrite each partition once per replica, and cannot be refused. So a new partition is charged for
+// these bytes in advance; the charge is called its weight. The weight of all metadata stays below
+// the maximum size of an entry. A snapshot is even smaller.
 #pragma once
 
 #include <cstdint>

@@ -83,6 +83,8 @@ void Controller::begin_shut_down(BrokerRecord broker) {
   shut_downs_[id] = image_.applied();
 }
 
+/// Returns whether all active brokers have applied the metadata records that began the shutdown of
+/// `broker`.
 bool Controller::may_shut_down(BrokerId broker) {
   const std::int64_t known_to_all = shut_downs_.try_emplace(broker, image_.applied()).first->second;
   return std::all_of(image_.brokers().begin(), image_.brokers().end(), [&](const auto& entry) {
@@ -90,6 +92,7 @@ bool Controller::may_shut_down(BrokerId broker) {
   });
 }
 
+/// Returns the leaderless partitions for which `broker` should report its log end.
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
   if (!config_.compares_logs) return {};
   // This shortcut matters because every heartbeat calls this function.
@@ -106,7 +109,7 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
       const TopicIdPartition id = id_of(partition);
       const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
       const std::optional<LogState> known = reported_state(id, broker);
-      // A damaged log may be repaired.
+      // A damaged log is requested again, because it may have been repaired.
       const bool helps = image_.active(broker) && (!known || known->former_end);
       if (decides || helps) wanted.push_back(id);
     }
@@ -177,8 +180,8 @@ BrokerId Controller::longest_log(const TopicIdPartition& partition,
   return longest;
 }
 
-// This process may have been paused for a session or longer. The brokers' heartbeats are then still
-// waiting to be read, so their sessions have not ended.
+// Renews all sessions if this process seems to have been paused. The brokers' heartbeats are then
+// still waiting to be read, so their sessions must not expire.
 void Controller::notice_time(Time now) {
   if (now > after(noticed_, config_.session_timeout / 2)) sessions_.renew_all(now);
   noticed_ = std::max(noticed_, now);

@@ -17,6 +17,7 @@ bool logs_may_be_compared(const metadata::PartitionRecord& partition, const LogR
     return has_reported(replica) && !is_offline(reports.states.at(replica));
   };
   if (!std::ranges::all_of(reports.active, has_reported)) return false;
+
   bool any_open = false;
   bool any_torn = false;
   std::optional<LogEnd> damaged_up_to;

@@ -76,6 +76,7 @@ class Planner {
       ++brokers_[row.replicas.front()].leader_count;
       if (all || row.replicas != *row.before) brokers_[row.replicas.front()].may_give.insert(index);
     }
+
     for (bool passed = true; passed;) {
       Ids by_leaders(layout_.serving.begin(), layout_.serving.end());
       std::ranges::sort(by_leaders, std::greater(),
@@ -113,6 +114,7 @@ class Planner {
   static bool has(const Ids& ids, Id id) { return std::ranges::find(ids, id) != ids.end(); }
   std::size_t load(Id id) { return brokers_[id].rows.size(); }
 
+  // Returns the number of replicas that broker `id` holds for the topic of row `index`.
   std::int64_t& of_topic(Id id, std::size_t index) {
     std::vector<std::int64_t>& counts = brokers_[id].of_topic;
     counts.resize(topic_count_);
@@ -132,6 +134,8 @@ class Planner {
     });
   }
 
+  // Records that broker `id` has gained (`is_there`) or lost a replica of the partition in row
+  // `index`.
   void count(std::size_t index, Id id, bool is_there) {
     of_topic(id, index) += is_there ? 1 : -1;
     if (is_there) {
@@ -181,9 +185,9 @@ class Planner {
     return best;
   }
 
-  // Searches breadth-first for the shortest chain of partitions along which each broker passes a
-  // leadership to the next broker. The last broker must lead at least two fewer partitions than
-  // `from`. If there is no such chain, reordering the replicas cannot improve the balance.
+  // Moves one leadership from `from` to a broker that leads at least two fewer partitions. The
+  // leadership may pass along a chain of brokers; a breadth-first search finds the shortest chain.
+  // If there is none, reordering the replicas cannot improve the balance.
   bool pass_leadership(Id from) {
     std::map<Id, std::size_t> reached_by{{from, 0}};
     for (std::deque<Id> queue{from}; !queue.empty(); queue.pop_front()) {
@@ -197,6 +201,7 @@ class Planner {
             end = id;
         }
       }
+
       if (!end) continue;
       for (Id id = *end; id != from;) id = promote(reached_by.at(id), id);
       return true;
@@ -204,7 +209,7 @@ class Planner {
     return false;
   }
 
-  /// Returns: the former preferred leader.
+  /// Makes `leader` the preferred leader of row `index`, and returns the former preferred leader.
   Id promote(std::size_t index, Id leader) {
     Ids& replicas = rows_[index].replicas;
     const Id former = replicas.front();

@@ -2,9 +2,9 @@
 // brokers. A plan depends only on what any Kafka cluster tells its clients, and counts replicas,
 // not bytes.
 //
-// A plan keeps the number of each partition's replicas, and never lets a partition lie on fewer
-// racks while a broker of another rack could take its replica. A change of the preferred leader
-// only reorders replicas, and copies nothing.
+// A plan preserves each partition's replica count. It reduces the number of racks that a partition
+// spans only if no broker in another rack can take the replica. Changing the preferred leader only
+// reorders replicas, and copies nothing.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ using Assignment = std::map<TopicPartition, std::vector<std::int32_t>>;
 
 struct ClusterLayout {
   Assignment partitions;
-  /// by broker; a broker that is not listed is in the unnamed rack
+  /// The rack of each broker. An unlisted broker is in the unnamed rack.
   std::map<std::int32_t, std::string> racks;
   std::set<std::int32_t> serving;  // The brokers that can take replicas.
 };
@@ -36,7 +36,7 @@ Assignment plan_balance(const ClusterLayout& layout);
 /// Replaces each replica on a broker in `leaving`, and moves no other replica. With `may_shrink`, a
 /// partition that is already on all other serving brokers loses the replica instead. Returns: the
 /// partitions that change.
-/// Errors: invalid_argument (a partition for which there is no broker).
+/// Errors: invalid_argument (no broker can take a replica).
 Result<Assignment> plan_drain(ClusterLayout layout, const std::set<std::int32_t>& leaving,
                               bool may_shrink);
 

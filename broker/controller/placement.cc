@@ -75,6 +75,7 @@ class Followers {
       chosen.push_back(next);
       for (const std::size_t taken : chosen) with_chosen[taken] = -1;
     }
+
     std::vector<BrokerId> replicas;
     replicas.reserve(chosen.size());
     for (const std::size_t index : chosen) replicas.push_back(ring_[index].broker);
@@ -84,7 +85,8 @@ class Followers {
  private:
   using Counts = std::vector<std::int64_t>;
 
-  // The first candidate after the leader in the ring wins a tie.
+  // Returns the best broker for `position` in the replica list. The first candidate after the
+  // leader in the ring wins a tie.
   std::size_t best(std::size_t leader, std::size_t position, const Counts& in_rack,
                    const Counts& with_chosen) const {
     const auto cost = [&](std::size_t index) {
@@ -102,7 +104,7 @@ class Followers {
   }
 
   const std::vector<Seat>& ring_;
-  // Entry [a][b] counts the partitions led by broker a whose next leader is broker b.
+  // Entry [a][b] counts the partitions that have broker a as first replica and broker b as second.
   std::vector<Counts> successions_;
   std::vector<Counts> shared_;  // The number of partitions that each pair of brokers shares.
   // The number of times that each broker has each position in a replica list.
@@ -124,6 +126,7 @@ void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& re
     if (!broker.active()) left.push_back(&broker);
   }
   std::ranges::rotate(left, left.begin() + static_cast<std::ptrdiff_t>(turn % left.size()));
+
   std::map<std::optional<std::string>, int> in_rack;
   for (const BrokerId id : replicas) ++in_rack[image.broker(id)->rack];
   while (replicas.size() < replication) {
@@ -149,6 +152,7 @@ Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::Clust
         fmt::format("replication factor {} with {} registered brokers, {} of them active",
                     replication, image.brokers().size(), active));
   }
+
   const std::vector<Seat> ring = ring_of(image, random);
   Followers followers(ring, static_cast<std::size_t>(std::min(replication, active)));
   std::vector<std::vector<BrokerId>> placed(static_cast<std::size_t>(partitions));

@@ -33,6 +33,7 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
   const std::vector<BrokerId> adding = change.adding.value_or(partition.adding);
   const std::vector<BrokerId> removing = change.removing.value_or(partition.removing);
   if (adding.empty() && removing.empty()) return;
+
   const std::vector<BrokerId> replicas =
       without(change.replicas.value_or(partition.replicas), removing);
   const std::vector<BrokerId> isr = without(change.isr.value_or(partition.isr), removing);
@@ -40,6 +41,7 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
       std::all_of(adding.begin(), adding.end(), [&](BrokerId id) { return contains(isr, id); });
   const std::size_t enough = replication::effective_min_isr(min_insync_replicas, replicas.size());
   if (!all_added || isr.empty() || isr.size() < enough) return;
+
   change.replicas = replicas;
   change.adding.emplace();
   change.removing.emplace();
@@ -56,8 +58,8 @@ Outcome<> Controller::reassign(const TopicIdPartition& id,
   if (!replicas.has_value() && !reassigning(partition))
     return ApiError(ErrorCode::no_reassignment_in_progress);
   const std::vector<BrokerId> wanted = replicas.value_or(present);
-  // When a move is cancelled, the old replicas are not checked. They may be lost, but that must not
-  // prevent the cancellation.
+  // When a reassignment is cancelled, the old replicas are not checked. They may be lost, but that
+  // must not prevent the cancellation.
   if (replicas.has_value()) TRY(check_assignment({wanted}, wanted.size()));
 
   PartitionChange move;
@@ -65,10 +67,12 @@ Outcome<> Controller::reassign(const TopicIdPartition& id,
   move.removing = without(present, wanted);
   move.replicas = wanted;
   move.replicas->insert(move.replicas->end(), move.removing->begin(), move.removing->end());
+
   Footprint growth;
   growth.add_partition(partition.replicas, -1);
   growth.add_partition(*move.replicas);
   TRY(footprint_.check_growth(growth, config_.limits));
+
   const auto stays = [&](BrokerId id) { return contains(*move.replicas, id); };
   // If the ISR is empty, the eligible replicas have all records. If the ELR is empty too, any
   // member of the last known ELR may have the longest log.
@@ -80,8 +84,9 @@ Outcome<> Controller::reassign(const TopicIdPartition& id,
     return ApiError(ErrorCode::invalid_replica_assignment,
                     "a replica that may be the only one with everything would go");
   }
-  // Replicas that an earlier move was adding, and that are not wanted any more, are removed at
-  // once.
+
+  // An earlier reassignment may have been adding replicas that are no longer wanted. They are
+  // removed at once.
   std::vector<BrokerId> isr_left;
   std::copy_if(partition.isr.begin(), partition.isr.end(), std::back_inserter(isr_left), stays);
   move.isr = isr_left;

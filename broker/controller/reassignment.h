@@ -1,9 +1,9 @@
-// Moving a partition to other brokers (KIP-455): first the new replicas are added and catch up,
-// then the old ones go.
+// Reassigns a partition to other brokers (KIP-455). First the new replicas are added and catch up;
+// then the old replicas are removed.
 //
-// During a move, `replicas` holds both the new and the old replicas, with the target replicas
-// first. The move is complete when all added replicas are in the ISR, and the ISR still has its
-// minimum size without the removed replicas.
+// During a reassignment, `replicas` holds both the new and the old replicas, with the target
+// replicas first. The reassignment is complete when all added replicas are in the ISR, and the ISR
+// still has its minimum size without the removed replicas.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +14,12 @@
 namespace faultline::controller {
 
 bool reassigning(const PartitionRecord& partition);
-/// Returns the replicas that would remain if the current move were cancelled: all except those
-/// being added.
+/// Returns the replicas that would remain if the current reassignment were cancelled: all except
+/// those being added.
 std::vector<BrokerId> replicas_before_move(const PartitionRecord& partition);
 
-/// If the reassignment is complete after `change` (its ISR, replicas, adding, removing), adds the
-/// completion to `change`.
+/// Extends `change` so that it also finishes the reassignment, if the partition is ready for that
+/// once `change` is applied.
 void complete_reassignment(const PartitionRecord& partition, std::int32_t min_insync_replicas,
                            PartitionChange& change);
 

@@ -3,7 +3,8 @@
 //
 // A new incarnation starts fenced. It does not lead any of its former partitions, even briefly,
 // until it has replayed its own registration. Otherwise, after a fast restart, it could continue in
-// an epoch in which other replicas already have different records at the same offsets.
+// its old leader epoch. Other replicas may already have different records of that epoch at the same
+// offsets.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -65,6 +66,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
     return ApiError(ErrorCode::invalid_registration, "a broker's id is not negative");
   TRY(check_directories(image_, request));
   TRY(check_features(image_, request));
+
   notice_time(now);
   const BrokerRecord* known = image_.broker(request.broker_id);
   const bool again = known != nullptr && known->incarnation == request.incarnation;
@@ -83,6 +85,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
     return ApiError(ErrorCode::duplicate_broker_registration,
                     fmt::format("another process is alive as broker {}", request.broker_id));
   }
+
   // Kafka accepts a new incarnation only after it has fenced the previous incarnation.
   if (!config_.fast_failover && !again && known != nullptr && !known->fenced)
     return ApiError(ErrorCode::duplicate_broker_registration,
@@ -111,6 +114,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   sessions_.end(request.broker_id);
   sessions_.touch(request.broker_id, now, 0);
   shut_downs_.erase(request.broker_id);
+
   change_partitions(
       [&](const PartitionRecord& partition) {
         return contains(partition.isr, record.broker_id) ||

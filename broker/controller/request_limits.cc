@@ -17,6 +17,7 @@ constexpr std::size_t value_bytes_per_effort = 128;
 // MetadataLimits::weight.
 constexpr std::int64_t decided_bytes_max = 4 << 20;
 
+/// Returns whether `edit` needs a higher metadata.version than the cluster has.
 bool needs_upgrade(const metadata::ClusterImage& image, metadata::ConfigScope scope,
                    const ConfigEdit& edit) {
   if (level_of(image, metadata::metadata_version) >= metadata::metadata_version_of_coordinators)
@@ -27,6 +28,7 @@ bool needs_upgrade(const metadata::ClusterImage& image, metadata::ConfigScope sc
 
 }  // namespace
 
+/// Charges `effort` to the current request, or fails if the request would exceed its limits.
 Outcome<> Controller::spend(std::size_t effort) {
   if (effort_ + effort > effort_max || decided_bytes_ > decided_bytes_max) {
     return ApiError(
@@ -57,6 +59,7 @@ Outcome<> Controller::check_settings(metadata::ConfigScope scope,
     }
     return config_.check_config(scope, wanted);
   };
+
   Outcome<> legal = check();
   for (const auto& [key, value] : wanted) effort_ += value.size() / value_bytes_per_effort;
   if (!legal) effort_ += effort_of_bad_setting;

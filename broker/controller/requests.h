@@ -30,8 +30,8 @@ struct Registration {
   /// Logs that may lack acknowledged records: they cannot be opened, a sync has failed, or they end
   /// below their noted watermark.
   std::vector<TopicIdPartition> damaged;
-  /// Logs whose tail was cut off by recovery because it looked like an interrupted write. Damage
-  /// can look the same.
+  /// Logs that recovery truncated because their tail looked like an interrupted write. Damage can
+  /// look the same.
   std::vector<TopicIdPartition> torn{};
   /// The broker has lost the record of how long its logs were, so any of them may have lost its
   /// end, or be gone.
@@ -57,8 +57,8 @@ struct HeartbeatResult {
   bool caught_up = false;  // Whether the broker has replayed its own registration.
   bool fenced = true;
   bool may_shut_down = false;
-  /// Partitions of which no replica is known to have all records: the broker has to report the ends
-  /// of its logs.
+  /// The partitions whose log ends the broker must report, because no replica is known to have all
+  /// records.
   std::vector<TopicIdPartition> log_ends_wanted;
 };
 
@@ -72,11 +72,12 @@ struct LogEnd {
 
 inline constexpr LogEnd no_log{.offset = -1};
 
-/// What a replica says of its log while the partition has no leader.
+/// What a replica reports about its log while the partition has no leader.
 struct LogState {
   LogEnd end;
   bool torn = false;  // See Registration::torn.
-  /// set only for a log that was closed, cut or dropped because of damage
+  /// The log's former end. It is set only if the log was closed, truncated or dropped because of
+  /// damage.
   std::optional<LogEnd> former_end{};
 };
 
@@ -89,7 +90,7 @@ struct LogEndReport {
 
 struct IsrMember {
   BrokerId broker_id = metadata::no_broker;
-  /// the epoch of the incarnation that caught up
+  /// The epoch of the incarnation that caught up.
   BrokerEpoch broker_epoch = metadata::no_broker_epoch;
 };
 
@@ -121,7 +122,7 @@ struct NewTopic {
   std::string name;
   std::int32_t partitions = -1;   // The value -1 selects the default.
   std::int32_t replication = -1;  // The value -1 selects the default.
-  /// an alternative to `partitions` and `replication`
+  /// The replicas of each partition, as an alternative to `partitions` and `replication`.
   std::vector<std::vector<BrokerId>> assignment;
   std::vector<ConfigEdit> config;
 };

@@ -1,8 +1,9 @@
-// Sessions: which brokers have sent a heartbeat to the active controller lately.
+// Sessions tracks which brokers have recently sent a heartbeat to the active controller.
 //
-// Sessions are never recorded in the metadata. A new controller gives all brokers a full session
-// when it takes over, since it does not know their last heartbeats. The exception is the broker in
-// the previous controller's process, because the new controller has been following that process.
+// Sessions are never recorded in the metadata. A new controller does not know the last heartbeats,
+// so it gives every broker a full session. The exception is the broker that shares a process with
+// the previous controller: as a former follower, the new controller knows when it last heard from
+// that process.
 #pragma once
 
 #include <cstdint>

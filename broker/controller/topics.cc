@@ -65,6 +65,8 @@ Outcome<> Controller::check_assignment(const std::vector<std::vector<BrokerId>>&
   return {};
 }
 
+/// Returns the replicas of each partition of a new topic, from its explicit assignment if it has
+/// one. A count of -1 selects the default.
 Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const NewTopic& topic) {
   if (!topic.assignment.empty()) {
     if (topic.partitions != -1 || topic.replication != -1) {
@@ -75,6 +77,7 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
     TRY(check_assignment(topic.assignment, topic.assignment.front().size()));
     return topic.assignment;
   }
+
   const std::int32_t count = topic.partitions == -1 ? config_.default_partitions : topic.partitions;
   std::int32_t replication =
       topic.replication == -1 ? config_.default_replication : topic.replication;
@@ -83,6 +86,7 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
   if (replication == -1)
     replication = static_cast<std::int32_t>(
         std::clamp<std::size_t>(image_.brokers().size(), 1, usual_replication));
+
   TRY(check_partition_count(count));
   TRY(spend(static_cast<std::size_t>(count)));
   return place_replicas(image_, count, replication, random_);

@@ -1,4 +1,4 @@
-// Changes of the credentials of SCRAM's users (KIP-554), and the records that they become.
+// Converts changes to SCRAM user credentials (KIP-554) into metadata records.
 #pragma once
 
 #include <cstdint>

@@ -21,7 +21,7 @@ const metadata::PartitionRecord* coordinating_partition(const metadata::ClusterI
   return image.partition(topic->id, partition_of_key(transactional_id, topic->partitions.size()));
 }
 
-ErrorCode as_writers_see_it(ErrorCode code) {
+ErrorCode to_producer_error(ErrorCode code) {
   switch (code) {
     case ErrorCode::none:
     case ErrorCode::transaction_abortable:
@@ -33,11 +33,13 @@ ErrorCode as_writers_see_it(ErrorCode code) {
   }
 }
 
+/// Returns one error code per partition. If the result has the wrong number of partitions, all of
+/// them get a retriable error.
 std::vector<ErrorCode> codes_of(const AdditionResult& result, std::size_t expected) {
   std::vector<ErrorCode> codes;
   for (const auto& topic : result.topic_results) {
     for (const auto& partition : topic.results_by_partition)
-      codes.push_back(as_writers_see_it(partition.partition_error_code));
+      codes.push_back(to_producer_error(partition.partition_error_code));
   }
   if (codes.size() != expected) codes.assign(expected, ErrorCode::coordinator_load_in_progress);
   return codes;
@@ -118,11 +120,14 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_
 AdditionResult AddPartitionsToTxnManager::ask(std::int32_t broker, Addition addition) {
   if (broker == replication::no_broker) return {};
   if (broker == host_.replicas.broker_id()) return ask_here_(addition);
+
   const auto pending = std::make_shared<PendingRequest>();
   pending->addition = std::move(addition);
   batcher_.post(broker, pending);
   if (pending->done.wait(after(host_.env.clock.now(), add_partitions_timeout)))
     return std::move(pending->result);
+
+  // Mark the request as done so that send_batch() skips it.
   pending->done.set();
   pending->addition = {};
   return {};

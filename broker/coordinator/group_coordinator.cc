@@ -45,8 +45,10 @@ struct ShardWork {
   Outcome<> outcome = {};
 };
 
-Outcome<> decide_part(const ShardWork& work, const ManyGroups& groups,
-                      const std::vector<GroupVerdict>& verdicts) {
+/// Takes one step for each requested group of a shard, without waiting for its records to be
+/// committed.
+Outcome<> decide_on_shard(const ShardWork& work, const ManyGroups& groups,
+                          const std::vector<GroupVerdict>& verdicts) {
   if (groups.must_be_fresh) TRY(work.shard->confirm_leading());
   for (const std::size_t verdict : work.verdicts) {
     maybe_yield();
@@ -94,11 +96,13 @@ std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups
   std::vector<ShardWork> works;
   std::set<std::string_view> seen;
   std::size_t bytes = 0;
+
   for (std::size_t i = 0; i < groups.ids.size(); ++i, maybe_yield()) {
     if (!seen.insert(groups.ids[i]).second) continue;
     const Outcome<std::shared_ptr<Shard>> shard = shard_of(groups.ids[i], EmptyGroupId::valid);
     verdicts.push_back({i, shard ? ErrorCode::none : shard.error().code});
     if (!shard) continue;
+
     const std::size_t more = groups.response_bytes((*shard)->machine<group::GroupMachine>(), i);
     if (bytes + more > response_bytes_max) {
       // After COORDINATOR_LOAD_IN_PROGRESS, clients send another request for the remaining groups.
@@ -106,6 +110,7 @@ std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups
                                                         : ErrorCode::coordinator_load_in_progress;
       continue;
     }
+
     bytes += more;
     auto work = std::find_if(works.begin(), works.end(),
                              [&](const ShardWork& known) { return known.shard == *shard; });
@@ -116,7 +121,8 @@ std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups
   const bool has_memory = memory.grow(bytes).has_value();
   for (ShardWork& work : works)
     work.outcome =
-        has_memory ? decide_part(work, groups, verdicts) : ApiError(ErrorCode::not_coordinator);
+        has_memory ? decide_on_shard(work, groups, verdicts) : ApiError(ErrorCode::not_coordinator);
+
   const Time deadline = after(host_.env.clock.now(), host_.commit_timeout);
   for (const ShardWork& work : works) {
     const ErrorCode error =

@@ -86,6 +86,7 @@ void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
                                                  {"state", name_of(decision.transaction.state)},
                                                  {"producer", decision.transaction.producer.id},
                                                  {"epoch", decision.transaction.producer.epoch}});
+
       const std::size_t count = decision.transaction.partitions.size();
       const auto delivery =
           std::make_shared<Delivery>(Delivery{shard, shard->epoch(), std::move(decision), count});
@@ -96,6 +97,8 @@ void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
   }
 }
 
+/// Returns whether the marker must still be sent. Drops its delivery if the shard is no longer
+/// serving.
 bool MarkerSender::is_wanted(const PendingMarker& marker) {
   const auto pending = pending_.find(marker.delivery->decision.transactional_id);
   if (pending == pending_.end()) return false;
@@ -114,9 +117,9 @@ void MarkerSender::route(const PendingMarker& marker, RequestBatcher<PendingMark
   const metadata::TopicImage* topic = host_.image.topic(marker.partition->topic);
   const metadata::PartitionRecord* record =
       topic == nullptr ? nullptr : host_.image.partition(topic->id, marker.partition->partition);
-  // The topic was deleted. The topic cannot be too new for this broker to know, because a
-  // coordinator's metadata is at least as new as the metadata that earlier coordinators used to add
-  // the partition.
+  // An unknown partition means that the topic was deleted. It cannot be a topic that this broker
+  // has yet to learn of: this coordinator's metadata is at least as new as that of the coordinator
+  // that added the partition.
   if (record == nullptr) return delivered(marker);
   if (record->leader == replication::no_broker) return retry_later(marker);
   batcher.post(record->leader, marker);
@@ -148,6 +151,7 @@ void MarkerSender::send_batch(Route route, const std::vector<PendingMarker>& mar
   }
 }
 
+/// Counts a marker as written, and completes the transaction after its last marker.
 void MarkerSender::delivered(const PendingMarker& marker) {
   if (!is_wanted(marker) || --marker.delivery->left > 0) return;
   const std::string& id = marker.delivery->decision.transactional_id;
@@ -161,6 +165,7 @@ void MarkerSender::delivered(const PendingMarker& marker) {
 
 void MarkerSender::retry_later(const PendingMarker& marker) {
   failed_.push_back(marker);
+  // Only the first failed marker starts a fiber, which retries all of them.
   if (failed_.size() > 1) return;
   tasks_.spawn("marker retries", [this] {
     if (!sleep_until(after(host_.env.clock.now(), marker_retry_pause))) return;

@@ -52,7 +52,7 @@ class MarkerSender {
   const TransactionHost& host_;
   TaskGroup& tasks_;
   // Volatile.
-  /// The shards for which a fiber is waiting until their decisions are committed.
+  /// The shards that already have a fiber waiting for their decisions to be committed.
   std::vector<const Shard*> collecting_;
   std::map<std::string, std::shared_ptr<Delivery>> pending_;  // The key is the transactional id.
   std::vector<PendingMarker> failed_;

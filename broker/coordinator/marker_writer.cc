@@ -23,15 +23,19 @@ Outcome<AppendedMarker> append_marker(const TransactionHost& host, const std::st
   if (marker.by_operator && marker.commit) return ApiError(ErrorCode::cluster_authorization_failed);
   if (marker.producer_id < 0 || marker.epoch < 0) return ApiError(ErrorCode::invalid_request);
   if (topic == metadata::transactions_topic) return ApiError(ErrorCode::invalid_topic_exception);
+
   std::shared_ptr<Partition> partition = TRY(host.replicas.partition(topic, index));
   if (partition->leads() && !partition->leading()->enough_replicas())
     return ApiError(ErrorCode::not_enough_replicas);
+
+  // A marker in __consumer_offsets must also be applied to the group coordinator's state.
   std::shared_ptr<Shard> groups;
   if (topic == metadata::offsets_topic) {
     const Outcome<std::shared_ptr<Shard>> shard = host.offsets_shard(index);
     if (!shard) return ApiError(ErrorCode::not_leader_or_follower);
     groups = *shard;
   }
+
   const std::int64_t end = partition->log_end_offset();
   const CommitTicket ticket = TRY(partition->append_marker(marker));
   if (groups != nullptr && partition->log_end_offset() != end)

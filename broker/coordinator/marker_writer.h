@@ -14,7 +14,7 @@ enum class MarkersFrom : std::uint8_t {
   operator_tool,  // An operator's tool may only abort an open transaction (KIP-664).
 };
 
-/// The response has the request's order. Suspends.
+/// The response lists the partitions in the same order as the request. Suspends.
 protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host,
                                                 const protocol::WriteTxnMarkersRequest& request,
                                                 MarkersFrom from);

@@ -55,6 +55,7 @@ class RequestBatcher {
   void post(std::int32_t broker, Item item) {
     Destination& to = destinations_[broker];
     to.queue.push_back(std::move(item));
+    // If earlier items are queued or all lanes are busy, an existing fiber will send this item.
     if (to.queue.size() > 1 || std::ssize(to.busy) == lanes_.count) return;
     int lane = lanes_.first;
     while (!to.busy.insert(lane).second) ++lane;

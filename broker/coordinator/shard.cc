@@ -47,6 +47,7 @@ Outcome<> Shard::run_timers() {
     if (std::exchange(metadata_seen, host_.image.applied()) != host_.image.applied()) {
       TRY(step<StateMachine>(std::mem_fn(&StateMachine::metadata_changed)));
     }
+
     news_.reset();
     sleeps_until_ = machine_->next_deadline();
     if (sleeps_until_ <= host_.env.clock.now()) {
@@ -84,8 +85,8 @@ Outcome<> Shard::check_serving() {
   return {};
 }
 
-// Clients retry after a timeout. Without this rule each retry would add records to a log that
-// commits nothing.
+// Clients retry after a timeout. Without this check, each retry would append more records to a log
+// that cannot commit them.
 Outcome<> Shard::check_not_stalled() {
   TRY(check_serving());
   if (partition_->high_watermark() >= overdue_end_) return {};
@@ -143,12 +144,14 @@ Outcome<> Shard::wait_committed(Time deadline) {
   TRY(check_leading());
   const AppendTicket wanted = last_append_;
   if (partition_->high_watermark() >= wanted.end_offset) return {};
+
   const Outcome<> committed = partition_->wait_committed({wanted, epoch_}, acks_all, deadline);
   if (committed) return {};
   TRY(check_leading());
   // The ISR may have shrunk after the records were committed. They are still safe, because the high
   // watermark only advances while the ISR is large enough.
   if (partition_->high_watermark() >= wanted.end_offset) return {};
+
   if (host_.env.clock.now() < deadline)
     return ApiError(ErrorCode::not_coordinator, committed.error().message);
   overdue_end_ = std::max(overdue_end_, wanted.end_offset);
@@ -163,6 +166,7 @@ Outcome<> Shard::wait_woken(RequestId request_id, Event& wakeup, Time deadline) 
     ~Entry() { all.erase(own); }
   };
   const Entry entry{waiting_, waiting_.emplace(request_id, &wakeup)};
+
   const Result<> woken = wakeup.wait(deadline);
   wakeup.reset();
   TRY(check_leading());

@@ -8,9 +8,9 @@
 //             NOT_COORDINATOR
 //
 // The shard does not suspend between a step and its append, so the machine's state always equals a
-// replay of the whole log. A response is sent when the high watermark has passed all records that
-// the machine knew at its step. In this file, "committed" always has this meaning. After a timeout
-// the machine keeps its state, because the records may still be committed. Decision:
+// replay of the whole log. In this file, a record is "committed" once the high watermark has passed
+// it. A response is sent only when all records up to the end of its step are committed. After a
+// timeout the machine keeps its state, because the records may still be committed. Decision:
 // docs/internals/decisions/0016-coordinators.md.
 #pragma once
 
@@ -73,8 +73,8 @@ class Shard : public std::enable_shared_from_this<Shard> {
   std::int32_t epoch() const { return epoch_; }
   /// Errors: COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
   Outcome<> check_serving();
-  /// Like check_serving(), but also returns COORDINATOR_NOT_AVAILABLE while records that have timed
-  /// out are still not committed.
+  /// Like check_serving(), but also returns COORDINATOR_NOT_AVAILABLE if the shard is stalled: a
+  /// commit has timed out, and its records are still uncommitted.
   Outcome<> check_not_stalled();
   /// Requires: `Machine` is the type that ShardKind::make_machine creates.
   template <class Machine>
@@ -100,8 +100,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
     }
   }
 
-  /// Calls step(), then wait_committed(). Takes no step while records that have timed out are still
-  /// not committed.
+  /// Calls step(), then wait_committed(). Takes no step if check_not_stalled() fails.
   template <class Machine, class Decision>
   Outcome<std::invoke_result_t<Decision, Machine&, Step&>> decide(Decision&& decision) {
     TRY(check_not_stalled());
@@ -110,9 +109,9 @@ class Shard : public std::enable_shared_from_this<Shard> {
     return result;
   }
 
-  /// Suspends until all that the machine knows now is committed.
-  /// Errors: COORDINATOR_NOT_AVAILABLE (not in time), NOT_COORDINATOR (also if cancelled). The
-  /// outcome is unknown after both.
+  /// Suspends until all records appended so far are committed.
+  /// Errors: COORDINATOR_NOT_AVAILABLE (on timeout), NOT_COORDINATOR (also if cancelled). After
+  /// either error, the records may or may not be committed.
   Outcome<> wait_committed();
   Outcome<> wait_committed(Time deadline);
 
@@ -126,11 +125,11 @@ class Shard : public std::enable_shared_from_this<Shard> {
   /// Errors: NOT_COORDINATOR (also if cancelled), REQUEST_TIMED_OUT.
   Outcome<> wait_woken(RequestId request_id, Event& wakeup, Time deadline = no_deadline);
 
-  /// The caller has appended a transaction marker to the partition. Requires: no suspension since
-  /// check_serving() passed.
+  /// Applies a transaction marker that the caller has appended to the partition. Requires: no
+  /// suspension since check_serving() passed.
   void marker_appended(std::int64_t producer_id, bool committed);
 
-  /// A new machine that has replayed the log up to its present end. Suspends. Errors: as
+  /// Returns a new machine that has replayed the log up to its current end. Suspends. Errors: as
   /// wait_committed() and Partition::read().
   Outcome<std::unique_ptr<StateMachine>> replayed();
 

@@ -29,7 +29,8 @@ Result<> replay_record(StateMachine& machine, const protocol::BatchView& batch,
   return machine.replay(logged);
 }
 
-/// Returns the offset after the last batch.
+/// Replays the batches in `bytes`, and returns the offset after the last batch. A record that
+/// cannot be replayed is traced and skipped.
 Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes,
                                     const Partition& partition, Trace& trace) {
   std::int64_t end = 0;
@@ -64,8 +65,8 @@ Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
 
   std::int64_t offset = partition_->log_start_offset();
   while (offset < last_append_.end_offset) {
-    // Known bug: the coordinator mistakes its first, short read for the whole log. A replay for
-    // comparison still reads everything.
+    // Known bug: the coordinator mistakes its first, short read for the whole log. The bug affects
+    // only the live machine, so replayed() still reads everything.
     if (bug(bugs::kafka_5600) && &machine == machine_.get()) {
       offset = TRY(replay_from(offset, 1024));
       break;

@@ -10,8 +10,8 @@ namespace {
 
 constexpr TracePoint shard_unloaded{"coordinator.unloaded", TraceLevel::info};
 
-// If a shard ends before its leader epoch ends, the disk is full or damaged. The pause gives the
-// disk time to recover.
+// The pause before a shard is reloaded in the same leader epoch. Such a shard stopped because the
+// disk is full or damaged, and the pause gives the disk time to recover.
 constexpr Duration reload_pause = 200ms;
 
 }  // namespace
@@ -34,6 +34,7 @@ Result<> Shards::run() {
   }
 }
 
+/// Runs a shard for as long as this broker leads the partition, and reloads it whenever it stops.
 void Shards::keep_loaded(std::int32_t index) {
   while (const std::shared_ptr<Partition> partition = led_partition(index)) {
     const std::int32_t epoch = partition->leader_epoch();
@@ -69,12 +70,14 @@ Outcome<std::shared_ptr<Shard>> Shards::of_partition(std::int32_t index) const {
   const auto found = shards_.find(index);
   if (found != shards_.end() && found->second != nullptr && found->second->check_serving())
     return found->second;
+
   const metadata::TopicImage* topic = host_.image.topic(kind_.topic);
   const metadata::PartitionRecord* record =
       topic == nullptr ? nullptr : host_.image.partition(topic->id, index);
-  const bool comes = record != nullptr && record->leader == host_.replicas.broker_id() &&
-                     host_.replicas.is_registered();
-  return ApiError(comes ? ErrorCode::coordinator_load_in_progress : ErrorCode::not_coordinator);
+  const bool will_serve = record != nullptr && record->leader == host_.replicas.broker_id() &&
+                          host_.replicas.is_registered();
+  return ApiError(will_serve ? ErrorCode::coordinator_load_in_progress
+                             : ErrorCode::not_coordinator);
 }
 
 Outcome<std::vector<std::shared_ptr<Shard>>> Shards::all() const {

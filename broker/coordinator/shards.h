@@ -1,5 +1,5 @@
-// Shards: the one driver of all coordinators. It keeps a Shard for each partition of an internal
-// topic that this broker leads, and finds the shard that holds a key.
+// Shards is the driver that all coordinators use. For one internal topic, it keeps a Shard for each
+// partition that this broker leads, and maps keys to shards.
 #pragma once
 
 #include <cstdint>

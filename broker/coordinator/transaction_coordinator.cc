@@ -8,8 +8,8 @@
 namespace faultline::coordinator {
 namespace {
 
-// A request waits for the markers until this long after the decision. Markers that take longer are
-// probably waiting for a failover.
+// The longest time that a request waits for markers, measured from the decision to commit or abort.
+// Slower markers are probably waiting for a failover.
 constexpr Duration markers_timeout = 500ms;
 
 // Returns whether this error is harmless when it comes from a stale coordinator, which does not
@@ -70,6 +70,8 @@ bool TransactionCoordinator::wait_for_markers(Shard& shard, const std::string& i
          shard.wait_woken(static_cast<RequestId>(entry->offset), wakeup, deadline).has_value();
 }
 
+/// Runs `decision` on the id's shard. After CONCURRENT_TRANSACTIONS, waits for the markers and
+/// retries once.
 Outcome<transaction::Producer> TransactionCoordinator::decide(const std::string& id,
                                                               const Decide& decision) {
   const std::shared_ptr<Shard> shard = TRY(shard_of(id));
@@ -77,6 +79,7 @@ Outcome<transaction::Producer> TransactionCoordinator::decide(const std::string&
   for (bool again = false;; again = true) {
     if (!fresh && shard->machine<transaction::TransactionMachine>().needs_producer_id(id))
       fresh = TRY(host_.new_producer_id());
+
     bool wrote = false;
     Outcome<transaction::Producer> result;
     const auto take_step = [&](transaction::TransactionMachine& machine, Step& step) {
@@ -84,6 +87,7 @@ Outcome<transaction::Producer> TransactionCoordinator::decide(const std::string&
       wrote = !step.records.empty();
     };
     TRY(shard->decide<transaction::TransactionMachine>(take_step));
+
     const ErrorCode code = result ? ErrorCode::none : result.error().code;
     if (!wrote && !is_harmless_if_stale(code)) TRY(shard->confirm_leading());
     if (code != ErrorCode::concurrent_transactions || again ||

@@ -8,10 +8,10 @@
 //   AddPartitionsToTxnManager      asks the coordinator before a write opens a transaction in one
 //                                  of those partitions
 //
-// The coordinator responds to EndTxn when the decision is committed, so the client begins its next
-// transaction while the markers are still being written. The coordinator lets that request wait for
-// the markers. If it returned CONCURRENT_TRANSACTIONS, the client would back off for much longer
-// than the markers take.
+// The coordinator responds to EndTxn as soon as the decision is committed. The client may therefore
+// begin its next transaction while the markers are still being written. The coordinator holds the
+// first request of that transaction until they are written. If it returned CONCURRENT_TRANSACTIONS
+// instead, the client would back off for much longer than the markers take.
 #pragma once
 
 #include <cstdint>

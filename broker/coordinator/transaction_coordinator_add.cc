@@ -46,6 +46,8 @@ Outcome<std::vector<TopicPartition>> checked_partitions(const Addition& addition
   return partitions;
 }
 
+/// Adds or verifies the partitions. If any partition is invalid, the valid partitions get
+/// OPERATION_NOT_ATTEMPTED.
 AdditionResult decide_addition(transaction::TransactionMachine& machine, Step& step,
                                const Addition& addition) {
   const transaction::Producer producer{addition.producer_id, addition.producer_epoch};
@@ -69,6 +71,8 @@ AdditionResult take_addition(Shard& shard, const Addition& addition) {
   return result ? *std::move(result) : same_for_all(addition, result.error());
 }
 
+/// Waits until `result` is safe to send: a success must be committed, and a fatal error needs
+/// confirmed leadership.
 Outcome<> wait_until_certain(Shard& shard, const AdditionResult& result, Time deadline) {
   if (has_code(result, ErrorCode::none)) {
     const transaction::TransactionMachine::Entry* entry =

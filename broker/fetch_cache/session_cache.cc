@@ -16,6 +16,7 @@ SessionId SessionCache::open(std::uint32_t sample, const Owner& owner, bool has_
     if (session.owner.replica == owner.replica && session.owner.principal == owner.principal)
       end(id);
   }
+
   if (!make_capacity(1, bytes, bytes, now)) return no_session;
   auto id = static_cast<SessionId>(sample % INT32_MAX) + 1;
   while (sessions_.contains(id) || std::ranges::count(ended_, id) > 0) id = id % INT32_MAX + 1;
@@ -38,6 +39,7 @@ Verdict SessionCache::resume(SessionId id, std::int32_t epoch, const Owner& owne
   // while a request is in progress.
   if (session.busy || session.epoch != epoch) return Verdict::wrong_epoch;
   if (session.has_topic_ids != has_topic_ids) return Verdict::wrong_topic_naming;
+
   session.epoch = next_epoch(epoch);
   session.used_at = now;
   session.busy = true;

@@ -26,7 +26,7 @@ inline constexpr std::int32_t closing_epoch = -1;  // The client does not want a
 /// Returns the epoch that follows `epoch`. It wraps around to 1.
 constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
 
-/// A session is safe from eviction until it has this age, as in Kafka.
+/// A session cannot be evicted before it reaches this age, as in Kafka.
 inline constexpr Duration eviction_age = std::chrono::minutes(2);
 
 struct Owner {
@@ -65,7 +65,7 @@ class SessionCache {
   bool resize(SessionId id, std::size_t bytes, Time now);
   /// Requires: the session is busy.
   void release(SessionId id);
-  /// Does nothing unless the session exists and is that owner's.
+  /// Closes the session if it exists and belongs to `owner`.
   void close(SessionId id, const Owner& owner);
 
   /// Returns the sessions that were closed or evicted since the last call.

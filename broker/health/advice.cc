@@ -13,7 +13,7 @@ struct TopicFacts {
   std::optional<std::int32_t> min_isr;
   bool elects_unclean = false;
   // Whether some partition has all replicas in one rack, although the cluster has several racks.
-  bool lies_in_one_rack = false;
+  bool is_in_one_rack = false;
 };
 
 struct AdviceRule {
@@ -43,12 +43,12 @@ constexpr auto advice_rules = std::to_array<AdviceRule>({
      "unclean.leader.election.enable=true: a replica that lacks acknowledged records may become "
      "the leader",
      "set unclean.leader.election.enable=false"},
-    {"one_rack",
-     [](const TopicFacts& topic) { return topic.replicas > 1 && topic.lies_in_one_rack; },
+    {"one_rack", [](const TopicFacts& topic) { return topic.replicas > 1 && topic.is_in_one_rack; },
      "all replicas of a partition are in one rack, so they fail together",
      "move a replica into another rack, with `faultline reassign start`"},
 });
 
+/// Returns the number of distinct racks among `brokers`, or 0 if any broker's rack is unknown.
 std::size_t count_of_racks(const Observation& seen, const std::vector<std::int32_t>& brokers) {
   std::set<std::string> racks;
   for (const std::int32_t broker : brokers) {
@@ -70,7 +70,7 @@ TopicFacts facts_of(const Observation& seen, const std::string& name,
   for (const auto& [index, partition] : topic.partitions) {
     facts.replicas = std::min(facts.replicas, static_cast<std::int32_t>(partition.replicas.size()));
     if (has_several_racks && count_of_racks(seen, partition.replicas) == 1)
-      facts.lies_in_one_rack = true;
+      facts.is_in_one_rack = true;
   }
   return facts;
 }

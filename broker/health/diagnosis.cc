@@ -79,7 +79,8 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
   }
 }
 
-/// A recovery leaves one voter, and the operator has to add the others.
+/// Warns if the quorum has one voter although other controllers exist. Recovering the quorum leaves
+/// it in this state until the operator adds the others.
 void check_sole_voter(const client::QuorumDescription& quorum, Problems& problems) {
   if (quorum.voters.size() != 1 || quorum.non_voting_controllers.empty()) return;
   problems.push_back(
@@ -152,6 +153,7 @@ void check_directory(std::int32_t broker, const client::LogDirDescription& direc
   const std::int64_t percent = free_percent_of(directory);
   const bool is_nearly_full = percent >= 0 && percent < nearly_full_percent;
   if (!is_nearly_full && !refuses_writes) return;
+
   const bool is_full = refuses_writes || percent < full_percent;
   std::string what = name + (refuses_writes ? " refuses writes" : "");
   if (percent >= 0)
@@ -176,8 +178,8 @@ void check_directories(const Observation& seen, Problems& problems) {
     for (const client::LogDirDescription& directory : directories)
       check_directory(broker, directory, std::erase(full, directory.path) > 0, problems);
 
-    // The remaining full directories have no description, which happens only if a directory has no
-    // logs.
+    // A full directory without a description holds no partition logs, so it is the metadata
+    // directory.
     for (const std::string& path : full) {
       problems.push_back({"full_directory",
                           Severity::critical,
@@ -316,6 +318,7 @@ std::vector<Problem> diagnose(const Observation& seen) {
   check_partitions(seen, problems);
   check_transactions(seen, problems);
   check_quorum_ports(seen, problems);
+
   Problems ordered;
   for (const Severity severity : {Severity::critical, Severity::warning})
     std::ranges::copy_if(problems, std::back_inserter(ordered),

@@ -11,7 +11,7 @@
 namespace faultline::health {
 namespace {
 
-/// A node without current metadata cannot check a login.
+/// Returns `config` without SASL, because a node without current metadata cannot check a login.
 client::ConnectionConfig without_login(client::ConnectionConfig config) {
   if (config.security == nullptr) return config;
   const auto security = std::make_shared<client::ClientSecurity>(*config.security);

@@ -15,7 +15,7 @@ constexpr const char* unclean_key = "unclean.leader.election.enable";
 
 /// Returns whether the error means that the server is unavailable, rather than that it refuses the
 /// request.
-bool is_absence(const ClientError& error) {
+bool is_unavailable(const ClientError& error) {
   return error.is_transport() ? error.transport != Errc::unsupported : error.retriable();
 }
 
@@ -57,7 +57,7 @@ class Observer {
 
   void ask_for_directories(std::int32_t broker) {
     const auto status = admin_.describe_status(broker, deadline_());
-    if (!status && is_absence(status.error())) {
+    if (!status && is_unavailable(status.error())) {
       seen_.unreachable[broker] = to_string(status.error());
     } else if (checked("data directories", status)) {
       seen_.directories[broker] = status->directories;
@@ -68,15 +68,15 @@ class Observer {
 
   void ask_for_quorum() {
     const auto quorum = admin_.describe_quorum(deadline_());
-    if (!quorum && is_absence(quorum.error())) {
+    if (!quorum && is_unavailable(quorum.error())) {
       seen_.quorum.emplace();
     } else if (checked("the metadata quorum", quorum)) {
       seen_.quorum = *quorum;
     }
   }
 
-  // Sends a single request to a broker that has already responded, because the metadata may still
-  // name a broker that is down as the controller.
+  // Sends a single request to a broker that has already responded. The controller listed in the
+  // metadata may be down.
   void ask_for_settings() {
     protocol::DescribeConfigsRequest request;
     for (const auto& [name, topic] : seen_.topics)
@@ -90,6 +90,7 @@ class Observer {
                               ? cluster.call_any(request, options)
                               : cluster.call(seen_.directories.begin()->first, request, options);
     if (!checked(min_isr_key, response)) return;
+
     for (const auto& topic : response->results) {
       if (topic.error_code != protocol::ErrorCode::none)
         seen_.not_checked.try_emplace(min_isr_key, to_string(topic.error_code));
@@ -131,6 +132,7 @@ class Observer {
       seen_.not_checked["hanging transactions"] = "the search needs the leaders of all partitions";
       return;
     }
+
     const auto hanging = client::TransactionAdmin(admin_).hanging_in(partitions, deadline_());
     if (checked("hanging transactions", hanging)) seen_.hanging = *hanging;
   }

@@ -20,7 +20,7 @@ struct Observation {
   std::map<std::string, client::TopicMetadata, std::less<>> topics;
   std::map<std::int32_t, Endpoint> brokers;  // The brokers that the metadata lists for clients.
   std::set<std::int32_t> fenced;
-  /// the error for each of `brokers` that did not respond
+  /// The error for each broker in `brokers` that did not respond.
   std::map<std::int32_t, std::string> unreachable;
   std::map<std::int32_t, std::vector<client::LogDirDescription>> directories;
   /// Directories that refuse writes, as reported by their broker.
@@ -39,8 +39,8 @@ struct Observation {
   std::map<std::string, std::string> not_checked;
 };
 
-/// `deadline` returns the deadline for an operation that begins now. Suspends. Errors: no broker
-/// has sent its metadata.
+/// Queries the cluster's health. `deadline` returns the deadline for an operation that begins now.
+/// Suspends. Errors: no broker has sent its metadata.
 client::ClientResult<Observation> observe(client::Admin& admin,
                                           const std::function<Time()>& deadline);
 

@@ -8,8 +8,9 @@
 namespace faultline {
 namespace {
 
-// The leader may have replaced several batches with one filler, while this log already has the
-// first few of those batches.
+// Clips a leading filler (an empty batch left by compaction) so that it starts at `offset`. The
+// leader may have replaced several batches with one filler, while this log already has the first
+// few of them.
 Slice from_offset_on(const Slice& batches, std::int64_t offset) {
   const Result<protocol::BatchView> first = protocol::BatchView::parse(batches);
   if (!first || first->base_offset() >= offset || !compaction::is_filler(*first) ||
@@ -90,8 +91,9 @@ Result<AppendInfo> PartitionLog::append_as_follower(const Slice& fetched) {
   return AppendInfo{base_offset, log_end_ - 1, {log_end_, taken_back_.generation()}};
 }
 
-// The leader may have deleted records up to the middle of a batch. An empty log that starts there
-// gets that whole batch.
+// Returns the offset at which the fetched `batches` must begin, normally the log end. But the
+// leader may have deleted records up to the middle of a batch. An empty log that starts there
+// accepts that whole batch.
 std::int64_t PartitionLog::first_offset_of(const Slice& batches) const {
   const Result<BatchHeader> first = read_batch_header(batches.bytes());
   const Segment& segment = *segments_.first();
@@ -121,11 +123,13 @@ void PartitionLog::enqueue(const BatchHeader& header, Slice batch) {
   if (segments_.empty() && segments_.active()->base_offset != header.base_offset)
     begin_segment(header.base_offset);
   if (segments_.must_roll(header)) segments_.roll(header.base_offset);
+
   const SegmentPtr& segment = segments_.active();
   segment->last_append = context_.clock.now();
   if (segment->assigned_bytes == 0) segment->first_append = segment->last_append;
   if (segment->assigned_bytes == 0) reachable(probes::segment_begins);
   segment->assigned_bytes += header.bytes;
+
   epochs_.assign(header.leader_epoch, header.base_offset);
   batch = tail_.add(header.base_offset, header.next_offset(), std::move(batch));
   log_end_ = header.next_offset();

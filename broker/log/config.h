@@ -18,13 +18,13 @@ namespace faultline {
 inline constexpr std::int64_t longest_ms = INT64_MAX / 1'000'000;
 
 struct LogConfig {
-  // Kafka's.
+  // Kafka's topic settings.
   std::int64_t segment_bytes = 1 << 30;
   std::int64_t segment_ms = std::int64_t{7} * 24 * 3600 * 1000;
   std::int64_t index_interval_bytes = 4096;
   std::int64_t retention_ms = std::int64_t{7} * 24 * 3600 * 1000;  // -1 means forever.
   std::int64_t retention_bytes = -1;                               // -1 means no limit.
-  /// 1: sync before acknowledging (group commit); more: sync after this many records
+  /// The log syncs after this many records. With 1, it syncs before acknowledging (group commit).
   std::int64_t flush_messages = 1;
   std::int64_t max_message_bytes = 1048588;
   std::int64_t file_delete_delay_ms = 60000;
@@ -32,7 +32,7 @@ struct LogConfig {
   /// This field is set if cleanup.policy includes "compact".
   std::optional<compaction::Policy> compaction{};
 
-  // Ours.
+  // Settings specific to Faultline.
   /// This many bytes of the newest batches stay in memory for consumers at the end of the log.
   std::int64_t tail_cache_bytes = 1 << 20;
   /// After this many new bytes, the log syncs everything and writes the recovery point again.

@@ -21,7 +21,7 @@ struct Tally {
 };
 
 struct LogCommons {
-  Tally cached_bytes;  // Above the limit, the tail caches with the oldest last append drop batches.
+  Tally cached_bytes;     // Above the limit, the longest-idle tail caches drop batches.
   Tally unwritten_bytes;  // At the limit, the logs refuse appends from clients.
   Tally producers;        // At the limit, the logs refuse new producers.
   Tally aborted_transactions{.max = 1'000'000};  // At the limit, the logs refuse new transactions.

@@ -13,7 +13,7 @@ namespace {
 /// being truncated or removed at the same time. So after a failure, this function waits for that
 /// operation to end and searches once more.
 template <class Search>
-auto undisturbed(Mutex& cutting, const LogSegments& segments, const Search& search)
+auto search_with_retry(Mutex& cutting, const LogSegments& segments, const Search& search)
     -> decltype(search()) {
   for (bool waited = false;;) {
     const std::uint64_t times_replaced = segments.times_replaced();
@@ -34,6 +34,7 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
                                                std::to_string(log_start_) + ", " +
                                                std::to_string(log_end_) + "]");
     }
+
     ReadLimits limits = asked;
     limits.upper_bound = std::min(asked.upper_bound, written_end_);
     if (context_.buggify.fires("log.short_read")) limits.max_bytes = 1;
@@ -47,11 +48,13 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
     const std::uint64_t cuts = segment->cuts();
     const std::uint64_t times_replaced = segments_.times_replaced();
     Result<ReadResult> result = segment->read(context_.disk, timeout(), offset, limits);
+
     // During the read, the log may have been truncated and the offsets reused for other batches, or
     // the segment may have been removed.
     if (generation != taken_back_.generation() || offset < log_start_) continue;
     if (times_replaced != segments_.times_replaced() && segments_.holding(offset) != segment)
       continue;
+
     // The file may also be in the middle of a truncation, after an earlier rollback of appends. The
     // file is then shorter than the segment's recorded size.
     const bool was_cut = cuts != segment->cuts() || cuts % 2 != 0;
@@ -59,6 +62,7 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
       const Mutex::Guard cut_is_over = TRY(write_lock_.lock());
       continue;
     }
+
     if (!result && result.error() == Errc::corrupt) segment->suspects.insert(offset);
     if (!result && (result.error() == Errc::io_error || result.error() == Errc::not_found))
       segment->read_failed_at = offset;
@@ -82,6 +86,7 @@ Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLim
   const ReadLimits ahead{
       .upper_bound = limits.upper_bound, .max_bytes = 64 << 10, .min_one_batch = true};
   ReadResult found = TRY(read(offset, limits));
+
   while (!found.batches.empty() && std::ranges::all_of(found.batches, is_empty)) {
     maybe_yield();
     ReadResult next = TRY(read(found.next_offset, ahead));
@@ -145,7 +150,8 @@ Result<std::optional<TimestampPosition>> PartitionLog::find_timestamp(std::int64
     }
     return upper_bound;
   };
-  const std::int64_t offset = TRY(undisturbed(write_lock_, segments_, search));
+
+  const std::int64_t offset = TRY(search_with_retry(write_lock_, segments_, search));
   return offset < upper_bound ? batch_below(offset, upper_bound)
                               : std::optional<TimestampPosition>();
 }
@@ -166,7 +172,8 @@ Result<std::optional<TimestampPosition>> PartitionLog::find_max_timestamp(std::i
     }
     return newest;
   };
-  const Segment::Newest newest = TRY(undisturbed(write_lock_, segments_, search));
+
+  const Segment::Newest newest = TRY(search_with_retry(write_lock_, segments_, search));
   if (newest.timestamp == SparseIndex::no_timestamp) return std::optional<TimestampPosition>();
   return batch_below(newest.batch_offset, upper_bound);
 }

@@ -22,7 +22,7 @@ std::invoke_result_t<Work> on_own_fiber(TaskGroup& tasks, std::string_view name,
     std::invoke_result_t<Work> result = Error(Errc::cancelled);
     Event done;
   };
-  /// shared with the fiber, which may outlive the call
+  /// This state is shared with the fiber, which may outlive the call.
   const auto running = std::make_shared<Running>();
   tasks.spawn(name, [running, work = std::move(work)] {
     running->result = work();

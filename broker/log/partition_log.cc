@@ -11,6 +11,7 @@
 namespace faultline {
 namespace {
 
+/// Moves the saved checkpoint, epochs and producers out of `recovered`.
 CheckpointFiles::Contents take_contents(RecoveredLog& recovered) {
   return {.log = recovered.has_checkpoint ? std::optional(recovered.checkpoint) : std::nullopt,
           .epochs = std::move(recovered.saved_epochs),
@@ -99,14 +100,14 @@ std::int64_t PartitionLog::last_stable_offset(std::int64_t high_watermark) const
 }
 
 bool PartitionLog::has_capacity_for_transaction() const {
-  // Every log may keep this many aborted transactions, so that partitions with many aborts do not
-  // block other partitions.
-  constexpr std::size_t aborted_in_any_case = 100;
+  // Every log may keep this many aborted transactions even when the broker-wide limit is reached.
+  // Partitions with many aborts then do not block other partitions.
+  constexpr std::size_t aborted_guaranteed = 100;
   constexpr std::size_t aborted_max = 250'000;  // Each checkpoint writes all aborted transactions.
   const std::size_t count = producers_.transactions().aborted_count();
   const bool broker_full =
       context_.commons != nullptr && context_.commons->aborted_transactions.full();
-  return count < (broker_full ? aborted_in_any_case : aborted_max);
+  return count < (broker_full ? aborted_guaranteed : aborted_max);
 }
 
 Result<> PartitionLog::check_open() const {
@@ -174,21 +175,22 @@ Result<> PartitionLog::begin_epoch(std::int32_t epoch) {
                                     std::to_string(*epochs_.latest()) +
                                     ", and is now to be led in " + std::to_string(epoch));
   }
+
   epochs_.assign(epoch, log_end_);
   // The cache may have the epoch already, from an attempt whose save failed.
   return epochs_.entries() == checkpoints_.contents().epochs ? Result<>()
                                                              : save_checkpoint(Closing::no);
 }
 
-// start_over_at() creates and removes its own damage marker, so it must not run at the same time.
+// The lock keeps out start_over_at(), which creates and removes its own damage marker.
 Result<> PartitionLog::note_damage() {
-  const Mutex::Guard segments_stay = TRY(segments_.lock());
+  const Mutex::Guard segments_guard = TRY(segments_.lock());
   TRY(checkpoints_.mark_damaged());
   return {};
 }
 
 Result<> PartitionLog::forget_damage() {
-  const Mutex::Guard segments_stay = TRY(segments_.lock());
+  const Mutex::Guard segments_guard = TRY(segments_.lock());
   // The old checkpoint may have a high watermark above the log end, which counts as damage.
   TRY(write_checkpoint());
   for (const std::string_view note : {salvage_file, torn_file, damage_file})
@@ -221,6 +223,7 @@ Result<> PartitionLog::configure(const LogConfig& config) {
   TRY(config.validate());
   TRY(check_open());
   if (!config.group_commit()) TRY(note_page_cache(true));
+
   const LogConfig before = std::exchange(config_, config);
   if (config.group_commit() && !before.group_commit()) {
     // Appends that were acknowledgeable remain acknowledgeable, and cannot be rolled back. Later
@@ -231,6 +234,7 @@ Result<> PartitionLog::configure(const LogConfig& config) {
       return flushed;
     }
   }
+
   tail_.set_limit(static_cast<std::size_t>(config.tail_cache_bytes));
   if (must_flush()) start_flusher();
   return config.group_commit() ? note_page_cache(false) : Result<>();

@@ -14,14 +14,15 @@
 //   acknowledgeable_end  what may be acknowledged and shown to consumers: durable_end, or
 //                        written_end if flush.messages > 1
 //
-// Failures. If the disk is full, the log takes appends back. After a failed write it takes back the
-// unwritten appends. After a failed sync it takes back the appends that are not durable (but not
-// with flush.messages > 1, where they may have been acknowledged). These appends fail with
-// no_space, the file is cut, the cut is synced (take_back.cc), and the log continues. Every other
-// failure or timeout of a write or sync *fences* the log: it accepts no more appends, durable_end
-// stops advancing, waiting appends fail with io_error, and durable data can still be read. After a
-// failed sync it is unknown what the disk holds (KAFKA-10778 and the fsync trap), so only reopening
-// the log, with recovery, ends the fence.
+// If the disk is full, the log *takes back* (rolls back) appends. A failed write takes back the
+// unwritten appends. A failed sync takes back the appends that are not durable, unless
+// flush.messages > 1, because they may then have been acknowledged. These appends fail with
+// no_space. The log truncates and syncs the file (take_back.cc), and continues.
+//
+// Every other failure or timeout of a write or sync *fences* the log: it accepts no more appends,
+// durable_end stops advancing, and waiting appends fail with io_error. Durable data can still be
+// read. After a failed sync, the disk's contents are unknown (KAFKA-10778 and the fsync trap), so
+// the log stays fenced until it is reopened and recovered.
 //
 // The log consists of
 //
@@ -112,9 +113,10 @@ class PartitionLog {
   /// apply only to clients.
   Result<AppendInfo> append_own(const protocol::BatchView& batch, std::int32_t leader_epoch);
 
-  /// Appends batches as a leader wrote them. Their offsets must continue at log_end(), and their
-  /// epochs must not fall. The first batch of an empty log may begin before the log start, and a
-  /// filler before the log end. All or nothing.
+  /// Appends batches exactly as the leader wrote them, either all or none. Their offsets must
+  /// continue at log_end(), and their epochs must not decrease. There are two exceptions: the first
+  /// batch of an empty log may begin before the log start, and a filler (an empty batch) may begin
+  /// before the log end.
   /// Errors: io_error (fenced), closed, no_space, malformed, corrupt (a checksum).
   Result<AppendInfo> append_as_follower(const Slice& fetched);
 
@@ -124,7 +126,7 @@ class PartitionLog {
     return {end_offset, taken_back_.generation()};
   }
 
-  /// Why the append has failed, or will not become durable any more, if that is known.
+  /// Returns the error if the append is known to have failed or can no longer become durable.
   std::optional<Error> failure_of(const AppendTicket& ticket) const;
 
   /// Waits until acknowledgeable_end() has passed the append. Suspends.
@@ -160,9 +162,9 @@ class PartitionLog {
   /// upper bound, returns the last empty batch, from which a client can learn its position.
   Result<ReadResult> read_records(std::int64_t offset, const ReadLimits& limits);
 
-  /// A follower has been sent the records below `end`, durable here or not. From then on they
-  /// cannot be taken back: their offsets must not be given to other batches of the same leader
-  /// epoch. If the disk turns out to be full, the log is fenced instead.
+  /// Records that the records below `end` were sent to a follower, even if they are not durable
+  /// here. They can then no longer be taken back, because their offsets must not be reused in the
+  /// same leader epoch. If the disk turns out to be full, the log is fenced instead.
   void shared_up_to(std::int64_t end) { shared_end_ = std::max(shared_end_, end); }
 
   /// Estimates how many bytes a read at `offset` finds below `end`. The result is exact while the
@@ -219,8 +221,8 @@ class PartitionLog {
     producers_.expire(context_.clock.now(), age);
     count_producers();
   }
-  /// Returns the numbered batches that the log has taken back because the disk is full. The list is
-  /// filled only while the progress listener is being notified of this.
+  /// Returns the idempotent producers' batches that were taken back because the disk is full. The
+  /// list is filled only during the resulting call to the progress listener.
   const std::vector<replication::ProducerBatch>& batches_taken_back() const {
     return batches_taken_back_;
   }
@@ -235,8 +237,8 @@ class PartitionLog {
   std::int64_t last_stable_offset(std::int64_t high_watermark) const;
   /// Returns whether the log could track one more aborted transaction.
   bool has_capacity_for_transaction() const;
-  /// Call when compaction has removed this marker, after it has removed the records of the marker's
-  /// transaction.
+  /// Forgets an aborted transaction. Call this once compaction has removed its records and then its
+  /// abort marker.
   void forget_aborted(replication::ProducerId producer_id, std::int64_t marker_offset) {
     producers_.transactions().forget_aborted(producer_id, marker_offset);
     count_producers();
@@ -250,17 +252,18 @@ class PartitionLog {
   /// Errors: invalid_argument, no_space (the log is as it was); else fence_reason(): the log is
   /// fenced.
   Result<> truncate_to(std::int64_t offset);
-  /// Drops everything; the log is empty and starts at `offset`, durably. Appends fail with
+  /// Durably removes all records and restarts the log at `offset`. Pending appends fail with
   /// `closed`.
   /// Suspends. Errors: no_space (the log is as it was, or empty at its old start); else
   /// fence_reason(): the log is fenced.
   Result<> start_over_at(std::int64_t offset);
-  /// Raises the log start to `offset`, durably, then removes segments below it. Not above
-  /// `high_watermark`.
+  /// Durably raises the log start to `offset`, then removes the segments below it. `offset` must
+  /// not exceed `high_watermark`.
   /// Suspends. Errors: invalid_argument (offset above the watermark); else as the disk: the start
   /// has not moved.
   Result<> delete_records_before(std::int64_t offset, std::int64_t high_watermark);
-  /// Removes segments that are too old or too many, and none that reaches beyond `high_watermark`.
+  /// Removes the segments that exceed the retention limits, unless they extend past
+  /// `high_watermark`.
   /// Suspends.
   /// Returns: how many were removed. Errors: as the disk.
   Result<std::uint32_t> apply_retention(std::int64_t high_watermark);
@@ -269,13 +272,13 @@ class PartitionLog {
 
   const LogSegments& segments() const { return segments_; }
   const CompactionCheckpoint& compaction() const { return compaction_; }
-  /// Grows whenever tombstones or markers have left the log.
+  /// Returns a counter that increases whenever tombstones or markers are removed from the log.
   std::uint64_t times_purged() const { return times_purged_; }
   std::uint64_t times_started_over() const { return times_started_over_; }
   /// Begins a new segment, if the active one has batches and the log takes appends. Requires: the
   /// log is not being cut.
   void close_active_segment();
-  /// Retention::wall_ms().
+  /// See Retention::wall_ms().
   std::int64_t wall_ms() { return retention_.wall_ms(); }
   const LogContext& context() const { return context_; }
 
@@ -286,13 +289,14 @@ class PartitionLog {
   std::optional<LogDamage> take_damage() { return segments_.take_damage(log_start_); }
   /// Returns whether take_damage() may have something to report.
   bool has_damage() const { return segments_.has_damage(); }
-  /// Writes another replica's copy over damaged batches: from LogDamage::begin on, or up to
-  /// LogDamage::end, or all. Suspends: a write and a sync.
+  /// Overwrites damaged batches with another replica's copy. The copy must start at
+  /// LogDamage::begin, end at LogDamage::end, or both. Suspends: a write and a sync.
   /// Returns: whether anything was different.
   /// Errors: invalid_argument (other batches were written here; nothing has changed); closed; else
   /// as the disk. A failure that may still change the file later fences the log, as with any write.
   Result<bool> repair(const Slice& batches);
-  /// Reads about `bytes` bytes from `offset` on from the disk, to find damage before a client does.
+  /// Reads about `bytes` bytes from the disk, starting at `offset`, to find damage before a client
+  /// does.
   /// Suspends.
   /// Returns: the offset at which to continue. It moves past damage, which take_damage() then
   /// reports, and past unreadable data.
@@ -310,8 +314,8 @@ class PartitionLog {
     high_watermark_ = offset;
     producers_.transactions().watermark_reached(offset);
   }
-  /// Notes on the disk, if that is possible, that this log may lack records that it acknowledged:
-  /// the next opening reports it as damaged. Suspends.
+  /// Tries to record on disk that this log may have lost acknowledged records. The next open() then
+  /// reports the log as damaged. Suspends.
   Result<> note_damage();
   /// Removes all damage notes, once the cluster has taken them into account in choosing a leader.
   /// Suspends. Errors: as the disk.
@@ -332,18 +336,18 @@ class PartitionLog {
   /// Suspends.
   Result<> write_checkpoint();
 
-  /// Changes the settings of a live log. If flush.messages goes down to 1, the log first syncs what
-  /// was acknowledgeable, and acknowledgeable_end() does not go back. Before the log first
-  /// acknowledges an unsynced record, it notes this mode on the disk, and it keeps the note for as
-  /// long as it matters.
+  /// Changes the settings of a live log. If flush.messages is lowered to 1, the log first syncs all
+  /// acknowledgeable records, so acknowledgeable_end() never decreases. Before the log starts to
+  /// acknowledge unsynced records, it records that mode on disk. The note stays for as long as
+  /// recovery would need it.
   /// Suspends: only if that mode changes.
   /// Errors: invalid_argument; as the disk. After a disk error, a record is acknowledged before its
   /// sync only if the old settings allowed that too.
   Result<> configure(const LogConfig& config);
 
   bool fenced() const { return fence_.has_value(); }
-  /// Why the log is fenced: io_error; corrupt, if a cut met damage. Every later call fails with the
-  /// same error.
+  /// Returns why the log is fenced: `corrupt` if a truncation found damage, otherwise `io_error`.
+  /// Every later call fails with the same error.
   /// Requires: fenced().
   const Error& fence_reason() const { return *fence_; }
   /// Returns the size of all segments, including bytes that are not written yet.

@@ -12,10 +12,10 @@ std::int64_t Retention::new_log_start(const LogSegments& segments, std::int64_t 
     const Segment& segment = *segments.all()[i];
     const std::int64_t end = segments.all()[i + 1]->base_offset;
     if (end > removable_end) break;
-    const bool too_many =
+    const bool exceeds_size_limit =
         config_.deletes && config_.retention_bytes >= 0 &&
         left - segment.written_bytes >= static_cast<std::uint64_t>(config_.retention_bytes);
-    if (!too_many && !too_old(segment) && end > log_start) break;
+    if (!exceeds_size_limit && !too_old(segment) && end > log_start) break;
     left -= segment.written_bytes;
     start = std::max(start, end);
   }
@@ -25,12 +25,13 @@ std::int64_t Retention::new_log_start(const LogSegments& segments, std::int64_t 
 bool Retention::too_old(const Segment& segment) {
   if (!config_.deletes || config_.retention_ms < 0) return false;
   const std::int64_t newest = segment.index.max_timestamp();
-  const bool dated = newest != SparseIndex::no_timestamp;
-  const std::int64_t kept_ms =
-      dated ? std::min(config_.retention_ms, config_.retention_grace_ms) : config_.retention_ms;
+  const bool has_timestamp = newest != SparseIndex::no_timestamp;
+  const std::int64_t kept_ms = has_timestamp
+                                   ? std::min(config_.retention_ms, config_.retention_grace_ms)
+                                   : config_.retention_ms;
   if (context_.clock.now() - segment.last_append < std::chrono::milliseconds(kept_ms)) return false;
   const std::int64_t now_ms = wall_ms();
-  return !dated || now_ms - newest > config_.retention_ms;
+  return !has_timestamp || now_ms - newest > config_.retention_ms;
 }
 
 }  // namespace faultline

@@ -1,5 +1,5 @@
-// Retention: which segments are old enough, or too many, to be removed (retention.ms,
-// retention.bytes).
+// Retention decides which segments to remove because of their age (retention.ms) or the size of the
+// log (retention.bytes).
 //
 // Two clocks must agree on the age of a segment. Timestamps come from producers, and the wall clock
 // can be set to a wrong time. So a segment also stays for some time on the monotonic clock after

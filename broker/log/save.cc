@@ -25,6 +25,7 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
   // Save the epochs first. Recovery trusts the epochs of batches below the recovery point only if
   // the epoch file has them too.
   TRY(checkpoints_.save(epochs_));
+
   // Save the producer state at the durable end, because later batches may still be rolled back.
   // Skip this step while the log is being truncated below the durable end, or while the producer
   // state is incomplete.
@@ -32,6 +33,7 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
     TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_),
                                              producers_.transactions().ended_below(durable_end_)}));
   }
+
   const bool closed = closing == Closing::yes;  // A closing log has synced all of its data.
   TRY(checkpoints_.save(LogCheckpoint{
       std::max(log_start, log_start_), std::min(durable_end_, promised_max_),

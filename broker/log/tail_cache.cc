@@ -34,6 +34,8 @@ void TailCache::shrink() {
   while (bytes_ > bytes_max_) drop_oldest();
 }
 
+/// Marks this cache as the most recently written. Then evicts batches from the least recently
+/// written caches until the broker is within its total limit.
 void TailCache::share_memory() {
   std::list<TailCache*>& caches = commons_->caches;
   if (!position_) position_ = caches.insert(caches.end(), this);

@@ -43,8 +43,8 @@ class TailCache {
   TailCache(const TailCache&) = delete;
   TailCache& operator=(const TailCache&) = delete;
 
-  /// Requires: base_offset is the end of what was added before, unless the cache is empty.
-  /// Returns: the batch, or its copy.
+  /// Caches `batch` and returns the cached slice, which may be a copy.
+  /// Requires: the cache is empty, or `base_offset` equals end().
   Slice add(std::int64_t base_offset, std::int64_t next_offset, Slice batch);
   /// Forgets batches that end after `end_offset`.
   void truncate_from(std::int64_t end_offset);
@@ -52,16 +52,16 @@ class TailCache {
   void drop_below(std::int64_t offset);
   void clear();
 
-  /// Whether the batch that holds `offset` is here.
+  /// Returns whether the batch that contains `offset` is cached.
   bool holds(std::int64_t offset) const;
-  /// Where the newest batch ends; nothing if there is none.
+  /// Returns the offset after the newest batch, or nullopt if the cache is empty.
   std::optional<std::int64_t> end() const {
     return entries_.empty() ? std::nullopt : std::optional(entries_.back().next_offset);
   }
   /// Requires: holds(offset).
   ReadResult read(std::int64_t offset, const ReadLimits& limits) const;
-  /// Bytes of the batches from the one that holds `offset` up to the one that ends at or before
-  /// `end`. Requires: holds(offset).
+  /// Returns the total size of the batches whose end offset is in (`offset`, `end`]. Requires:
+  /// holds(offset).
   std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
   std::size_t bytes() const { return bytes_; }
   void set_limit(std::size_t bytes_max);

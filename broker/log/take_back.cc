@@ -1,12 +1,12 @@
-// Takes back appends when the disk is full.
+// Rolls back ("takes back") appends when the disk is full.
 //
-// First the log decides, at once, that the appends have failed and their offsets are free again.
-// Then it changes the files: later segments are removed, newest first, the last segment is
-// truncated, and all of that is synced before anything is written again. Otherwise a power cut
-// could bring back the old bytes after the end of new ones.
+// The log immediately fails the appends and frees their offsets. Then it removes the later
+// segments, newest first, and truncates the last remaining segment. It syncs these changes before
+// it writes again. Otherwise, after a power cut, discarded bytes could reappear after the new
+// batches.
 //
-// Other logs share the disk, so even the cut can fail for lack of space. The log retries for as
-// long as it would wait for a write, and refuses appends meanwhile.
+// Other logs share the disk, so even the truncation can fail for lack of space. The log retries
+// until the write timeout expires, and refuses appends meanwhile.
 #include <algorithm>
 
 #include "base/check.h"
@@ -37,6 +37,7 @@ std::vector<replication::ProducerId> PartitionLog::forget_from(std::int64_t end,
   return producers_.take_back(end);
 }
 
+// Fails all appends from `end` on, and starts a fiber to remove them from the files.
 // Requires: `cause` is no_space.
 void PartitionLog::take_back(std::int64_t end, const Error& cause) {
   context_.trace.emit(trace_log_no_space,
@@ -49,11 +50,14 @@ void PartitionLog::take_back(std::int64_t end, const Error& cause) {
   cut_to_ = std::min(cut_to_.value_or(end), end);
   tell_progress();
   batches_taken_back_ = {};
+
   if (cutter_runs_) return;
   cutter_runs_ = true;
   tasks_.spawn("log.cutter", [this] { cut_until_done(); });
 }
 
+/// Truncates the files to `cut_to_`, retrying while the disk is full. Fences the log on a timeout
+/// or another disk error.
 void PartitionLog::cut_until_done() {
   const Time give_up = timeout().deadline();
   while (cut_to_.has_value() && !fence_.has_value()) {
@@ -65,6 +69,7 @@ void PartitionLog::cut_until_done() {
       break;
     }
   }
+
   cutter_runs_ = false;
   written_progress_.notify_all();
   if (must_flush()) start_flusher();
@@ -80,6 +85,7 @@ Result<> PartitionLog::cut_once() {
     segments_.active()->next_offset = *std::exchange(cut_to_, std::nullopt);
     return {};
   }
+
   TRY(cut_files(*cut_to_));
   if (const Result<> synced = segments_.sync_all(); !synced) {
     // After a failed sync, data that was never durable cannot be trusted and must not stay in the

@@ -1,8 +1,7 @@
-// AppendTicket: names an append that is not written yet. If the disk is full the log takes the
-// append back, and gives its offsets to other batches, so that an offset alone does not say which
-// append is meant. Whenever the log takes appends back, a new generation of its end begins; a
-// ticket has the generation in which its append was made, and TakenBack knows what each generation
-// lost.
+// AppendTicket: identifies an append that is not written yet. An offset alone is not enough,
+// because on a full disk the log rolls appends back and reuses their offsets. Each rollback begins
+// a new generation. A ticket holds the generation of its append, and `TakenBack` records which
+// offsets each generation lost.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +21,8 @@ class TakenBack {
  public:
   std::uint64_t generation() const { return generation_; }
 
-  /// All appends from `offset` on are taken back, because of `why`. Begins a new generation.
+  /// Records that all appends from `offset` on were taken back for the reason `why`, and begins a
+  /// new generation.
   void add(std::int64_t offset, Errc why) {
     // The new entry covers every ticket that an older entry with a higher offset covers.
     while (!entries_.empty() && entries_.back().offset >= offset) entries_.pop_back();

@@ -44,7 +44,7 @@ struct LogStartRaised {
                                      EventField("log_start", &LogStartRaised::log_start)};
 };
 
-/// A pass of compaction leaves a record out of the segment that it writes.
+/// Compaction has omitted a record from the rewritten segment.
 struct RecordCompacted {
   std::string_view directory;
   std::int64_t offset = 0;

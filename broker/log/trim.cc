@@ -1,6 +1,6 @@
-// Trims the front of the log for retention and DeleteRecords. The new log start is durable before
-// any segment is removed. So a first segment that is missing after a crash either was below the log
-// start or indicates corruption.
+// Trims the front of the log for retention and DeleteRecords. The new log start is made durable
+// before any segment is removed. So after a crash, a missing segment indicates corruption unless it
+// was below the log start.
 #include <algorithm>
 
 #include "broker/catalog/probes.h"
@@ -64,12 +64,13 @@ Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark)
   const Segment& active = *segments_.active();
   const bool at_rest =
       log_end_ == durable_end_ && log_end_ <= high_watermark && !cut_to_.has_value();
-  // On a full disk, no new batch arrives to close a segment whose records may all be removed.
+  // A full disk accepts no new batch, so no append will close the active segment. Close it here if
+  // all of its records may be deleted.
   const bool keeps_nothing =
       log_start_ == log_end_ || (config_.deletes && config_.retention_bytes == 0);
-  const bool in_the_way = keeps_nothing && context_.disk_budget().full;
+  const bool wastes_needed_space = keeps_nothing && context_.disk_budget().full;
   const bool may_roll = active.written_bytes != 0 && at_rest;
-  if (may_roll && (in_the_way || retention_.too_old(active))) segments_.roll(log_end_);
+  if (may_roll && (wastes_needed_space || retention_.too_old(active))) segments_.roll(log_end_);
 
   const std::int64_t start =
       retention_.new_log_start(segments_, log_start_, std::min(high_watermark, durable_end_));

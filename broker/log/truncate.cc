@@ -1,8 +1,8 @@
 // Truncates the log on request. A follower discards either the records that its leader does not
 // have, or the whole log.
 //
-// The steps are the same as in take_back.cc, but the checkpoints are lowered first, so that no
-// checkpoint claims more than the log still has.
+// The steps are the same as in take_back.cc, but the checkpoints are lowered first, so that they
+// never point past the end of the log.
 #include <algorithm>
 #include <utility>
 
@@ -38,6 +38,8 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
 
   const std::uint64_t generation = taken_back_.generation();
   Result<> cut = truncate_locked(offset);
+  // If the disk was full before any append was dropped, the log is unchanged and need not be
+  // fenced.
   if (!cut && cut.error() == Errc::no_space && generation == taken_back_.generation()) return cut;
   if (!cut && !(cut.error() == Errc::cancelled)) {
     fence(cut.error());
@@ -68,7 +70,7 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   TRY(cut_saved_producers(offset));
   TRY(cut_files(offset));
   TRY(segments_.sync_all());
-  cut_to_.reset();  // A pending truncation for lack of space would have removed less.
+  cut_to_.reset();  // This truncation supersedes any that a full disk left pending.
   durable_end_ = offset;
 
   // An epoch that began after the cut point belonged to records that are gone.
@@ -76,15 +78,16 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   return {};
 }
 
-// Lowers the checkpoint so that it does not claim more than the log will have. This happens before
-// the log forgets anything, so the log stays unchanged if the disk is too full for the checkpoint.
-// Requires: the caller then forgets the appends without suspending.
+// Lowers the checkpoint to at most `end`. This is the first step of a truncation, so the log stays
+// unchanged if the disk is too full for the checkpoint.
+// Requires: the caller then calls forget_from() without suspending.
 Result<> PartitionLog::promise_up_to(std::int64_t end) {
   promised_max_ = end;  // Concurrent saves must not raise the checkpoint again.
   Result<> promised;
   // A save in progress may have read the old end offset, so wait for that save to finish.
   if (const Result<Mutex::Guard> saves_are_over = checkpoints_.lock(); !saves_are_over)
     promised = saves_are_over.error();
+
   const std::optional<LogCheckpoint>& saved = checkpoints_.contents().log;
   const bool claims_more = !saved || saved->recovery_point > end || saved->high_watermark > end;
   if (promised && claims_more) promised = save_checkpoint(Closing::no);
@@ -108,8 +111,8 @@ Result<> PartitionLog::drop_saved_producers() {
 }
 
 // First the checkpoint is lowered to the old log start. Then the files are removed, newest first.
-// Finally the checkpoint gets the new start. After a crash between these steps, recovery finds a
-// log that is marked as damaged and has its old start and some or none of its old batches.
+// Finally the checkpoint gets the new start. A crash between these steps leaves the log marked as
+// damaged, with its old start and possibly some of its old batches.
 Result<> PartitionLog::start_over_at(std::int64_t offset) {
   TRY(check_open());
   return on_own_fiber(tasks_, "log.new_start", [this, offset] { return start_over(offset); });
@@ -166,6 +169,7 @@ Result<> PartitionLog::drop_everything() {
   epochs_ = {};
   producers_ = {};
   high_watermark_ = 0;
+
   const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers;
   if (!saved || !saved->entries.empty() || !saved->ended.empty()) TRY(drop_saved_producers());
   TRY(drop_segments());
@@ -185,6 +189,7 @@ Result<> PartitionLog::forget_compaction() {
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
+/// Makes the empty log begin at `offset`. Restores the old start if the checkpoint cannot be saved.
 Result<> PartitionLog::move_empty_log(std::int64_t offset) {
   const auto move = [this](std::int64_t to) {
     begin_segment(to);
@@ -197,8 +202,9 @@ Result<> PartitionLog::move_empty_log(std::int64_t offset) {
   return saved;
 }
 
-// Rebuilds the state of the producers in `lost` as of `end`. Uses the saved state and the batches
-// after it, unless the saved state is newer than `end`. Otherwise reads all batches.
+// Rebuilds the state of the producers in `lost` as of `end`. Normally starts from the saved state
+// and replays the later batches. If the saved state is missing or newer than `end`, replays all
+// batches.
 // Requires: `lost` is sorted.
 Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost,
                                            std::int64_t end) {
@@ -221,6 +227,7 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
     const SparseIndex::Entry* start = segment->index.at_or_before(from);
     BatchWalker walker(*file, timeout(), start == nullptr ? 0 : start->position,
                        segment->written_bytes);
+
     for (std::int64_t reached = start == nullptr ? segment->base_offset : start->offset;
          reached < end;) {
       // Producer state must not be taken from a damaged header.

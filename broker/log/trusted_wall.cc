@@ -3,8 +3,8 @@
 namespace faultline {
 
 WallTime TrustedWall::at(Time now, WallTime wall) {
-  // Gradual correction moves a clock by up to this much in a day, which does not count as a new
-  // jump.
+  // Gradual clock correction adds up to this much in a day, so a change within this margin is not a
+  // new jump.
   constexpr Duration same = 2min;
   const WallTime expected = believed_ + (now - believed_at_);
   const Duration ahead = wall - expected;
@@ -12,9 +12,11 @@ WallTime TrustedWall::at(Time now, WallTime wall) {
     jump_.reset();
     return wall;
   }
+
   if (!jump_ || ahead > jump_->ahead + same || ahead < jump_->ahead - same)
     jump_ = Jump{ahead, now};
   if (now - jump_->seen < trust_delay) return expected;
+
   believed_at_ = now;
   believed_ = wall;
   jump_.reset();

@@ -46,7 +46,8 @@ std::vector<PartitionLog::Queued> PartitionLog::next_group() {
   return group;
 }
 
-// When this returns an error, the appends have failed already.
+// Writes `group` to its segment. On an error the appends have already been failed, so the caller
+// need not fail them.
 Result<> PartitionLog::write_group(std::vector<Queued>& group) {
   const SegmentPtr segment = group.front().segment;
   std::vector<Slice> pieces;
@@ -63,6 +64,7 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
     return segments_.write(*segment, pieces);
   };
   Result<> written = write();
+
   // The flusher may have fenced the log or found the disk full in the meantime. In that case these
   // appends have failed.
   if (fence_.has_value()) return *fence_;
@@ -82,6 +84,7 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
     bytes_since_checkpoint_ += queued.header.bytes;
   }
   written_end_ = segment->next_offset;
+
   // With flush.messages above 1 there may be no sync for a long time. The checkpoint limits what
   // the log has to remember until then.
   if (must_flush() || must_checkpoint()) start_flusher();

@@ -1,5 +1,5 @@
-// Client quotas in the metadata: whom a quota is set for, its record, and the table of all quotas
-// of one kind (KIP-546). broker/quota says what they mean.
+// The metadata types for client quotas (KIP-546): the entity that a quota applies to, the quota's
+// record, and the table of quotas. The code in broker/quota enforces them.
 #pragma once
 
 #include <array>
@@ -82,7 +82,7 @@ struct ClientQuotaRecord {
   QuotaEntity entity;
   double value = 0;  // The value 0 removes the quota.
 
-  /// Compares the bits of the value, so that each record that can be decoded equals itself.
+  /// Compares `value` bit by bit, so that even a record that holds a NaN equals itself.
   bool operator==(const ClientQuotaRecord& other) const {
     return kind == other.kind && entity == other.entity &&
            std::bit_cast<std::uint64_t>(value) == std::bit_cast<std::uint64_t>(other.value);

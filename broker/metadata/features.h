@@ -1,5 +1,5 @@
-// Features: abilities that all brokers must have before one of them may use it (KIP-584). Brokers
-// report at their registration which levels they know; the controller records the level that the
+// A feature is a capability that may be used only when all brokers support it (KIP-584). Each
+// broker reports its supported levels when it registers. The controller records the level that the
 // whole cluster uses.
 #pragma once
 

@@ -18,7 +18,7 @@ Error misfit(const Record& record, std::string_view why) {
 }  // namespace
 
 bool SimilarNames::operator()(std::string_view a, std::string_view b) const {
-  // Names often share a prefix.
+  // Names often share a prefix, so skip it in large steps.
   for (constexpr std::size_t step = 16; a.size() > step && b.starts_with(a.substr(0, step));) {
     a.remove_prefix(step);
     b.remove_prefix(step);
@@ -78,12 +78,14 @@ Result<> ClusterImage::take(const PartitionRecord& record) {
   if (record.partition < 0 || static_cast<std::size_t>(record.partition) > partitions.size()) {
     return misfit(record, "partitions are numbered without gaps");
   }
+
   const auto index = static_cast<std::size_t>(record.partition);
   if (index == partitions.size()) {
     partitions.push_back(record);
     topics_as_of_ = applied_ + 1;
     return {};
   }
+
   PartitionRecord& known = partitions[index];
   if (record.partition_epoch <= known.partition_epoch)
     return misfit(record, "its partition epoch does not grow");
@@ -234,6 +236,8 @@ bool ClusterImage::operator==(const ClusterImage& other) const {
 
 namespace {
 
+/// Appends a message to `broken` for each invariant that the partition violates. Requires: all ISR
+/// members are registered.
 void check_partition(const ClusterImage& image, const TopicImage& topic,
                      const PartitionRecord& partition, std::vector<std::string>& broken) {
   const auto require = [&](bool holds, std::string_view rule) {

@@ -1,8 +1,8 @@
 // ClusterImage: the state of the cluster after a number of metadata records.
 //
-// Controller and brokers build the image from the same records in the same order, so two images
-// with the same number of applied records are equal. The image holds only decisions: only the
-// active controller knows the brokers' sessions.
+// The controller and the brokers build their images from the same records in the same order, so two
+// images with the same number of applied records are equal. Broker sessions are not part of the
+// image. Only the active controller tracks them.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +22,8 @@ using replication::contains;
 using FeatureLevels = std::map<std::string, std::int16_t, std::less<>>;
 using ConfigValues = std::map<std::string, std::string, std::less<>>;
 
-/// Other tools treat '.' and '_' as the same character in metrics and file names. So two topics
-/// cannot both exist if their names differ only in these characters.
+/// Orders topic names, treating '.' and '_' as equal. Other tools conflate these characters in
+/// metrics and file names, so two topic names must not differ only in them.
 struct SimilarNames {
   using is_transparent = void;
   bool operator()(std::string_view a, std::string_view b) const;
@@ -38,8 +38,8 @@ struct TopicImage {
 class ClusterImage {
  public:
   /// Applies the next record.
-  /// Errors: corrupt: it does not fit the earlier records, which never happens in a log of the
-  /// controller. The image is unchanged.
+  /// Errors: corrupt, if the record is inconsistent with earlier records. The image is then
+  /// unchanged. The controller never writes such a record.
   Result<> apply(const Record& record);
 
   /// Returns how many records were applied since the cluster began, which is also the number of the
@@ -47,8 +47,8 @@ class ClusterImage {
   std::int64_t applied() const { return applied_; }
 
   const std::map<BrokerId, BrokerRecord>& brokers() const { return brokers_; }
-  /// Returns the value of applied() when a broker was last added, changed or removed, or a later
-  /// value. Two images that return the same value have the same brokers.
+  /// Returns a version number for the brokers: two images with the same number have the same
+  /// brokers. It is at least the value that applied() had after the last change to a broker.
   std::int64_t brokers_as_of() const { return brokers_as_of_; }
   const BrokerRecord* broker(BrokerId id) const;
   bool active(BrokerId id) const;

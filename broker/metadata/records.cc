@@ -18,6 +18,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Record>> type_names{
     "Snapshot", "Broker",      "RemoveBroker", "Topic", "RemoveTopic", "Partition",
     "Config",   "ProducerIds", "Feature",      "Scram", "Acl",         "ClientQuota"};
 
+/// Reads the alternative of `Record` whose index is `type`. The recursion turns that run-time index
+/// into a template argument.
 template <std::size_t Type = 0>
 bool read_record(codec::Reader& reader, std::size_t type, Record& record) {
   if constexpr (Type == std::variant_size_v<Record>) {
@@ -51,6 +53,7 @@ Result<std::vector<Record>> decode(const Slice& bytes) {
   if (!reader.integer(version)) return reader.error();
   if (version != format_version)
     return Error(Errc::unsupported, fmt::format("metadata records of version {}", version));
+
   if (!reader.uvarint(count)) return reader.error();
   constexpr std::size_t record_bytes_min = 2;
   if (!reader.begin_array(count, record_bytes_min)) return reader.error();
@@ -59,6 +62,7 @@ Result<std::vector<Record>> decode(const Slice& bytes) {
     std::uint8_t type = 0;
     if (!reader.integer(type) || !read_record(reader, type, record)) return reader.error();
   }
+
   if (reader.remaining() != 0)
     return Error(Errc::malformed, fmt::format("{} bytes after the records", reader.remaining()));
   return records;

@@ -64,7 +64,8 @@ struct FeatureRange {
   }
 };
 
-/// A broker that has registered; it stays until it is unregistered, also while it is down.
+/// A registered broker. The record remains until the broker is unregistered, even while the broker
+/// is down.
 struct BrokerRecord {
   BrokerId broker_id = no_broker;
   BrokerEpoch broker_epoch = no_broker_epoch;
@@ -134,8 +135,8 @@ struct RemoveTopicRecord {
   }
 };
 
-/// Invariants: isr, elr, last_known_elr, adding and removing are parts of replicas; the first three
-/// are disjoint; the leader is in the ISR.
+/// Invariants: `isr`, `elr`, `last_known_elr`, `adding` and `removing` are subsets of `replicas`.
+/// The first three are disjoint. The leader is in the ISR.
 struct PartitionRecord {
   Uuid topic_id;
   std::int32_t partition = 0;
@@ -171,7 +172,7 @@ struct PartitionRecord {
   }
 };
 
-/// Numbers as in Kafka's config APIs.
+/// The values are the resource types of Kafka's config APIs.
 enum class ConfigScope : std::int8_t { topic = 2, broker = 4, group = 32 };
 
 struct ConfigRecord {
@@ -193,8 +194,8 @@ struct ConfigRecord {
 /// All producer ids below `next_producer_id` have been allocated.
 struct ProducerIdsRecord {
   std::int64_t next_producer_id = 0;
-  /// Numbers from `hidden_from` on become ids by a permutation with this key
-  /// (broker/node/producer_ids.h); zero: none yet.
+  /// The key of the permutation that turns the numbers from `hidden_from` onwards into producer ids
+  /// (broker/node/producer_ids.h). Zero means that there is no key yet.
   Uuid secret = {};
   std::int64_t hidden_from = 0;
 
@@ -256,8 +257,8 @@ struct ScramRecord {
   }
 };
 
-/// An ACL is added or removed. It has no id, because equal ACLs count as the same ACL. Needs
-/// metadata_version_of_security.
+/// Adds or removes an ACL. ACLs have no ids, because equal ACLs count as the same ACL. This record
+/// requires `metadata_version_of_security`.
 struct AclRecord {
   acl::Binding binding;
   bool removed = false;

@@ -12,6 +12,7 @@ Outcome<> check_topic_name(std::string_view name) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
            c == '_' || c == '-';
   };
+
   if (name.empty())
     return ApiError(ErrorCode::invalid_topic_exception, "a topic name cannot be empty");
   if (name == "." || name == "..")

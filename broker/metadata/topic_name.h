@@ -1,4 +1,5 @@
-// Which names a topic may have. Kafka's rules: a partition's directory name must fit a file name.
+// Kafka's rules for topic names. They ensure that a partition's directory name is a valid file
+// name.
 #pragma once
 
 #include <string_view>

@@ -19,6 +19,7 @@ class ChangeFinder {
     const metadata::BrokerRecord* before =
         latest(brokers_, after.broker_id, after, image_.broker(after.broker_id));
     const auto tell = [&](ChangeKind kind) { add(kind, after.broker_id, {}); };
+
     if (before != nullptr && !before->fenced && after.fenced)
       tell(before->shutting_down || after.shutting_down ? ChangeKind::broker_left
                                                         : ChangeKind::broker_fenced);
@@ -48,25 +49,28 @@ class ChangeFinder {
         *latest(partitions_, {after.topic_id, after.partition}, after, known);
     const std::string& topic = image_.topic(after.topic_id)->name;
     if (before.leader != after.leader) compare_leaders(before, after, topic);
+
     // When a partition goes offline or comes back online, its ISR change is implied and is not
     // reported.
     if (after.leader == metadata::no_broker) return;
     const bool was_online = before.leader != metadata::no_broker;
     if (was_online) compare_in_sync_sets(before, after, topic);
+
     const bool is_below = is_below_minimum(after, topic);
     if (is_below != (was_online && is_below_minimum(before, topic)))
       add(is_below ? ChangeKind::below_min_isr : ChangeKind::min_isr_restored, metadata::no_broker,
           topic, after.partition);
   }
 
-  /// Other records tell nothing about the health of the cluster.
+  /// Other records do not affect the health of the cluster.
   void take(const auto& /*record*/) {}
 
   ClusterChanges found;
 
  private:
-  /// Returns the record for `key` that precedes `next`. One entry may have several records for the
-  /// same key. For the first of them, the result is `in_image`.
+  /// Stores `next` as the latest record for `key`, and returns the previous record. One log entry
+  /// may have several records for the same key. For the first of them, the previous record is
+  /// `in_image`.
   template <class Key, class Record>
   static const Record* latest(std::map<Key, const Record*>& seen, const Key& key,
                               const Record& next, const Record* in_image) {
@@ -95,6 +99,7 @@ class ChangeFinder {
       add(ChangeKind::leader_moved, before.leader, topic, after.partition)
           .new_leaders.insert(after.leader);
     }
+
     const bool had_all_records = metadata::contains(before.isr, after.leader) ||
                                  metadata::contains(before.elr, after.leader);
     if (!after.recovering || had_all_records) return;
@@ -115,6 +120,7 @@ class ChangeFinder {
           after.partition);
       (is_in_sync ? expanded : shrank) = true;
     }
+
     if (after.leader == config_.node_id) {
       found.own_isr_shrinks += shrank ? 1 : 0;
       found.own_isr_expands += expanded ? 1 : 0;
@@ -133,7 +139,8 @@ class ChangeFinder {
   const BrokerConfig& config_;
   std::map<metadata::BrokerId, const metadata::BrokerRecord*> brokers_;
   std::map<TopicIdPartition, const metadata::PartitionRecord*> partitions_;
-  // The records of a topic follow each other, so its settings are parsed once.
+  // These members cache the settings of the last topic. A topic's records are consecutive, so its
+  // settings are parsed only once.
   std::optional<TopicConfig> defaults_;
   const std::string* min_isr_topic_ = nullptr;
   std::int32_t min_isr_ = 1;

@@ -48,12 +48,13 @@ struct ChangeSummary {
 struct ClusterChanges {
   /// The key has no_broker for the kinds that concern no broker.
   std::map<std::pair<ChangeKind, metadata::BrokerId>, ChangeSummary> summaries;
-  // The counts cover the partitions that this node leads after the change, so that sums over all
-  // brokers count each change once.
+  // The ISR counts cover only the partitions that this node leads after the change. So a sum over
+  // all brokers counts each change once.
   std::int64_t own_isr_shrinks = 0;
   std::int64_t own_isr_expands = 0;
   std::int64_t unclean_elections = 0;
 
+  /// Checks only the first summary, because broker changes sort before all other kinds.
   bool has_broker_changes() const {
     return !summaries.empty() && summaries.begin()->first.first < ChangeKind::topic_created;
   }

@@ -105,9 +105,9 @@ Result<> ClusterReporter::run(Broker& broker) {
   }
 }
 
-// A broker's own registration is newer than everything that was committed before the broker
-// started. A dedicated controller writes no such record, so it relies on what the leader of the
-// current term has reported.
+// A broker has caught up once it has applied its own registration, which is newer than everything
+// committed before the broker started. A dedicated controller does not register, so it relies on
+// the commit index from the leader of the current term.
 void ClusterReporter::check_caught_up(Broker& broker) {
   if (has_caught_up_) return;
   if (broker.config().has_broker_role()) {
@@ -125,15 +125,20 @@ void ClusterReporter::check_caught_up(Broker& broker) {
 void ClusterReporter::take(Broker& broker, const std::vector<metadata::Record>& records) {
   check_caught_up(broker);
   if (!has_caught_up_) return;
+
   ClusterChanges changes = changes_of(records, broker.image(), broker.config());
   // When a single-node cluster is told to stop, its partitions go offline. This is not an error.
   if (broker.config().is_alone() &&
       changes.summaries.contains({ChangeKind::broker_leaving, broker.node_id()}))
     changes.summaries.erase({ChangeKind::partition_offline, broker.node_id()});
+
   counts_.isr_shrinks += changes.own_isr_shrinks;
   counts_.isr_expands += changes.own_isr_expands;
   if (is_active_controller(broker)) counts_.unclean_elections += changes.unclean_elections;
+
   if (changes.summaries.empty()) return;
+  // Broker changes are written at once, separately from earlier changes. Other changes wait for the
+  // timer in run().
   if (changes.has_broker_changes()) write_pending();
   pending_.merge_summaries(changes);
   changes.has_broker_changes() ? write_pending() : has_pending_.set();

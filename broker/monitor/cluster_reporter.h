@@ -2,8 +2,8 @@
 // "cluster.*", and counts some of them.
 //
 // Every node applies the same records, so the log of any node describes the whole cluster. A
-// starting node replays old records without reporting them, and writes one line with the state that
-// it has found. A change of a broker is written at once, with its effects. Other changes are
+// starting node replays old records without reporting them, and then logs the resulting state in
+// one line. A change in a broker's state is logged at once, with its effects. Other changes are
 // collected for a second, because followers rejoin their in-sync sets one by one.
 #pragma once
 

@@ -18,7 +18,7 @@ constexpr std::size_t commit_bytes_max = 20 << 20;
 constexpr std::size_t bytes_per_commit = 120;  // This size excludes the labels.
 
 constexpr Duration leaders_timeout = 2s;
-// The coordinators use the lanes from 0 upwards.
+// Metrics use their own connection to each leader. The coordinators use the lanes from 0 upwards.
 constexpr int metrics_lane = -1;
 constexpr std::int64_t latest_offset = -1;
 
@@ -37,7 +37,8 @@ struct Commits {
   std::size_t left_out = 0;
 };
 
-/// This function yields, and looks the group up again after each yield.
+/// Adds a group's committed offsets to `commits`. The group may change during a yield, so each
+/// iteration looks it up again.
 void read_group(const group::GroupMachine& machine, const std::string& id,
                 const metadata::ClusterImage& image, Commits& commits) {
   const monitor::Labels of_group = monitor::Labels().with("consumergroup", id);
@@ -100,6 +101,8 @@ client::ClientResult<> ask_leader(Broker& broker, metadata::BrokerId leader,
   return {};
 }
 
+/// Fills in each partition's high watermark, from the local replica or from the remote leader. The
+/// value stays empty if it cannot be obtained in time.
 void find_ends(Broker& broker, Env& env, PartitionEnds& ends) {
   std::map<metadata::BrokerId, protocol::ListOffsetsRequest> requests;
   for (auto& [name, end] : ends) {
@@ -137,10 +140,12 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
   Commits commits;
   read_commits(broker, commits);
   find_ends(broker, env, commits.ends);
+
   monitor::Metric& offsets =
       page.gauge("kafka_consumergroup_current_offset", "The offset that a group has committed.");
   monitor::Metric& lag = page.gauge(
       "kafka_consumergroup_lag", "The high watermark minus the offset that a group has committed.");
+
   for (; !commits.all.empty(); commits.all.pop_front()) {
     const Commits::Commit& commit = commits.all.front();
     offsets.add(commit.offset, commit.labels);
@@ -148,6 +153,7 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
       lag.add(std::max<std::int64_t>(*end - commit.offset, 0), commit.labels);
     maybe_yield();
   }
+
   page.gauge("faultline_consumergroup_offsets_left_out",
              "Committed offsets for which this page had no space.")
       .add(commits.left_out);

@@ -1,16 +1,16 @@
 // The metrics of a broker or controller, read from its state for each scrape.
 // docs/broker/monitoring.md lists them.
 //
-// The metric names follow Strimzi's rules for Kafka's metrics, and kafka_exporter. That exporter is
-// one process for a cluster, while here every node is scraped. So exactly one node reports each
-// metric of the cluster, and sums are right:
+// The metric names follow kafka_exporter and Strimzi's rules for Kafka's metrics. kafka_exporter is
+// one process per cluster, while here every node is scraped. To keep sums over all nodes correct,
+// exactly one node reports each cluster-wide metric:
 //
 //   a partition                         its leader; the active controller while it has none
 //   the number of a topic's partitions  the node that reports partition 0
 //   a group's offsets and lag           the group's coordinator
 //   counts of brokers and elections     the active controller; other nodes report 0
 //
-// All functions require that the broker has meters. They yield, so a page is not an atomic
+// All functions require that Broker::meters() is not null. They yield, so a page is not an atomic
 // snapshot.
 #pragma once
 
@@ -28,7 +28,7 @@ class NodeMetrics {
  public:
   explicit NodeMetrics(Env& env);
 
-  /// Suspends for at most a second to query the disk space.
+  /// Suspends for at most a second per data directory to query the disk space.
   void write(monitor::MetricsPage& page, Broker& broker, const ChangeCounts& changes,
              const quorum::CommitTimes& commits);
 

@@ -67,7 +67,8 @@ std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) cons
              : "";
 }
 
-// A node that replays old metadata would report partitions that other brokers lead by now.
+// Partition and group metrics are omitted until the node has caught up. With old metadata, it would
+// report partitions that other brokers now lead.
 void BrokerMonitor::write_metrics(monitor::MetricsPage& page, Broker& broker) {
   node_.write(page, broker, cluster_.counts(), quorum_.commit_times());
   if (!cluster_.has_caught_up() || broker.quorum().is_left_out()) return;

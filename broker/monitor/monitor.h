@@ -23,8 +23,8 @@ class BrokerMonitor {
   Result<> listen();
   /// Whether run() has anything to do.
   bool is_wanted() const { return config_.reports_changes || !config_.metrics_listener.empty(); }
-  /// Watches `broker` until it is cancelled. Call it only once. Requires: this object outlives
-  /// `broker`. Errors: cancelled.
+  /// Watches `broker` until the calling fiber is cancelled. Call this function only once. Requires:
+  /// this object outlives `broker`. Errors: cancelled.
   Result<> run(Broker& broker, Event& stop);
 
  private:

@@ -45,6 +45,7 @@ void write_directories(MetricsPage& page, const std::vector<DirectoryMetrics>& d
       page.gauge("faultline_disk_total_bytes", "Size of the volume of a data directory.");
   Metric& full = page.gauge("faultline_disk_full",
                             "1 while a data directory refuses writes for lack of space.");
+
   for (const DirectoryMetrics& directory : directories) {
     const Labels labels = Labels().with("directory", directory.path);
     full.add(directory.refuses_writes, labels);
@@ -110,6 +111,7 @@ void write_controller(MetricsPage& page, Broker& broker, const ChangeCounts& cha
     const auto is_wanted = [&](const auto& entry) { return entry.second.fenced == fenced; };
     return is_active ? std::ranges::count_if(broker.image().brokers(), is_wanted) : 0;
   };
+
   page.gauge("kafka_controller_kafkacontroller_activecontrollercount",
              "1 on the active controller.")
       .add(is_active);
@@ -171,6 +173,7 @@ void NodeMetrics::write(MetricsPage& page, Broker& broker, const ChangeCounts& c
   if (broker.config().has_broker_role()) write_repairs(page, broker);
   write_controller(page, broker, changes);
   if (broker.config().has_broker_role()) write_broker(page, broker, changes);
+
   const Time now = env_.clock.now();
   write_quorum(page, broker.quorum().core(), now);
   page.gauge("kafka_server_raftmetrics_commit_latency_avg",
@@ -180,7 +183,8 @@ void NodeMetrics::write(MetricsPage& page, Broker& broker, const ChangeCounts& c
   write_requests(page, *broker.meters(), now);
 }
 
-// One thread does the work of both of Kafka's thread pools.
+// Both of Kafka's idle metrics get the same value, because here one thread does the work of both
+// thread pools.
 void NodeMetrics::write_idle_share(MetricsPage& page) {
   const Time now = env_.clock.now();
   const double idle = std::max(

@@ -48,10 +48,12 @@ class PartitionPage {
       write_topic(id);
       next = image_.topics().upper_bound(id);
     }
+
     page_
         .gauge("kafka_controller_kafkacontroller_offlinepartitionscount",
                "Partitions without a leader.")
         .add(offline_);
+
     if (!broker_.config().has_broker_role()) return;
     page_.gauge("kafka_server_replicamanager_leadercount", "Partitions that are led here.")
         .add(led_);
@@ -89,6 +91,8 @@ class PartitionPage {
       maybe_yield();
     }
 
+    // Traffic is reported only if this broker holds a replica and the topic was not deleted during
+    // a yield.
     if (held_ == held_before || image_.topic(id) == nullptr) return;
     const TopicMeters& meters = broker_.meters()->topic(id);
     for (std::size_t i = 0; i < topic_counters.size(); ++i)
@@ -105,6 +109,7 @@ class PartitionPage {
     in_sync_.add(record.isr.size(), labels);
     is_under_replicated_.add(is_under_replicated(record), labels);
     is_preferred_.add(record.leader == record.replicas.front(), labels);
+
     if (record.leader == metadata::no_broker) {
       ++offline_;
       return;

@@ -27,8 +27,8 @@ constexpr TracePoint retention_failed{"node.retention_failed", TraceLevel::warni
 constexpr TracePoint formatted{"node.formatted", TraceLevel::info};
 constexpr TracePoint unprotected{"node.unprotected", TraceLevel::warning};
 
-// The number of heartbeats that a leader sends within the timeout after which it counts as lost.
-// The ratio is the same as in Kafka, where followers fetch every 500 ms (KafkaRaftClient) and
+// The number of heartbeats that a leader sends per election timeout. The ratio is the same as in
+// Kafka, where followers fetch every 500 ms (KafkaRaftClient) and
 // controller.quorum.fetch.timeout.ms is 2000.
 constexpr int heartbeats_per_timeout = 4;
 
@@ -76,6 +76,7 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
     return ApiError(ErrorCode::invalid_config,
                     config_detail::unknown_key(key, group_config_table().names()).detail);
   }
+
   constexpr std::size_t key_bytes_max = 256;
   if (key.size() > key_bytes_max)
     return ApiError(ErrorCode::invalid_request, "the key of a setting is too long");
@@ -150,12 +151,14 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
   TRY(broker->tls_.open());
   if (!config.authorizer_class_name.empty())
     broker->authorizer_.emplace(config.super_users, config.allow_everyone_if_no_acl_found);
+
   if (config.has_broker_role()) TRY(broker->further_.open(further));
   TRY(broker->open_directory());
   TRY(broker->reserve_.open(broker->log_directories().first().budget, stop));
   broker->log_directories().first().takes_logs =
       further.empty() || first_directory_takes_logs(config);
   TRY(broker->further_.attach_to(*broker->directory_));
+
   TRY(broker->join_quorum());
   if (config.has_broker_role()) TRY(broker->open_replicas());
   broker->reserve_.node_started();
@@ -242,6 +245,7 @@ Result<> Broker::join_quorum() {
   node.io_timeout = milliseconds(config_.disk_timeout_ms);
   node.snapshot_after_bytes =
       static_cast<std::uint64_t>(config_.metadata_log_max_record_bytes_between_snapshots);
+
   node.raft.election_timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms);
   node.raft.heartbeat_interval = node.raft.election_timeout / heartbeats_per_timeout;
   node.raft.max_append_bytes = static_cast<std::size_t>(config_.controller_quorum_fetch_max_bytes);
@@ -249,6 +253,7 @@ Result<> Broker::join_quorum() {
       std::clamp(node.raft.max_append_bytes, std::size_t{256}, node.raft.snapshot_chunk_bytes);
   node.notices_departures = config_.own.fast_failover;
   node.raft.votes_only = !config_.has_controller_role();
+
   for (const auto& [id, endpoint] : TRY(config_.bootstrap_servers())) {
     node.bootstrap[raft::NodeId(id)] = endpoint;
     node.raft.bootstrap.push_back(raft::NodeId(id));
@@ -303,8 +308,8 @@ controller::ControllerConfig Broker::controller_config() const {
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
 
-  // Older programs do not know the secret, and give out plain numbers. No such program is left once
-  // the cluster requires its key.
+  // Older releases do not know the secret, and hand out plain numbers as producer ids. Once the
+  // cluster requires its key, no node runs such a release.
   if (!config_.trusts_all_peers()) config.producer_id_secret = config_.producer_id_secret;
   config.limits = {.partitions = config_.max_partitions,
                    .partitions_per_broker = config_.max_partitions_per_broker,
@@ -437,6 +442,7 @@ void Broker::follow_metadata() {
     in_force_.max_connections_per_ip =
         std::max(in_force_.max_connections_per_ip, config_.max_connections_per_ip);
   }
+
   replicas_->follower_throttle().set_rate(in_force_.follower_replication_throttled_rate);
   replicas_->leader_throttle().set_rate(in_force_.leader_replication_throttled_rate);
   if (meters_ != nullptr) meters_->forget_deleted_topics(metadata_.image());
@@ -471,8 +477,9 @@ Result<> Broker::run() {
   return parts.end();
 }
 
-// The process keeps running, because its log, its metrics and its introductions to other nodes tell
-// the operator what has happened.
+// Ends all roles once this node is excluded from the cluster. The process keeps running, so that
+// the operator can learn what happened from its log, its metrics and its handshakes with other
+// nodes.
 Result<> Broker::resign_when_left_out() {
   TRY(quorum_->wait_until_left_out());
   resign();
@@ -519,8 +526,9 @@ bool Broker::others_leave() const {
   });
 }
 
-// All brokers of a cluster may be stopped at once. Each permission to shut down must be committed,
-// and without this wait no majority would be left to commit it for the last brokers.
+// Waits for other brokers that are also shutting down. The quorum must commit each broker's
+// permission to stop. If all brokers stopped at once without this wait, no majority would be left
+// for the last of them.
 void Broker::wait_for_others() {
   if (!others_leave()) return;
   static_cast<void>(metadata_.wait_until([this] { return !others_leave(); },
@@ -530,8 +538,8 @@ void Broker::wait_for_others() {
 }
 
 // If the active controller stops without a handover, the cluster cannot decide anything for an
-// election timeout. A handover takes a few syncs, and is not worth waiting for longer than half of
-// that timeout.
+// election timeout. A handover takes a few syncs, so this function waits at most half of that
+// timeout.
 void Broker::hand_over_quorum() {
   std::set<raft::NodeId> leaving;
   for (const auto& [id, broker] : metadata_.image().brokers()) {
@@ -540,6 +548,7 @@ void Broker::hand_over_quorum() {
   if (quorum_->transfer_leadership(std::nullopt, std::move(leaving)).rejection !=
       raft::Rejection::none)
     return;
+
   const auto has_successor = [&core = quorum_->core()] { return core.leader() && !core.leads(); };
   const Duration timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms) / 2;
   static_cast<void>(metadata_.wait_until(has_successor, after(env_.clock.now(), timeout)));

@@ -1,5 +1,6 @@
-// Broker: one process of a cluster without its sockets: its part in the metadata quorum, its
-// replicas and, if it has that role, its controller. broker/server puts it on the network.
+// Broker: one process of a cluster, without its sockets. It consists of a member of the metadata
+// quorum, the replicas and, with the controller role, a controller. broker/server connects it to
+// the network.
 //
 //   quorum::Node       this process in the quorum, as voter or observer
 //   MetadataLog        the cluster's metadata, as the quorum has committed them
@@ -48,9 +49,9 @@ class Broker {
  public:
   ~Broker() noexcept(false);
 
-  /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never
-  /// formatted is formatted: as the only voter of a cluster of its own, or as a newcomer to the
-  /// cluster that the configuration names.
+  /// Locks the data directory, recovers its logs and joins the quorum. A new directory is formatted
+  /// first. The node then becomes the only voter of its own cluster, or joins the configured
+  /// cluster.
   /// If the disk is full and the reserve is used up, it waits for space until `stop` is set.
   /// The disk of `env` is the first of the data directories, and `further` has the others
   /// (data_directories()).
@@ -68,18 +69,18 @@ class Broker {
   /// the metadata up to that point. A process without the broker role is ready at once. Errors:
   /// timed_out, cancelled; invalid_argument (the cluster refuses this broker).
   Result<> wait_ready(Time deadline);
-  /// Suspends until image() has all that was committed when this process began. Requires: the role
-  /// of a broker.
+  /// Suspends until image() contains everything that was committed when this process started.
+  /// Requires: the broker role.
   /// Errors: timed_out, cancelled.
   Result<> wait_caught_up(Time deadline);
-  /// Suspends until this broker has carried out the first `applied` metadata records. Requires: the
-  /// role of a broker.
+  /// Suspends until this broker has applied the first `applied` metadata records. Requires: the
+  /// broker role.
   /// Errors: timed_out, cancelled.
   Result<> wait_metadata(std::int64_t applied, Time deadline);
-  /// Gives its leaderships to other brokers, if they can take them, and waits at most `timeout` for
-  /// that. After that it leads nothing any more. A voter stays a little longer for other brokers
-  /// that are leaving too, and need a majority for it. The leader of the quorum hands that role
-  /// over last. Suspends.
+  /// Hands this broker's leaderships to other brokers where possible, and waits at most `timeout`.
+  /// Afterwards the broker leads no partition. A voter stays a little longer if other brokers are
+  /// shutting down, because they need a majority to do so. The quorum's leadership is handed over
+  /// last. Suspends.
   void leave(Duration timeout);
   /// Ends all roles, so that waiting requests get a response. Call it when the broker's run() has
   /// ended by itself. Suspends.
@@ -106,7 +107,7 @@ class Broker {
   /// Returns nullptr if authorizer.class.name is not set.
   const acl::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
   Loggers& loggers() { return loggers_; }
-  /// nullptr without metrics.listener: then nothing is counted.
+  /// Returns nullptr if metrics.listener is not set; nothing is counted then.
   Meters* meters() { return meters_.get(); }
 
   /// Returns the committed metadata that this broker knows. The broker has acted on the metadata,

@@ -70,6 +70,7 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
   const std::string salt = fields.contains("salt") ? sasl::from_base64(fields["salt"]).value_or("")
                                                    : sasl::printable_nonce(random);
 
+  // Exactly one form must be given: a password, or a salted password with its salt.
   if (fields["password"].empty() == (fields["saltedpassword"].empty() || !fields.contains("salt")))
     return bad_user("expected either a password, or a salt and a salted password");
   const std::string salted =

@@ -32,6 +32,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
     TRY(quorum::Node::format(env, node, format.voters));
     TRY(write_first_users(env.disk, format.first_users, deadline()));
   }
+
   // This file is written last, because a directory without it counts as new.
   const std::string text =
       "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" +
@@ -49,6 +50,7 @@ Result<raft::Voter> parse_voter(std::string_view text) {
   const std::size_t at = text.find('@');
   const std::size_t colon = text.rfind(':');
   if (at == std::string_view::npos || colon == std::string_view::npos || colon < at) return wrong();
+
   const Result<std::int64_t> id =
       config_detail::parse_integer("node id", text.substr(0, at), 0, INT32_MAX);
   const Result<Endpoint> endpoint = parse_endpoint(text.substr(at + 1, colon - at - 1));

@@ -67,6 +67,8 @@ Result<> FurtherDirectories::open(const std::vector<FurtherDisk>& disks) {
   return {};
 }
 
+/// Locks the directory and reads its identity. Returns configuration errors and cancellation; other
+/// failures are only recorded.
 Result<> FurtherDirectories::identify(Further& one) {
   Result<std::unique_ptr<DataDirectory>> opened =
       DataDirectory::open(one.volume->env, config_.node_id, disk_timeout_);
@@ -96,6 +98,7 @@ Result<> FurtherDirectories::format(Further& one, const std::string& cluster_id)
                              .directory_id = Uuid::of(high, low),
                              .voters = {},
                              .holds_metadata = false};
+
   if (const Result<> done = format_storage(one.volume->env, wanted, disk_timeout_); !done) {
     one.failure = done.error();
     return one.failure == Errc::cancelled ? done : Result<>();
@@ -153,9 +156,10 @@ Result<> FurtherDirectories::run(LogDirectories& directories) {
   return sleep_until(no_deadline);
 }
 
-// Opening the identity file for writing changes nothing. It fails if the directory was emptied, or
-// if the file system has become read-only or has shut down. The check of the file's location fails
-// if the directory was moved or unmounted.
+// Probes the directory periodically, and takes it offline if it has failed. The probe opens the
+// identity file for writing, which changes nothing. That fails if the directory was emptied, or if
+// the file system has become read-only or has shut down. check_in_place() fails if the directory
+// was moved or unmounted.
 void FurtherDirectories::watch(Further& one, LogDirectories& directories) {
   TaskGroup keeper(env_.tasks);
   if (one.volume->reserve.is_kept())

@@ -26,7 +26,7 @@ struct FurtherDisk {
 
 class FurtherDirectories {
  public:
-  /// `config` outlives this, and is read from open() on.
+  /// `config` must outlive this object. It is used by open() and later calls.
   FurtherDirectories(Env& env, const BrokerConfig& config);
   ~FurtherDirectories();
 

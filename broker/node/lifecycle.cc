@@ -43,10 +43,10 @@ Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdenti
       reports_(std::move(reports)),
       times_(times) {
   // Like a version 7 UUID, the id has a 48-bit time in milliseconds, followed by random bits.
-  constexpr int chance_bits = 16;
+  constexpr int random_bits = 16;
   RandomStream ids = env.random.stream("incarnation");
   const auto started = static_cast<std::uint64_t>(to_unix_ms(env.clock.wall_now()));
-  const std::uint64_t high = started << chance_bits | ids.next() >> (64 - chance_bits);
+  const std::uint64_t high = started << random_bits | ids.next() >> (64 - random_bits);
   incarnation_ = Uuid::of(high, ids.next());
 }
 
@@ -89,6 +89,7 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
                                 .min_supported_version = feature.min,
                                 .max_supported_version = feature.max});
   request.log_dirs = {identity_.directory_id};
+
   // A process that registers again has not lost any data from the page cache.
   request.previous_broker_epoch =
       epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
@@ -115,7 +116,8 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
   }
 }
 
-/// Returns: false if this incarnation has to register again.
+/// Sends one heartbeat and waits until the next is due. Returns false if the broker has to register
+/// again.
 Result<bool> Lifecycle::heartbeat() {
   const std::optional<Error> failure = reports_.disk_failure();
   if (reports_.must_register() && !failure && !leaving_) return false;
@@ -174,12 +176,12 @@ Result<bool> Lifecycle::heartbeat() {
     log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
   // The controller may go on asking for the end of a log that this broker does not have, or cannot
   // open.
-  const bool can_tell = std::ranges::any_of(log_ends_wanted_, [&](const auto& name) {
+  const bool can_report_log_end = std::ranges::any_of(log_ends_wanted_, [&](const auto& name) {
     const std::optional<controller::LogState> log = reports_.log_state(name);
     return log && !log->former_end;
   });
 
-  const bool eager = fenced_ || can_tell || (leaving_ && !may_go_.is_set());
+  const bool eager = fenced_ || can_report_log_end || (leaving_ && !may_go_.is_set());
   TRY(wait_for_next(eager ? std::min(eager_pause, times_.interval) : times_.interval));
   return true;
 }
@@ -194,8 +196,8 @@ void Lifecycle::follow_term(raft::Term term) {
   if (std::exchange(term_, term) != term) hurry_.set();
 }
 
-/// Waits until the next heartbeat is due. Only this wait notices a cancellation if the controller
-/// is in the same process, because calls to that controller do not suspend. Errors: cancelled.
+/// Waits until the next heartbeat is due. Calls to a controller in the same process do not suspend,
+/// so this wait may be the only point that notices a cancellation. Errors: cancelled.
 Result<> Lifecycle::wait_for_next(Duration pause) {
   const Result<> hurried = hurry_.wait(after(env_.clock.now(), pause));
   hurry_.reset();

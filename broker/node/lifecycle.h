@@ -69,13 +69,13 @@ class Lifecycle {
   Result<> run(const std::vector<ListenerConfig>& listeners,
                const std::function<void(metadata::BrokerEpoch)>& on_epoch);
 
-  /// Call it when BrokerReports::applied has advanced. If the controller waits for that before it
-  /// unfences this broker, the controller is told at once.
+  /// Call this when BrokerReports::applied has advanced. Sends a heartbeat at once if the
+  /// controller is waiting for that progress to unfence this broker.
   void carried_out(std::int64_t applied);
   /// Call it when BrokerReports::disk_failure has an error, or must_register holds. The controller
   /// is told at once, so that other brokers soon become leaders.
   void report_failure() { hurry_.set(); }
-  /// The quorum is in this term. The controller of a new term gets a heartbeat at once.
+  /// Records the quorum's current term. The controller of a new term gets a heartbeat at once.
   void follow_term(raft::Term term);
   /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller
   /// has responded for `unheard`. Suspends.
@@ -83,7 +83,7 @@ class Lifecycle {
 
   metadata::BrokerEpoch epoch() const { return epoch_; }
   bool fenced() const { return fenced_; }
-  /// Suspends until this incarnation has carried out the metadata up to its first registration.
+  /// Suspends until this incarnation has applied the metadata up to its first registration.
   /// Errors: timed_out, cancelled.
   Result<> wait_caught_up(Time deadline) { return has_caught_up_.wait(deadline); }
   /// Suspends until the controller has unfenced this incarnation. Errors: timed_out, cancelled.

@@ -11,7 +11,7 @@ constexpr TracePoint plaintext_allowed{"tls.plaintext_allowed", TraceLevel::warn
 constexpr TracePoint connect_refused{"tls.connect_failed", TraceLevel::warning};
 constexpr TracePoint quorum_port_open{"auth.quorum_port_open", TraceLevel::warning};
 
-Error of_listener(const std::string& listener, const Error& error) {
+Error listener_error(const std::string& listener, const Error& error) {
   return {Errc::invalid_argument, "TLS of the listener " + listener + ": " + error.detail};
 }
 
@@ -43,6 +43,7 @@ Result<tls::Settings> ListenerTls::settings_of(const std::string& listener,
     properties.erase("ssl.client.auth");
   overlay(properties, config_.security, prefix, false);
   overlay(properties, values, prefix, true);
+
   tls::Settings settings = TRY(tls::settings_of(properties));
   settings.is_between_nodes =
       !config_.is_alone() &&
@@ -55,10 +56,11 @@ Result<> ListenerTls::add(const std::string& listener, tls::Role role) {
     plain_listeners_.insert(listener);
     return {};
   }
+
   const Result<tls::Settings> settings = settings_of(listener, {});
-  if (!settings) return of_listener(listener, settings.error());
+  if (!settings) return listener_error(listener, settings.error());
   Result<std::unique_ptr<tls::Context>> context = tls::Context::open(env_, role, *settings);
-  if (!context) return of_listener(listener, context.error());
+  if (!context) return listener_error(listener, context.error());
   contexts_[listener] = *std::move(context);
   if (settings->allows_plaintext)
     env_.trace.emit(
@@ -87,6 +89,7 @@ Result<bool> ListenerTls::needs_credentials(const std::string& listener) const {
          !context->settings().allows_plaintext;
 }
 
+/// Warns if a client listener requires credentials but the quorum's listener does not.
 Result<> ListenerTls::check_quorum_port() {
   const std::string name = controller_listener_name(config_);
   if (TRY(needs_credentials(name))) return {};
@@ -125,7 +128,7 @@ void ListenerTls::refresh() {
 Result<> ListenerTls::check(const metadata::ConfigValues& values) const {
   for (const auto& [listener, context] : contexts_) {
     const Result<> checked = context->check(TRY(settings_of(listener, values)));
-    if (!checked) return of_listener(listener, checked.error());
+    if (!checked) return listener_error(listener, checked.error());
   }
   return {};
 }

@@ -1,5 +1,5 @@
-// Loggers: the levels of a broker's trace in the terms of Kafka's tools (KIP-412). A logger is the
-// first word of an event's name: "log" for "log.rolled". A logger without its own level inherits
+// Loggers exposes a broker's trace levels to Kafka's tools (KIP-412). An event's logger is the
+// first word of its name, such as "log" for "log.rolled". A logger without its own level inherits
 // the level of "root". Levels last until the process ends.
 #pragma once
 
@@ -25,7 +25,7 @@ class Loggers {
   /// Errors: INVALID_CONFIG (no such logger or level), INVALID_REQUEST (the root would have no
   /// level).
   static Outcome<> check(std::string_view logger, const std::optional<std::string>& level);
-  /// Requires: check() has accepted it.
+  /// Sets or clears a logger's level. Requires: check() has accepted the same arguments.
   void set(const std::string& logger, const std::optional<std::string>& level);
 
  private:

@@ -16,8 +16,8 @@
 
 namespace faultline {
 
-/// As in Kafka, a request counts once for each of its partitions. Fetches of other brokers do not
-/// count.
+/// The counters of one topic. As in Kafka, a request counts once for each of its partitions.
+/// Fetches by other brokers do not count.
 struct TopicMeters {
   std::uint64_t bytes_in = 0;
   std::uint64_t bytes_out = 0;
@@ -43,14 +43,14 @@ struct RequestMeters {
 
 class Meters {
  public:
-  /// The reference is valid until the caller suspends. Requires: the metadata have this topic, or
-  /// had it.
+  /// Returns the topic's counters. The reference is valid until the caller suspends. Requires: the
+  /// topic is or was in the metadata.
   TopicMeters& topic(const Uuid& id) { return topics_[id]; }
   /// Costs nothing unless topics were deleted since the last call.
   void forget_deleted_topics(const metadata::ClusterImage& image);
 
-  /// A request that was read at `received` has its response, whose first error is `error`. Unknown
-  /// APIs do not count.
+  /// Counts a completed request. `received` is when it was read, and `error` is the first error in
+  /// its response. Unknown APIs do not count.
   void count_request(RequestKind kind, protocol::ErrorCode error, Time received, Time now);
 
   std::map<RequestKind, RequestMeters> requests;

@@ -74,6 +74,7 @@ Result<protocol::FetchResponse> PeerConnections::call(Connections& connections,
         request,
         {.deadline = deadline, .broker_may_wait = std::chrono::milliseconds(request.max_wait_ms)});
   };
+
   client::ClientResult<protocol::FetchResponse> response = attempt();
   if (response) return *std::move(response);
   if (response.error().transport != Errc::timed_out)
@@ -82,7 +83,7 @@ Result<protocol::FetchResponse> PeerConnections::call(Connections& connections,
   return Error(Errc::malformed, to_string(response.error()));
 }
 
-// A broker ends another node's long poll when an ApiVersions request is queued after the poll
+// Queues an ApiVersions request after the pending fetch. The peer reacts by ending its long poll
 // (broker/server/dispatch.cc).
 void PeerConnections::interrupt_fetch(metadata::BrokerId broker) {
   std::shared_ptr<client::Connection> connection = replication_[broker].current();

@@ -11,11 +11,10 @@ namespace {
 
 constexpr int half_bits = 31;
 constexpr std::int64_t half_mask = (std::int64_t{1} << half_bits) - 1;
-// This bit is set in all permuted ids, and in no id that was allocated before the cluster had a
-// secret.
+// This bit marks permuted ids. Ids allocated before the cluster had a secret never have it.
 constexpr std::int64_t hidden_mark = std::int64_t{1} << (2 * half_bits);
 // Up to this many numbers may have been allocated without this broker's knowledge.
-constexpr std::int64_t numbers_unheard_of = 1 << 24;
+constexpr std::int64_t unseen_allocations_max = 1 << 24;
 
 /// Permutes `value` with a Feistel network (Luby and Rackoff, 1988) over AES. Running the same
 /// rounds in reverse order inverts the permutation.
@@ -44,7 +43,7 @@ bool is_given_out(const metadata::ProducerIdsRecord& ids, std::int64_t id) {
   if (ids.secret.is_zero()) return true;  // The cluster does not require its key yet.
   if (id < hidden_mark) return id < ids.hidden_from;
   return permuted(ids.secret, id - hidden_mark, {5, 4, 3, 2, 1, 0}) <
-         ids.next_producer_id + numbers_unheard_of;
+         ids.next_producer_id + unseen_allocations_max;
 }
 
 Outcome<std::int64_t> ProducerIds::next(Time deadline) {

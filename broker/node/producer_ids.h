@@ -2,10 +2,10 @@
 // ids at a time, so that no id is given twice in the cluster. After a crash the rest of a block is
 // never used.
 //
-// A client that knew the next id could write with that id first, and the honest producer's batch
-// would be mistaken for a duplicate. So a permutation, keyed with a cluster secret, turns the
-// numbers of a block into ids. Every broker can invert the permutation, and so can distinguish an
-// allocated id from an invented id without asking the broker that holds the block.
+// Ids must be unpredictable. An attacker who knew the next id could write with it first, and the
+// honest producer's batch would be mistaken for a duplicate. The numbers of a block are therefore
+// turned into ids by a permutation, keyed with a cluster secret. Every broker can invert the
+// permutation, so it can detect an invented id without asking another broker.
 #pragma once
 
 #include <cstdint>

@@ -32,7 +32,7 @@ struct AnyMessage {
   std::string print(const Object& message, Version version) const;
 };
 
-/// Both are in the order of `apis`.
+/// These functions return one entry for each API, in the order of `apis`.
 std::span<const AnyMessage> all_requests();
 std::span<const AnyMessage> all_responses();
 

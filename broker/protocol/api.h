@@ -1,6 +1,6 @@
-// The APIs of this build, one row each. Everything that depends on versions (headers, codecs, the
-// response to ApiVersions) uses this table. Each listener's dispatcher says which of them it serves
-// and advertises.
+// The table of the APIs that this build supports. All version-dependent code uses it: headers,
+// codecs and the ApiVersions response. Each listener's dispatcher chooses which APIs it serves and
+// advertises.
 //
 // Reference: the message definitions of Apache Kafka; docs/internals/formats/wire.md says where our
 // ranges are narrower and why.
@@ -191,7 +191,7 @@ Format message_format(std::type_identity<M> /*message*/, Version version) {
   return api.format(version);
 }
 
-/// "Fetch", or "?" for a key that is not in the table.
+/// Returns the API's name, such as "Fetch", or "?" for a key that is not in the table.
 constexpr std::string_view to_string(ApiKey key) {
   const ApiInfo* api = find_api(key);
   return api == nullptr ? "?" : api->name;

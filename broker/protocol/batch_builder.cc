@@ -78,6 +78,8 @@ void BatchBuilder::append(std::int64_t timestamp, std::optional<Bytes> key,
   ++count_;
 }
 
+/// Fills in the reserved batch header. The checksum is written last, because it covers every byte
+/// after its own field.
 void BatchBuilder::write_header(const Slice& batch) const {
   std::uint8_t* to = batch.writable().data();
   store_be(to, options_.base_offset);

@@ -1,6 +1,6 @@
-// Converts stored batches for consumers. Our log holds two things that Kafka's log does not: the
-// header `decision` in markers, and the attribute that compaction sets where it has purged
-// something. Replicas need both. Clients would display them or fail on them.
+// Converts stored batches for consumers. Our log has two extensions to Kafka's format: markers have
+// a `decision` header, and compaction sets an attribute where it has purged data. Replicas need
+// both, but clients would display them or fail on them.
 #pragma once
 
 #include "codec/records.h"

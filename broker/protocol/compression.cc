@@ -18,7 +18,7 @@
 namespace faultline::protocol {
 namespace {
 
-// A library consumes and produces at most this many bytes between two pauses.
+// A compression library consumes and produces at most this many bytes between two calls of `pause`.
 constexpr std::size_t input_slice_bytes = 64 << 10;
 constexpr std::size_t output_slice_bytes = 256 << 10;
 
@@ -92,6 +92,7 @@ Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
   }
   const std::unique_ptr<z_stream, decltype(&deflateEnd)> guard(&stream, deflateEnd);
   if (bytes.size() > UINT_MAX / 2) return Error(Errc::too_large, "gzip input");
+
   Buffer out(deflateBound(&stream, static_cast<uLong>(bytes.size())));
   stream.next_out = out.data();
   stream.avail_out = static_cast<uInt>(out.size());
@@ -118,8 +119,9 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     stream.next_in = const_cast<Bytef*>(bytes.data());
     stream.avail_in = static_cast<uInt>(offered);
     const std::size_t room = out.slice();
-    std::uint8_t nowhere = 0;  // This spare byte detects further output once the limit is reached.
-    stream.next_out = room == 0 ? &nowhere : out.at();
+    // This spare byte detects further output once the limit is reached.
+    std::uint8_t overflow_byte = 0;
+    stream.next_out = room == 0 ? &overflow_byte : out.at();
     stream.avail_out = room == 0 ? 1 : static_cast<uInt>(room);
 
     const int status = inflate(&stream, Z_NO_FLUSH);
@@ -155,6 +157,7 @@ Result<Slice> snappy_compress(Bytes bytes, Pause pause) {
   std::memcpy(out.data(), snappy_java_magic.data(), snappy_java_magic.size());
   store_be(out.data() + 8, snappy_java_version);
   store_be(out.data() + 12, snappy_java_version);
+
   std::size_t used = snappy_java_header_bytes;
   for (std::size_t from = 0; from < bytes.size(); from += snappy_java_block_bytes) {
     const std::string_view block =
@@ -212,6 +215,7 @@ Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max, Pause pause)
     TRY(snappy_block(bytes, out, bytes_max, pause));
     return std::move(out).finish();
   }
+
   if (bytes.size() < snappy_java_header_bytes) return Error(Errc::malformed, "snappy: cut header");
   bytes = bytes.subspan(snappy_java_header_bytes);
   while (!bytes.empty()) {
@@ -265,12 +269,12 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
 
   Output out(bytes.size() * expected_ratio, bytes_max);
   for (;; pause()) {
-    std::uint8_t nowhere = 0;
+    std::uint8_t overflow_byte = 0;
     const bool full = out.room() == 0;
     std::size_t produced = full ? 1 : out.slice();
     std::size_t consumed = std::min(bytes.size(), input_slice_bytes);
-    const std::size_t hint = LZ4F_decompress(context.get(), full ? &nowhere : out.at(), &produced,
-                                             bytes.data(), &consumed, nullptr);
+    const std::size_t hint = LZ4F_decompress(context.get(), full ? &overflow_byte : out.at(),
+                                             &produced, bytes.data(), &consumed, nullptr);
     if (LZ4F_isError(hint) != 0)
       return Error(Errc::malformed, std::string("lz4: ") + LZ4F_getErrorName(hint));
     if (full && produced != 0) return too_large(bytes_max);
@@ -295,6 +299,7 @@ Result<Slice> zstd_compress(Bytes bytes, Pause pause) {
                                                                      ZSTD_freeCCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
   ZSTD_CCtx_setPledgedSrcSize(context.get(), bytes.size());
+
   ZSTD_outBuffer output{out.data(), out.size(), 0};
   for (;; pause()) {
     const Bytes piece = take_piece(bytes, ZSTD_BLOCKSIZE_MAX);
@@ -321,9 +326,9 @@ Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   Output out(bytes.size() * expected_ratio, bytes_max);
   ZSTD_inBuffer input{bytes.data(), bytes.size(), 0};
   for (;; pause()) {
-    std::uint8_t nowhere = 0;
+    std::uint8_t overflow_byte = 0;
     const bool full = out.room() == 0;
-    ZSTD_outBuffer output{full ? &nowhere : out.at(), full ? 1 : out.slice(), 0};
+    ZSTD_outBuffer output{full ? &overflow_byte : out.at(), full ? 1 : out.slice(), 0};
     const std::size_t consumed_before = input.pos;
     input.size = std::min(bytes.size(), input.pos + input_slice_bytes);
     const std::size_t hint = ZSTD_decompressStream(context.get(), &output, &input);

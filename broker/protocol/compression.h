@@ -1,6 +1,8 @@
-// The four codecs of record batches, each in the framing that Java clients write and read: gzip;
-// snappy in the blocks of snappy-java (librdkafka sends it bare: both are read); lz4 frames with
-// independent blocks; zstd frames.
+// The four compression codecs of record batches. Each uses the same framing as Java clients:
+// - gzip;
+// - snappy in snappy-java's blocks (librdkafka's unframed snappy is also accepted);
+// - lz4 frames with independent blocks;
+// - zstd frames.
 //
 // A few bytes can decompress to gigabytes, so the caller sets a limit. Memory grows with the
 // output, not with the size in the header.
@@ -25,13 +27,13 @@ std::string_view to_string(Codec codec);
 
 /// Compresses `bytes` at the codec's default level. The same bytes always give the same result.
 ///
-/// Errors: unsupported for a number without a codec; internal if the library fails.
+/// Errors: unsupported for an unknown codec; internal if the library fails.
 Result<Slice> compress(Codec codec, Bytes bytes, Pause pause = no_pause);
 
 /// Returns the decompressed bytes. With Codec::none, returns a copy.
 ///
-/// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for a
-/// number without a codec.
+/// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for an
+/// unknown codec.
 Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause = no_pause);
 
 }  // namespace faultline::protocol

@@ -17,8 +17,9 @@ Result<Message> decode_embedded(const Slice& bytes, Version version_max) {
   if (!reader.integer(message.version)) return reader.error();
   message.version = std::clamp(message.version, Version{0}, version_max);
   if (codec::read(reader, message, {message.version, false})) return message;
-  // Some clients declare a version but do not write its fields. Kafka's coordinator reads only the
-  // fields of version 0.
+
+  // Retry with an older version, because some clients declare a version but omit its fields.
+  // Kafka's coordinator tolerates this, as it reads only the fields of version 0.
   if (message.version == 0 || reader.error() == Errc::too_large) return reader.error();
   return decode_embedded<Message>(bytes, static_cast<Version>(message.version - 1));
 }

@@ -155,8 +155,8 @@ enum class ErrorCode : std::int16_t {
 /// code.
 std::string_view to_string(ErrorCode code);
 
-/// The error code for a client when an operation has failed with `code`, and the handler has no
-/// better one.
+/// Maps an internal error to a Kafka error code. Handlers use this when they have no more specific
+/// code.
 ErrorCode error_code_of(Errc code);
 
 }  // namespace faultline::protocol

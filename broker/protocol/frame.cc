@@ -6,7 +6,7 @@ namespace faultline::protocol {
 namespace {
 
 constexpr std::uint32_t history_tag = codec::own_tags;
-// This limit is twice the size of the longest history.
+// The limit for RequestHeader::history, which is twice the size of the longest history.
 constexpr std::uint32_t history_bytes_max = 64 << 10;
 
 bool response_header_is_flexible(ApiKey key, Version version) {
@@ -58,6 +58,7 @@ Result<RequestHeader> decode_request_header(Reader& reader) {
   if (!reader.integer(key)) return header_error(reader, "api_key");
   if (!reader.integer(header.api_version)) return header_error(reader, "api_version");
   if (!reader.integer(header.correlation_id)) return header_error(reader, "correlation_id");
+
   header.api_key = static_cast<ApiKey>(key);
   const ApiInfo* api = find_api(header.api_key);
   if (api == nullptr) return Error(Errc::unsupported, fmt::format("api key {}", key));
@@ -65,6 +66,7 @@ Result<RequestHeader> decode_request_header(Reader& reader) {
     if (header.api_key == ApiKey::api_versions) return header;
     return Error(Errc::unsupported, fmt::format("{} version {}", api->name, header.api_version));
   }
+
   if (!read_client_id(reader, header.client_id)) return header_error(reader, "client_id");
   if (header.api_version >= api->flexible_since && !read_header_tags(reader, header.history))
     return header_error(reader, "header tags");

@@ -26,12 +26,14 @@ BatchView marker_batch(std::int64_t producer_id, std::int16_t producer_epoch,
   store_be(key.data() + marker_version_bytes, marker.commit ? commit_type : abort_type);
   std::array<std::uint8_t, marker_value_bytes> value{};
   store_be(value.data() + marker_version_bytes, marker.coordinator_epoch);
+
   std::vector<RecordHeader> headers;
   if (marker.decision_offset >= 0) {
     std::array<std::uint8_t, sizeof marker.decision_offset> decision{};
     store_be(decision.data(), marker.decision_offset);
     headers.push_back({"decision", Slice::copy_of(Bytes(decision))});
   }
+
   BatchBuilder builder({.producer_id = producer_id,
                         .producer_epoch = producer_epoch,
                         .transactional = true,
@@ -47,6 +49,7 @@ std::optional<MarkerRecord> read_marker_record(Bytes records) {
     return std::nullopt;
   const auto type = load_be<std::int16_t>(record.key->data() + marker_version_bytes);
   if (type != abort_type && type != commit_type) return std::nullopt;
+
   MarkerRecord marker{type == commit_type,
                       load_be<std::int32_t>(record.value->data() + marker_version_bytes)};
   RawHeader header;

@@ -1,5 +1,5 @@
-// Includes every message in this directory, for the dispatch tables, which treat all messages
-// alike. A handler includes only the API that it serves.
+// Includes every protocol message. This header is meant for the dispatch tables. A handler should
+// include only the API that it serves.
 #pragma once
 
 #include "broker/protocol/messages/add_offsets_to_txn.h"

@@ -30,7 +30,7 @@ struct ApiError {
   ApiError() = default;
   ApiError(ErrorCode error_code, std::string text = {})
       : code(error_code), message(std::move(text)) {}
-  /// The error for clients after a failure that no handler has foreseen.
+  /// Converts a lower-layer error that the handler does not treat specially.
   explicit ApiError(const Error& error)
       : code(protocol::error_code_of(error.code)), message(error.detail) {}
 };

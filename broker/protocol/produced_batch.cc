@@ -121,11 +121,14 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   Result<BatchView> parsed = BatchView::parse(records);
   if (parsed.has_error()) return invalid(parsed.error().detail);
   const BatchView& batch = *parsed;
+
+  // Trailing bytes are ignored, unless they form a second complete batch.
   if (batch.size() != records.size()) {
     const Result<std::size_t> next = claimed_batch_size(records.bytes().subspan(batch.size()));
     if (next && *next <= records.size() - batch.size())
       return invalid("more than one batch for a partition");
   }
+
   TRY(check_header(batch, rules));
   Slice plain = batch.records();
   if (batch.codec() != Codec::none)

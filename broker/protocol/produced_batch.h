@@ -45,15 +45,15 @@ struct ProducedBatch {
   std::optional<ApiError> rejection;
 };
 
-/// Checks the `records` of one partition in a produce request: exactly one whole batch of version
-/// 2, its checksum, no control batch, a sequence if there is a producer id, as many records as it
-/// says with offsets 0, 1, 2, ..., and the rules. As in Kafka, bytes after the batch are dropped,
-/// unless they are another batch.
+/// Validates one partition's `records` in a produce request. They must be exactly one complete
+/// version 2 batch that has a valid checksum, is not a control batch, and satisfies `rules`. A
+/// batch with a producer id needs a sequence number. The record count must match the header, and
+/// the offset deltas must be 0, 1, 2, and so on. As in Kafka, trailing bytes are dropped unless
+/// they form another batch.
 ///
-/// Errors: produce_error_code says what each becomes. malformed: not a batch, or one that no client
-/// may send; corrupt: checksum;
-///         too_large: the batch, or what it is decompressed or recompressed to; unsupported: its
-///         compression.
+/// Errors (see produce_error_code()): malformed (not a batch that a client may send); corrupt
+/// (wrong checksum); too_large (as received, decompressed or recompressed); unsupported (the
+/// compression codec).
 Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& rules);
 
 /// Returns the error code for a client whose batch was refused with `code`.

@@ -77,7 +77,10 @@ bool read_raw_record(Bytes& bytes, RawRecord& record) {
                      cursor.small_integer(record.offset_delta) && cursor.nullable(record.key) &&
                      cursor.nullable(record.value) && cursor.small_integer(record.header_count);
   if (!whole || record.header_count < 0) return false;
+
   record.headers = cursor.rest();
+  // The remaining bytes must have room for the declared headers, and must be empty if there are
+  // none.
   return static_cast<std::size_t>(record.header_count) <=
              record.headers.size() / header_bytes_min &&
          (record.header_count > 0 || record.headers.empty());
@@ -126,6 +129,7 @@ Result<bool> RecordIterator::next(Record& record) {
   record.timestamp = timestamp_of(raw);
   record.key = share(raw.key);
   record.value = share(raw.value);
+
   record.headers.clear();
   record.headers.reserve(static_cast<std::size_t>(raw.header_count));
   for (std::int32_t i = 0; i < raw.header_count; ++i) {

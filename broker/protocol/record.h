@@ -53,11 +53,11 @@ struct RawHeader {
   std::optional<Bytes> value;
 };
 
-/// Takes a record from the front of `bytes`. Returns: whether there was one, with all of its
-/// lengths inside it.
+/// Consumes a record from the front of `bytes`. Returns false if the record is incomplete or a
+/// field extends past its end.
 bool read_raw_record(Bytes& bytes, RawRecord& record);
 
-/// Takes a header from the front of `bytes`. Returns: whether there was one.
+/// Consumes a header from the front of `bytes`. Returns false if there is no valid header.
 bool read_raw_header(Bytes& bytes, RawHeader& header);
 
 class RecordIterator {
@@ -69,11 +69,11 @@ class RecordIterator {
       const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default,
       Pause pause = no_pause);
 
-  /// Puts the next record into `record`, whose memory it uses again. Returns: whether there was
-  /// one.
+  /// Reads the next record into `record`, reusing its memory. Returns false at the end of the
+  /// batch.
   ///
-  /// Errors: malformed, also when the batch holds more or less than it counts. No further calls
-  /// after an error.
+  /// Errors: malformed, which includes a wrong record count in the batch header. Do not call this
+  /// again after an error.
   Result<bool> next(Record& record);
   /// Like next(Record&), but does not copy the record's bytes. It does not detect errors in
   /// headers.

@@ -26,8 +26,8 @@ inline constexpr std::size_t batch_header_bytes = 61;
 inline constexpr std::int64_t no_timestamp = -1;
 inline constexpr std::int64_t no_producer_id = -1;
 
-// Attributes that only compaction sets. The second is this program's own; Kafka's clients ignore
-// it.
+// Only compaction sets these attribute bits. `purged_bit` is a Faultline extension, which Kafka's
+// clients ignore.
 inline constexpr unsigned delete_horizon_bit = 1 << 6;
 inline constexpr unsigned purged_bit = 1 << 14;
 
@@ -44,9 +44,10 @@ class BatchView {
  public:
   /// Parses the batch at the front of `bytes`. More bytes may follow the batch.
   ///
-  /// Checks only that it is whole and of version 2; not the checksum, not the records.
-  /// Errors: truncated if `bytes` ends inside it; malformed if its length cannot be; unsupported
-  /// for another version ("magic").
+  /// Checks only that the batch is complete and has version 2. The checksum and the records are not
+  /// verified.
+  /// Errors: truncated (`bytes` ends inside the batch); malformed (the length is impossible);
+  /// unsupported (the magic byte gives another version).
   static Result<BatchView> parse(const Slice& bytes);
 
   /// Returns the size including the header.
@@ -88,8 +89,8 @@ class BatchView {
   /// Whether the checksum over everything from the attributes on is right.
   bool crc_matches() const { return crc() == computed_crc(); }
 
-  /// A new batch with this header and `stored` for its records, which are compressed with
-  /// `stored_as`.
+  /// Returns a copy of this batch with its records replaced by `stored`, which must already be
+  /// compressed with `stored_as`.
   BatchView with_records(Codec stored_as, Bytes stored) const;
   /// Returns a header for the same records, with the given attribute bits cleared.
   Slice header_without(unsigned attribute_bits) const;
@@ -99,8 +100,8 @@ class BatchView {
 
   /// Assigns offset and epoch; both lie outside the checksum.
   void stamp(std::int64_t base_offset, std::int32_t leader_epoch) const;
-  /// Sets type and greatest timestamp, and the checksum if that changed anything. With
-  /// log_append_time, `max_timestamp` becomes the timestamp of every record.
+  /// Sets the timestamp type and the maximum timestamp, and updates the checksum if either changed.
+  /// With log_append_time, `max_timestamp` becomes the timestamp of every record.
   void set_timestamps(TimestampType type, std::int64_t max_timestamp) const;
 
  private:
@@ -117,12 +118,11 @@ class BatchView {
 
 /// Returns the size that the first batch in `bytes` claims to have, including its header.
 ///
-/// Errors: truncated if fewer than batch_prefix_bytes are there; malformed if no batch can be that
-/// long.
+/// Errors: truncated (`bytes` is shorter than batch_prefix_bytes); malformed (the length is too
+/// small for a batch).
 Result<std::size_t> claimed_batch_size(Bytes bytes);
 
-/// Walks over batches that lie one after the other, as in a segment, a fetch response or a produce
-/// request.
+/// Iterates over consecutive batches, as in a segment, a fetch response or a produce request.
 class BatchIterator {
  public:
   explicit BatchIterator(Slice bytes) : rest_(std::move(bytes)) {}
@@ -133,7 +133,8 @@ class BatchIterator {
   /// Errors: as BatchView::parse, except for truncated.
   Result<std::optional<BatchView>> next();
 
-  /// What has not been returned yet: empty, or a cut batch once next() has returned nothing.
+  /// Returns the unread bytes. After the iteration has ended, they are either empty or a truncated
+  /// batch.
   const Slice& rest() const { return rest_; }
 
  private:

@@ -34,6 +34,7 @@ std::optional<Groups> parse_ipv6(std::string_view text) {
   const std::optional<Groups> back =
       parse_groups(has_gap ? text.substr(gap + 2) : "", ':', 16, 0xffff);
   if (!front || !back) return std::nullopt;
+
   const std::size_t given = front->size() + back->size();
   if (has_gap ? given >= group_count : given != group_count) return std::nullopt;
   front->resize(group_count - back->size());
@@ -47,12 +48,15 @@ std::optional<std::string> canonical_address(std::string_view text) {
   constexpr std::size_t letters_max = 45;
   constexpr std::string_view mapped = "::ffff:";
   if (text.size() > letters_max) return std::nullopt;
+
   const std::optional<Groups> bytes =
       parse_groups(text.starts_with(mapped) ? text.substr(mapped.size()) : text, '.', 10, 0xff);
   if (bytes && bytes->size() == 4) return fmt::format("{}", fmt::join(*bytes, "."));
+
   const std::optional<Groups> groups = parse_ipv6(text);
   if (!groups) return std::nullopt;
   const Groups& g = *groups;
+  // An IPv4-mapped address may also be written in hexadecimal.
   if (std::count(g.begin(), g.begin() + 5, 0u) == 5 && g[5] == 0xffff)
     return fmt::format("{}.{}.{}.{}", g[6] >> 8, g[6] & 0xff, g[7] >> 8, g[7] & 0xff);
   return fmt::format("{:x}", fmt::join(g, ":"));

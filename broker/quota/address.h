@@ -1,4 +1,4 @@
-// One spelling for each IP address, so that a quota for an address finds the peers that have it.
+// Normalizes IP addresses, so that a quota matches a peer however the address was written.
 #pragma once
 
 #include <optional>
@@ -7,8 +7,8 @@
 
 namespace faultline::quota {
 
-/// IPv4 with dots, also if it is mapped into IPv6. IPv6 as Java prints it: eight groups in lower
-/// case, without leading zeros.
+/// Formats an IPv4 or IPv4-mapped address in dotted notation. Formats an IPv6 address as Java does:
+/// eight groups in lower case, without leading zeros.
 /// Returns: nothing if `text` is not an address. A host name is not accepted, since decisions
 /// cannot depend on DNS.
 std::optional<std::string> canonical_address(std::string_view text);

@@ -22,6 +22,7 @@ TokenBucket& Budgets::bucket_of(const Rule& rule, Time now) {
   if (const auto own = buckets_.find(rule.owner); own != buckets_.end()) return own->second;
   forget_some(now);
   metadata::QuotaEntity key = copy_of(rule.owner);
+  // If the memory limit is reached, the client shares the bucket of the quota's entity.
   if (bytes_ + bucket_bytes + key.name_bytes() > bytes_max_) key = copy_of(rule.entity);
   const auto [iterator, is_new] = buckets_.try_emplace(std::move(key));
   if (is_new) bytes_ += bucket_bytes + iterator->first.name_bytes();

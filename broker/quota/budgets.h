@@ -1,9 +1,10 @@
 // Budgets: the token buckets of all clients for one kind of quota, in bounded memory.
 //
-// Under a default quota each name has a bucket, and peers choose their client ids. A full bucket
-// carries no information, so each new name removes a few full buckets. If the buckets in use still
-// fill the memory, new names share one bucket for each entity of the metadata. So a peer that
-// invents names cannot make the broker forget a debt, and gets no new budget beyond the bound.
+// Under a default quota, each name has its own bucket, and peers can choose any client id. A full
+// bucket carries no information, so a few full buckets are removed whenever a new name appears. If
+// the memory limit is still reached, new names share one bucket per configured quota entity. So a
+// peer cannot clear its debt by inventing names, and gains no more budget once the limit is
+// reached.
 #pragma once
 
 #include <cstddef>

@@ -35,7 +35,7 @@ constexpr std::size_t quoted_bytes_max = 100;
 
 ApiError invalid(std::string why) { return ApiError(ErrorCode::invalid_request, std::move(why)); }
 
-bool is_there(const QuotaName& name) { return name.scope != QuotaScope::absent; }
+bool is_specified(const QuotaName& name) { return name.scope != QuotaScope::absent; }
 
 /// Returns the entity's part of the given type, for the caller to fill in. Errors: `if_unknown`;
 /// INVALID_REQUEST if the part is already filled in.
@@ -47,12 +47,13 @@ Outcome<QuotaName*> free_part(QuotaEntity& entity, std::string_view type, ErrorC
                                 type.substr(0, quoted_bytes_max)));
   }
   QuotaName& part = entity.*found->part;
-  if (is_there(part)) return invalid(fmt::format("the entity type {} is named twice", type));
+  if (is_specified(part)) return invalid(fmt::format("the entity type {} is named twice", type));
   return &part;
 }
 
 Outcome<> check_combination(const QuotaEntity& entity) {
-  if (!is_there(entity.ip) || (!is_there(entity.user) && !is_there(entity.client_id))) return {};
+  if (!is_specified(entity.ip) || (!is_specified(entity.user) && !is_specified(entity.client_id)))
+    return {};
   return invalid("an ip cannot be combined with a user or a client id");
 }
 
@@ -62,10 +63,10 @@ Outcome<QuotaKind> parse_kind(std::string_view key, const QuotaEntity& entity) {
     return invalid(fmt::format("expected one of {}, got '{}'", fmt::join(quota_keys, ", "),
                                key.substr(0, quoted_bytes_max)));
   const auto kind = static_cast<QuotaKind>(found - quota_keys.begin());
-  const bool is_of_ip = kind == QuotaKind::connection_creation_rate;
-  if (is_of_ip == is_there(entity.ip)) return kind;
+  const bool is_ip_quota = kind == QuotaKind::connection_creation_rate;
+  if (is_ip_quota == is_specified(entity.ip)) return kind;
   return invalid(
-      fmt::format("{} is a quota of {}", key, is_of_ip ? "an ip" : "a user or a client id"));
+      fmt::format("{} is a quota of {}", key, is_ip_quota ? "an ip" : "a user or a client id"));
 }
 
 Outcome<> check_value(QuotaKind kind, std::string_view key, double value) {
@@ -78,7 +79,8 @@ Outcome<> check_value(QuotaKind kind, std::string_view key, double value) {
   return invalid(fmt::format("{}: expected a whole number up to {:.0f}, got {}", key, most, value));
 }
 
-/// Stands for QuotaMatch::any in a filter. No entity has a default with a name.
+/// Represents QuotaMatch::any in a filter. It cannot equal a real entity part, because defaults
+/// have no name.
 const QuotaName any_name{QuotaScope::by_default, "*"};
 
 Outcome<QuotaName> parse_match(const Component& component) {
@@ -94,11 +96,14 @@ Outcome<QuotaName> parse_match(const Component& component) {
                    is_ip ? canonical_address(*component.match).value_or("") : *component.match};
 }
 
+/// Returns whether `entity` matches every part of `filter`. If `strict` is set, the entity must
+/// have no other parts.
 bool matches(const QuotaEntity& entity, const QuotaEntity& filter, bool strict) {
   return std::ranges::all_of(entity_types, [&](const EntityType& type) {
     const QuotaName& wanted = filter.*type.part;
     const QuotaName& given = entity.*type.part;
-    return wanted == any_name ? is_there(given) : wanted == given || (!strict && !is_there(wanted));
+    return wanted == any_name ? is_specified(given)
+                              : wanted == given || (!strict && !is_specified(wanted));
   });
 }
 
@@ -106,7 +111,7 @@ std::vector<protocol::QuotaEntityPart> parts_of(const QuotaEntity& entity) {
   std::vector<protocol::QuotaEntityPart> parts;
   for (const EntityType& type : entity_types) {
     const QuotaName& part = entity.*type.part;
-    if (is_there(part))
+    if (is_specified(part))
       parts.push_back({std::string(type.name),
                        part.scope == QuotaScope::named ? std::optional(part.name) : std::nullopt});
   }
@@ -125,6 +130,7 @@ Outcome<QuotaEntity> parse_entity(const std::vector<protocol::QuotaEntityPart>& 
       return invalid(fmt::format("the {} is empty or too long", type));
     *part = name ? QuotaName{QuotaScope::named, *name} : QuotaName{QuotaScope::by_default};
   }
+
   TRY(check_combination(entity));
   if (entity.ip.scope != QuotaScope::named) return entity;
   const std::optional<std::string> address = canonical_address(entity.ip.name);

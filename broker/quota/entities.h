@@ -1,5 +1,4 @@
-// Quotas as administrators name them: the checks of AlterClientQuotas, and the filter of
-// DescribeClientQuotas (KIP-546).
+// Validates AlterClientQuotas requests and evaluates DescribeClientQuotas filters (KIP-546).
 #pragma once
 
 #include <vector>
@@ -11,8 +10,8 @@
 
 namespace faultline::quota {
 
-/// Errors: INVALID_REQUEST: no part, an unknown or repeated type, an address beside another part, a
-/// name that is empty, too long or no address.
+/// Errors: INVALID_REQUEST if `parts` is empty, a type is unknown or repeated, or a name is empty
+/// or too long. The same error results if an IP address is invalid or combined with another part.
 Outcome<metadata::QuotaEntity> parse_entity(const std::vector<protocol::QuotaEntityPart>& parts);
 
 /// Returns one record for each operation. Errors: as parse_entity(); INVALID_REQUEST if a key is

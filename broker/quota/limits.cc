@@ -8,7 +8,8 @@ namespace {
 // The maximum delay, even for a client that has avoided its delays by reconnecting repeatedly.
 constexpr Duration longest_delay = 1h;
 
-/// Uses a single multiplication, which IEEE 754 rounds in the same way on every machine.
+/// Converts a quota value to whole units per second. It uses a single multiplication, which IEEE
+/// 754 rounds in the same way on every machine.
 std::int64_t whole_rate(double value, std::int64_t units_per_value) {
   constexpr double rate_max = 0x1p62;
   return static_cast<std::int64_t>(

@@ -22,14 +22,14 @@ NameView as_owner(QuotaScope scope, std::string_view name) {
 
 std::optional<Rule> rule_for_client(const metadata::QuotaTable& quotas, std::string_view user,
                                     std::string_view client_id) {
-  for (const QuotaScope of_user : most_specific_first) {
-    for (const QuotaScope of_client : most_specific_first) {
+  for (const QuotaScope user_scope : most_specific_first) {
+    for (const QuotaScope client_scope : most_specific_first) {
       const auto found = quotas.find(metadata::QuotaEntityView{
-          as_entity(of_user, user), as_entity(of_client, client_id), no_name});
+          as_entity(user_scope, user), as_entity(client_scope, client_id), no_name});
       if (found != quotas.end())
         return Rule{found->second,
                     found->first,
-                    {as_owner(of_user, user), as_owner(of_client, client_id), no_name}};
+                    {as_owner(user_scope, user), as_owner(client_scope, client_id), no_name}};
     }
   }
   return std::nullopt;

@@ -1,9 +1,9 @@
 // TokenBucket: how much of one quota is used. The bucket may go into debt: work is charged when its
 // size is known, and the client then waits until the debt is paid (KIP-599).
 //
-// The state is the time at which the bucket is full again (the generic cell rate algorithm, ITU-T
-// I.371). So nothing ticks, and a full bucket can be forgotten. All arithmetic is in integers, and
-// rounds against the client.
+// The state is the time at which the bucket will be full again (the generic cell rate algorithm,
+// ITU-T I.371). So no refill timer is needed, and a full bucket can be discarded. All arithmetic
+// uses integers, and never rounds in the client's favour.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,8 @@ struct Limit {
 /// 0.
 std::int64_t units_in(Duration time, const Limit& limit);
 
-/// The limit may differ from call to call: the units that are used stay, and are paid at the new
-/// rate from the next charge on.
+/// The limit may change between calls. Used units stay charged, and are repaid at the new rate
+/// starting with the next charge.
 /// Requires: `now` never goes back.
 class TokenBucket {
  public:

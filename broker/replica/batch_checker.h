@@ -25,6 +25,7 @@ class BatchChecker {
       if (Result<protocol::ProducedBatch> checked = protocol::check_produced(records, usual))
         return checked;
     }
+
     TRY(permit_.acquire());
     const HeldPermits held(permit_, 1);
     rules.pause = maybe_yield;

@@ -18,17 +18,17 @@ Cleaner::Cleaner(Env& env, const BrokerConfig& config, std::function<Partitions(
 
 Result<> Cleaner::run() {
   Time next_look = env_.clock.now();
-  for (bool got_on = false;;) {
+  for (bool made_progress = false;;) {
     // After a pass, another pass may be due at once. A log whose pass has failed always waits for
     // the backoff.
-    TRY(got_on ? yield() : sleep_until(next_look));
+    TRY(made_progress ? yield() : sleep_until(next_look));
     const bool backed_off = env_.clock.now() >= next_look;
     if (backed_off) {
       const std::chrono::milliseconds backoff(
           std::clamp<std::int64_t>(config_.log_cleaner_backoff_ms, 1, longest_ms));
       next_look = after(env_.clock.now(), backoff);
     }
-    got_on = config_.log_cleaner_enable && work_off(find_due(backed_off));
+    made_progress = config_.log_cleaner_enable && work_off(find_due(backed_off));
   }
 }
 
@@ -44,30 +44,33 @@ Cleaner::Queue Cleaner::find_due(bool with_failed) const {
       by_urgency.emplace(std::pair(plan.reason, plan.dirty_ppm()), partition);
     maybe_yield();
   }
+
   Queue queue;
   for (const auto& [urgency, partition] : by_urgency) queue.push_back(partition);
   return queue;
 }
 
-/// Returns: whether a pass has succeeded.
+/// Compacts the queued partitions concurrently. Returns whether any pass succeeded.
 bool Cleaner::work_off(Queue queue) {
   const auto at_once = static_cast<std::int32_t>(
       std::min<std::int64_t>(config_.log_cleaner_threads, std::ssize(queue)));
-  bool got_on = false;
+  bool made_progress = false;
+
   TaskGroup workers(env_.tasks);
   for (std::int32_t i = 0; i < at_once; ++i) {
     workers.spawn("cleaner.pass", [&] {
       while (yield() && !queue.empty()) {
         const std::shared_ptr<Partition> partition = queue.back().lock();
         queue.pop_back();
-        if (partition != nullptr && partition->compact(next_budget(at_once))) got_on = true;
+        if (partition != nullptr && partition->compact(next_budget(at_once))) made_progress = true;
       }
     });
   }
   workers.join();
-  return got_on;
+  return made_progress;
 }
 
+/// Returns one pass's equal share of the cleaner's memory and bandwidth.
 CompactorBudget Cleaner::next_budget(std::int32_t passes_at_once) {
   const double rate =
       decimal_value(config_.log_cleaner_io_max_bytes_per_second).value() / passes_at_once;

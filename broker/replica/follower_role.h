@@ -30,7 +30,7 @@ class FollowerRole {
   replication::BrokerId leader() const { return leader_; }
 
   bool fetching() const { return stage_ == Stage::fetching; }
-  /// Whether it can fetch again when a disk has done its work.
+  /// Returns whether the next fetch is waiting for a disk operation.
   bool waits_for_disk() const { return stage_ == Stage::storing || stage_ == Stage::cutting; }
   /// Returns when the follower may fetch, or no_deadline if it must wait for another event first.
   Time fetch_due() const {
@@ -43,15 +43,15 @@ class FollowerRole {
   void pause(Time now, Duration longest);
   void pause_until(Time time) { not_before_ = time; }
 
-  /// The leader's response, which gave these bounds, is about to be stored.
+  /// Records the leader's high watermark and log start. Call this before storing the response.
   void on_response(std::int64_t leader_watermark, std::int64_t leader_start);
   /// The log has to become durable up to `end` before the next fetch.
   void begin_storing(std::int64_t end);
-  /// Whether a full disk has made the log take back records that are being stored.
+  /// Returns whether the log has rolled back fetched records because the disk was full.
   bool was_taken_back(const PartitionLog& log) const {
     return stage_ == Stage::storing && log.log_end() < stored_end_;
   }
-  /// The log has moved. Returns: whether everything is stored now.
+  /// Call this when the log reports progress. Returns whether storing has just completed.
   bool check_stored(const PartitionLog& log, Time now, Duration longest_pause);
   std::int64_t leader_watermark() const { return leader_watermark_; }
   std::int64_t leader_start() const { return leader_start_; }

@@ -63,6 +63,7 @@ void IsrUpdates::run() {
     if (!news_.wait()) return;
     news_.reset();
     if (pending_.empty() || broker_epoch_ == metadata::no_broker_epoch) continue;
+
     const Batch batch = std::exchange(pending_, {});
     const Time deadline = after(env_.clock.now(), request_timeout);
     bool repeated = false;
@@ -70,6 +71,7 @@ void IsrUpdates::run() {
     if (!response && response.error() == Errc::cancelled) return;
     if (env_.buggify.fires("isr.lose_answer")) response = Error(Errc::connection_reset);
     if (!response) env_.trace.emit(no_response, {{"why", to_string(response.error().code)}});
+
     Response nothing;
     nothing.error_code = ErrorCode::network_exception;
     const bool again = take_in(batch, response ? *response : nothing, repeated);

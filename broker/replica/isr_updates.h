@@ -1,5 +1,5 @@
-// IsrUpdates: brings the leaders' proposals to the controller, all that are pending in one
-// AlterPartition request, one request at a time.
+// `IsrUpdates` sends the ISR changes that partition leaders propose to the controller. All pending
+// proposals go into one AlterPartition request, and only one request is in flight at a time.
 //
 // The leader's rules decide what follows from a response (broker/replica/replication/isr.h); this
 // class only classifies the response. If no response arrives, the controller may still have
@@ -25,7 +25,7 @@ class IsrUpdates {
 
   /// Does not suspend. A newer proposal replaces an older proposal for the same partition.
   void submit(Partition& partition, const replication::IsrProposal& proposal);
-  /// The incarnation in whose name proposals are made. -1: none are sent.
+  /// Sets the broker epoch to send with proposals. Nothing is sent while the epoch is -1.
   void set_broker_epoch(metadata::BrokerEpoch epoch);
   /// Sends what is pending until cancelled.
   void run();

@@ -17,6 +17,7 @@ std::string path_of_note(const TopicIdPartition& log, const Uuid& directory) {
          std::to_string(log.partition) + "." + to_string(directory);
 }
 
+/// Parses the file name of a placement note: `<topic id>.<partition>.<directory id>`.
 std::optional<std::pair<TopicIdPartition, Uuid>> parse_note(std::string_view name) {
   const std::size_t first = name.find('.');
   const std::size_t last = name.rfind('.');
@@ -86,6 +87,7 @@ bool LogDirectories::is_offline(const TopicIdPartition& log) const {
   if (note == notes_.end()) return false;
   const auto named = std::ranges::find(all_, note->second, &LogDirectory::id);
   if (named != all_.end()) return named->failure.has_value();
+  // No directory has the noted id. The log may be in a failed directory whose id is unknown.
   return std::ranges::any_of(
       all_, [](const LogDirectory& one) { return one.failure && one.id.is_zero(); });
 }
@@ -119,6 +121,7 @@ Result<> LogDirectories::note_home(const TopicIdPartition& log) {
   if (!has_placement_directory_)
     TRY(create_directories(env_.disk, placement_directory, deadline()));
   has_placement_directory_ = true;
+
   const auto [note, is_new] = notes_.try_emplace(log, home.id);
   if (is_new) {
     TRY(env_.disk.open(path_of_note(log, home.id), OpenMode::create, deadline()));

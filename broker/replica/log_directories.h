@@ -1,10 +1,11 @@
 // LogDirectories tracks a broker's data directories, whether each directory works, and which
 // directory holds each log (docs/internals/decisions/0032-data-directories.md).
 //
-// The first directory holds the metadata, and the broker cannot run without it. For each log in
-// another directory it has an empty file, log-placement/TOPIC-ID.INDEX.DIRECTORY-ID. That note is
-// durable before the log gets a record, and is removed after the log. So the broker knows what it
-// lacks when a directory is gone, and which of two copies of a log is the current one.
+// The first directory holds the metadata, and the broker cannot run without it. It also holds a
+// *placement note* for each log in another directory: the empty file
+// log-placement/TOPIC-ID.INDEX.DIRECTORY-ID. The note is durable before the log gets a record, and
+// is removed only after the log is deleted. From the notes, the broker knows which logs are missing
+// when a directory is gone, and which of two copies of a log is current.
 //
 // A directory that has failed stays offline until the broker starts again.
 #pragma once
@@ -63,18 +64,18 @@ class LogDirectories {
   /// Called after a directory has gone offline; must not suspend.
   void on_failure(std::function<void()> listener) { failure_listener_ = std::move(listener); }
 
-  /// Reads the notes. Suspends. Errors: as the disk.
+  /// Reads the placement notes. Suspends. Errors: any disk error.
   Result<> load();
-  /// The logs that have a note.
+  /// Returns the logs that have a placement note.
   std::vector<TopicIdPartition> noted_logs() const;
   bool is_noted(const TopicIdPartition& log) const { return notes_.contains(log); }
-  /// Returns whether the log should be in `directory`, according to its note or the absence of a
-  /// note.
+  /// Returns whether the log's placement note refers to `directory`. A log without a note belongs
+  /// in the first directory.
   bool belongs_in(const TopicIdPartition& log, const LogDirectory& directory) const;
-  /// Whether the log is in a directory that is offline, or may be in one whose id could not be
-  /// read.
+  /// Returns whether the log's directory is offline. Also returns true if the log may be in a
+  /// directory with an unreadable id.
   bool is_offline(const TopicIdPartition& log) const;
-  /// Whether a note names a directory that is not among those with a known id.
+  /// Returns whether any placement note refers to an unknown directory id.
   bool lacks_directory() const;
 
   /// Returns the directory in which the log was found or created, or nullptr if there is none.
@@ -84,9 +85,11 @@ class LogDirectories {
   LogDirectory& emptiest();
   /// Assigns the log to `directory`, in memory only.
   void set_home(const TopicIdPartition& log, LogDirectory& directory);
-  /// Makes the log's note say what set_home() was told, durably. Suspends. Errors: as the disk.
+  /// Durably updates the log's placement note to match set_home(). Suspends. Errors: any disk
+  /// error.
   Result<> note_home(const TopicIdPartition& log);
-  /// Removes the log's note, durably, and its home. Suspends. Errors: as the disk.
+  /// Durably removes the log's placement note, and undoes set_home(). Suspends. Errors: any disk
+  /// error.
   Result<> forget(const TopicIdPartition& log);
 
  private:
@@ -102,7 +105,7 @@ class LogDirectories {
   // Volatile.
   std::deque<LogDirectory> all_;
   std::map<TopicIdPartition, LogDirectory*> homes_;
-  bool has_placement_directory_ = false;  // durably
+  bool has_placement_directory_ = false;  // Whether log-placement/ exists durably.
   std::function<void()> failure_listener_;
 };
 

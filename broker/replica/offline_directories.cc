@@ -8,6 +8,8 @@
 
 namespace faultline {
 
+/// Takes the replicas of failed directories offline. Records a disk failure if no directory accepts
+/// logs any more.
 void Replicas::follow_directories() {
   LogDirectories& directories = directory_.directories();
   for (auto& [id, slot] : slots_) {
@@ -29,6 +31,7 @@ void Replicas::take_offline(const TopicIdPartition& id, Slot& slot) {
     slot.partition->end_role();
     slot.leaving = std::exchange(slot.partition, nullptr);
   }
+
   slot.offline = slot.bad_log = true;
   must_register_ = true;
   ++slot.version;

@@ -10,7 +10,7 @@
 namespace faultline {
 
 LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout) {
-  // Kafka's users write the greatest 64-bit number for "never".
+  // Durations are capped, because Kafka's users write the largest 64-bit number for "never".
   const auto time = [](std::int64_t ms) { return std::min(ms, longest_ms); };
 
   LogConfig log;
@@ -105,6 +105,7 @@ Outcome<> Partition::check_leader_epoch(std::int32_t leader_epoch, ReadFrom from
     case ReadFrom::any_log: serves = !retired_ && !being_cut_; break;
   }
   if (!serves) return ApiError(ErrorCode::not_leader_or_follower);
+
   switch (replication::check_epoch(leader_epoch, this->leader_epoch())) {
     case replication::EpochCheck::current: return {};
     case replication::EpochCheck::fenced: return ApiError(ErrorCode::fenced_leader_epoch);
@@ -113,7 +114,7 @@ Outcome<> Partition::check_leader_epoch(std::int32_t leader_epoch, ReadFrom from
   return {};
 }
 
-// --- what the log tells ---
+// --- events from the log ---
 
 replication::LeaderLog Partition::leader_log() const {
   return {.start = log_->log_start(),
@@ -125,6 +126,7 @@ replication::FollowerLog Partition::follower_log() const {
   return {.start = log_->log_start(), .end = log_->log_end(), .epochs = log_->epochs()};
 }
 
+/// Records the log's durable offset range in `DurableExtents`.
 void Partition::note_extent() {
   const std::int64_t end = std::max(log_->durable_end(), synced_end_);
   if (host_.extents == nullptr || end == 0) return;
@@ -155,8 +157,8 @@ void Partition::on_log_progress() {
     note_stored();
   }
 
-  // Consumers are not woken whenever records become durable: they can read them only after the
-  // watermark has moved.
+  // Records that become durable do not wake consumers, because consumers can read them only after
+  // the high watermark has moved.
   if (std::exchange(watched_start_, log_->log_start()) != log_->log_start() || log_->fenced())
     watchers_.wake(Reader::consumer);
   watchers_.wake(Reader::follower);
@@ -173,6 +175,8 @@ void Partition::plan_flush() {
   if (config_.flush_messages == 1 || config_.flush_ms >= longest_ms || retired_) return;
   const Time due = after(host_.env.clock.now(), std::chrono::milliseconds(config_.flush_ms));
   if (due >= flush_due_ || log_->durable_end() == log_->written_end()) return;
+
+  // If a flush fiber is already waiting, notify it of the earlier deadline.
   if (std::exchange(flush_due_, due) != no_deadline) return flush_due_moved_.notify_all();
   tasks_.spawn("partition.flush", [this] {
     Result<> moved;
@@ -190,7 +194,7 @@ void Partition::take(const replication::LeaderEffects& effects) {
     note_extent();
     emit_event(host_.env.trace, WatermarkMoved{log_->directory(), high_watermark()});
   }
-  // A smaller in-sync set may commit records of which this disk has the only copy.
+  // After the ISR shrinks, this disk may hold the only copy of newly committed records.
   if (effects.isr_changed && host_.extents != nullptr) host_.extents->sync_soon();
   if (effects.watermark_moved || effects.isr_changed) wake_all();
   if (effects.propose) host_.propose(*this, *effects.propose);

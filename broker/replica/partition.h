@@ -61,7 +61,7 @@ struct CompactorBudget;
 class DurableExtents;
 class Partition;
 
-/// Names a leader's append, for wait_committed().
+/// Identifies a leader's append, for wait_committed().
 struct CommitTicket {
   AppendTicket append;  // For a duplicate batch, this is the ticket of the original batch.
   std::int32_t leader_epoch = -1;
@@ -78,7 +78,8 @@ struct AppendedBatch {
 /// From this version on a produce request adds its partitions to the transaction (KIP-890).
 inline constexpr protocol::Version produce_adds_partitions_since = 12;
 
-/// The leader's state for a producer before the leader asked the coordinator about a transaction.
+/// A snapshot of the leader's state for one producer, taken before the leader asks the coordinator
+/// to confirm a transaction.
 struct TransactionGuard {
   replication::ProducerId producer_id = -1;
   std::int16_t producer_epoch = -1;
@@ -92,7 +93,7 @@ struct TransactionGuard {
   bool operator==(const TransactionGuard&) const = default;
 };
 
-/// Names a deletion that the leader has carried out, for wait_deleted().
+/// Identifies a deletion that the leader has carried out, for wait_deleted().
 struct Deletion {
   std::int64_t offset = 0;  // No record below this offset may be read again.
   std::int32_t leader_epoch = -1;
@@ -165,15 +166,16 @@ struct PartitionHost {
   std::function<void(Partition&, const replication::IsrProposal&)> propose;
   /// Reports that the partition can be fetched from this leader, for the first time or again.
   std::function<void(Partition&, BrokerId leader)> may_fetch;
-  /// What the partition would ask of this leader may have changed, or it does not follow that
-  /// leader any more.
+  /// Reports that the partition's next fetch from `leader` may have changed, or that the partition
+  /// no longer follows that leader.
   std::function<void(Partition&, BrokerId leader)> fetch_changed = [](Partition&, BrokerId) {};
-  /// This replica cannot store what its leader has. The leader is to be told.
+  /// Reports that this replica cannot store the leader's records, so that the broker notifies the
+  /// leader.
   std::function<void(Partition&)> cannot_write = [](Partition&) {};
   /// Reports that the log was fenced.
   std::function<void(Partition&)> log_failed;
-  /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to
-  /// Partition::repairs().
+  /// Starts a repair of the damage that PartitionLog::take_damage() returns. The repair reports its
+  /// progress to Partition::repairs().
   std::function<void(Partition&)> repair;
   std::size_t producers_max = SIZE_MAX;  // The maximum number of producers per partition.
   DurableExtents* extents = nullptr;     // The pointer is null for a standalone partition.
@@ -195,7 +197,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Partition(const Partition&) = delete;
   Partition& operator=(const Partition&) = delete;
 
-  // --- what it is (partition.cc) ---
+  // --- identity and state (partition.cc) ---
 
   TopicIdPartition id() const { return {topic_id_, topic_partition_.partition}; }
   const Uuid& topic_id() const { return topic_id_; }
@@ -209,7 +211,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Returns the leader's rules, or nullptr if this replica does not lead.
   const replication::Leader* leading() const;
   const replication::Follower* following() const;
-  /// The broker that leads the partition, maybe this one; no_broker while there is no role.
+  /// Returns the partition's leader, which may be this broker, or `no_broker` if this replica has
+  /// no role.
   BrokerId leader() const;
   /// Returns the epoch of the current role, or -1 if there is no role. Waiting requests give up
   /// when it changes.
@@ -222,24 +225,23 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   PartitionLog& log() { return *log_; }
   const PartitionLog& log() const { return *log_; }
 
-  /// Whether a client that knows `leader_epoch` is up to date; with -1 only the role is checked
-  /// (KIP-320).
-  /// Errors: NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH (its epoch is older than ours),
-  /// UNKNOWN_LEADER_EPOCH (newer).
+  /// Checks that a client's `leader_epoch` is current (KIP-320). With -1, only this replica's role
+  /// is checked.
+  /// Errors: NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH (the client's epoch is older),
+  /// UNKNOWN_LEADER_EPOCH (it is newer).
   Outcome<> check_leader_epoch(std::int32_t leader_epoch, ReadFrom from = ReadFrom::leader) const;
 
   // --- producing (partition_produce.cc) ---
 
-  /// Checks, stamps and appends the one batch that a produce request has for this partition. May
-  /// suspend. A batch that an idempotent producer has sent before is not appended again: the
-  /// response is the original's.
+  /// Validates, timestamps and appends a produce request's batch for this partition. May suspend. A
+  /// duplicate from an idempotent producer is not appended again, and gets the result of the
+  /// original batch. A transactional batch needs a `guard` for a transaction that the coordinator
+  /// has confirmed.
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE,
-  /// NOT_ENOUGH_REPLICAS (acks is -1 and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER,
-  /// KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE,
-  /// RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many producers).
-  /// Nothing was appended then. A batch that has to wait for an earlier one gets
-  /// NOT_ENOUGH_REPLICAS too. A transactional batch needs a `guard` whose transaction the
-  /// coordinator has confirmed.
+  /// NOT_ENOUGH_REPLICAS (acks is -1 and the ISR is too small, or an earlier batch must arrive
+  /// first), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
+  /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP,
+  /// THROTTLING_QUOTA_EXCEEDED (too many producers). On error, nothing is appended.
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks,
                                 protocol::Version produce_version,
                                 const TransactionGuard* guard = nullptr);
@@ -249,8 +251,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Errors: NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR. Nothing was appended then.
   Outcome<AppendedBatch> append_own(const protocol::BatchView& batch);
 
-  /// Suspends until the append is as safe as `acks` asks: -1, the watermark has passed it; 1, it is
-  /// durable here.
+  /// Suspends until the high watermark has passed the append (`acks` is -1), or until the append is
+  /// durable on this broker (`acks` is 1).
   /// Errors: NOT_LEADER_OR_FOLLOWER (the leader epoch is over: outcome unknown),
   /// NOT_ENOUGH_REPLICAS_AFTER_APPEND, KAFKA_STORAGE_ERROR (the disk failed, or was full),
   /// REQUEST_TIMED_OUT.
@@ -262,7 +264,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// aborted transactions).
   Outcome<TransactionGuard> take_guard(replication::ProducerId producer_id,
                                        std::int16_t epoch) const;
-  /// Whether what the coordinator has said since take_guard() still holds. Errors:
+  /// Checks that a coordinator's confirmation, obtained after take_guard(), is still valid. Errors:
   /// CONCURRENT_TRANSACTIONS; as take_guard().
   Outcome<> check_guard(const TransactionGuard& guard) const;
   /// Appends the marker, unless the log has it already. Errors: NOT_LEADER_OR_FOLLOWER,
@@ -299,14 +301,14 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Only leaders report divergence, because a follower may not have the records yet (KIP-320).
   std::optional<EpochEnd> diverging(std::int64_t offset, std::int32_t last_epoch) const;
 
-  /// About how many bytes a read at `offset` would find; 0 only if there are none.
+  /// Estimates the bytes that a read at `offset` would find. Returns 0 only if there are none.
   std::size_t readable_bytes(std::int64_t offset, Reader reader) const;
-  /// A response with this high watermark and log start is on its way to the follower.
+  /// Records the high watermark and the log start that a response is sending to the follower.
   void note_bounds_sent(BrokerId follower, std::int64_t high_watermark, std::int64_t log_start);
-  /// Returns whether the follower should soon get a response although it has every record. It
-  /// should if the log start has risen since the last response. It also should if the high
-  /// watermark has risen and the follower has a rack, so that consumers read from it (KIP-392).
-  /// Call it after a read, which may move the watermark.
+  /// Returns whether a follower that has every record still needs a prompt response. This is the
+  /// case if the log start has risen since the last response. It is also the case if the high
+  /// watermark has risen and the follower has a rack, because consumers may then read from it
+  /// (KIP-392). Call this function after the read, which may move the watermark.
   bool has_new_bounds_for(BrokerId follower) const;
 
   /// Finds the first record at or after `timestamp`. The special values are -1 (latest), -2
@@ -316,7 +318,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Outcome<OffsetAndTimestamp> find_offset(std::int64_t timestamp, ReadFrom from = ReadFrom::leader,
                                           Reader reader = Reader::consumer);
 
-  /// The largest epoch known that is not above `leader_epoch`, and where it ends; (-1, -1) if there
+  /// Returns the largest known epoch up to `leader_epoch` and its end offset, or (-1, -1) if there
   /// is none (KIP-101, KIP-279).
   EpochEnd end_of_epoch(std::int32_t leader_epoch) const {
     return log_->end_offset_for_epoch(leader_epoch);
@@ -340,10 +342,10 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE (beyond the watermark),
   /// KAFKA_STORAGE_ERROR, POLICY_VIOLATION (the topic is only compacted).
   Outcome<Deletion> delete_records_before(std::int64_t offset);
-  /// Waits until all replicas that may lead next have deleted it too. Suspends. Returns: the low
+  /// Suspends until every possible next leader has also deleted the records. Returns: the low
   /// watermark.
-  /// Errors: NOT_LEADER_OR_FOLLOWER (the role has ended: unknown), REQUEST_TIMED_OUT (still to
-  /// come).
+  /// Errors: NOT_LEADER_OR_FOLLOWER (the role has ended, and the outcome is unknown),
+  /// REQUEST_TIMED_OUT (the deletion is still pending).
   Outcome<std::int64_t> wait_deleted(const Deletion& deletion, Time deadline);
 
   /// Applies retention, forgets producers that have been idle for `producer_age` and notes on the
@@ -357,7 +359,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   // --- compaction (partition_compact.cc) ---
 
-  /// Whether the topic is compacted, and the log is in a state for it.
+  /// Returns whether the topic is compacted and the log's state allows compaction now.
   bool may_compact() const;
   Compactor compactor();
   /// Calls Compactor::run(). Any damage found is repaired in the background. Suspends.
@@ -368,9 +370,10 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   /// Ends the role at once; waiting requests get NOT_LEADER_OR_FOLLOWER.
   void end_role();
-  /// Leads in `state.leader_epoch`, once the log is durable to its end and has that epoch on the
-  /// disk. Suspends.
-  /// Requires: no role; state.leader is this broker. Errors: as the disk; there is no role then.
+  /// Becomes the leader in `state.leader_epoch`, once the whole log and that epoch are durable.
+  /// Suspends.
+  /// Requires: this replica has no role, and `state.leader` is this broker. Errors: any disk error,
+  /// which leaves the replica without a role.
   Result<> begin_leading(const replication::PartitionState& state);
   /// Follows state.leader. Requires: no role. Suspends. Errors: as the disk.
   Result<> begin_following(const replication::PartitionState& state);
@@ -389,18 +392,18 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   // --- following (partition_follow.cc): what a fetcher does ---
 
-  /// When the partition may be fetched from `leader`; no_deadline: not before
-  /// PartitionHost::may_fetch() is called again.
+  /// Returns the earliest time for the next fetch from `leader`. `no_deadline` means that the
+  /// fetcher must wait for PartitionHost::may_fetch().
   Time fetch_due(BrokerId leader) const;
-  /// Whether the log is being cut, or started over, just now. Its offsets are not meaningful then.
+  /// Returns whether the log is being truncated or reset. Its offsets are meaningless meanwhile.
   bool being_cut() const { return being_cut_; }
-  /// Whether it follows `leader`, and can be fetched again when this broker's disk has done its
-  /// work.
+  /// Returns whether this replica follows `leader` and its next fetch is waiting for the local
+  /// disk.
   bool waits_for_disk(BrokerId leader) const;
   /// Requires: fetch_due() has come.
   replication::FetchPosition fetch_position() const;
-  /// Takes in the leader's response: appends its records, or cuts the log in the background. Does
-  /// not suspend.
+  /// Handles the leader's response: appends its records, or truncates the log in the background.
+  /// Does not suspend.
   void fetched(const replication::FetchPosition& asked,
                const protocol::FetchResponse::Topic::Partition& response);
   /// Handles a fetch that got no response.
@@ -498,7 +501,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool failure_told_ = false;
   bool retired_ = false;
   bool trims_ = false;  // Whether follow_log_start() is running.
-  /// This offset is ahead of the log's durable end while the DurableExtent is being written.
+  /// The end offset of the last sync. It is ahead of the log's durable end while the
+  /// `DurableExtent` is being written.
   std::int64_t synced_end_ = 0;
   bool being_cut_ = false;
   CompactionProgress compaction_progress_;

@@ -1,11 +1,10 @@
 // The parts of compaction that concern replication.
 //
-// A follower that was away may hold a record whose tombstone the leader has purged since, or
-// batches of a transaction whose marker it has purged. If that follower went on at its log end, it
-// would keep the deleted key, or the open transaction, for ever. So a leader gives purged batches
-// only to a follower that has copied its whole log from this leader since the last purge. Any other
-// follower that needs them is told to start over. It lacks committed records, so it is neither in
-// sync nor eligible.
+// While a follower is away, the leader may purge a tombstone or a transaction marker. If the
+// follower then continued at its log end, it would keep the deleted key or the open transaction for
+// ever. So a leader sends purged batches only to a follower that has copied its whole log from this
+// leader since the last purge. Any other follower that needs them must start over. Such a follower
+// lacks committed records, so it is neither in sync nor eligible to lead.
 #include <algorithm>
 
 #include "broker/catalog/bugs.h"
@@ -36,8 +35,9 @@ Result<> Partition::compact(const CompactorBudget& budget) {
   return done;
 }
 
-// Each purge would force a follower that is copying the log to start over. A broker that is down
-// does not delay purges.
+// Returns whether a live follower outside the ISR is copying the log. Purges wait for such a
+// follower, because each purge would force it to start over. A broker that is down does not delay
+// purges.
 bool Partition::is_being_copied() const {
   const replication::Leader* rules = leading();
   return rules != nullptr && std::ranges::any_of(rules->followers(), [&](const auto& follower) {
@@ -47,6 +47,7 @@ bool Partition::is_being_copied() const {
          });
 }
 
+// Returns whether the follower must discard its log because it may have missed a purged record.
 // Requires: this replica leads, and has not suspended since it read `batches` for the follower.
 bool Partition::must_start_over(const replication::FollowerFetch& fetch,
                                 const std::vector<Slice>& batches) {
@@ -54,6 +55,7 @@ bool Partition::must_start_over(const replication::FollowerFetch& fetch,
   auto& role = std::get<LeaderRole>(role_);
   if (fetch.fetch_offset == fetch.log_start)
     role.empty_at_purge[fetch.replica] = log_->times_purged();
+
   // An ISR member has all batches that were purged, so its fetch for such batches must be a stale
   // request.
   if (role.rules.isr().in_maximal(fetch.replica)) return false;
@@ -72,8 +74,9 @@ replication::FollowerStep Partition::mind_compaction(const replication::Follower
     const bool drops_all = log_->config().compaction && truncate->offset == log_->log_start();
     if (drops_all || truncate->offset < log_->compaction().reach) return anew;
   }
-  // The leader trusts an empty log. But an empty log may still remember an open transaction whose
-  // batches were deleted.
+
+  // The leader assumes that a follower with an empty log has missed nothing. But an empty log may
+  // still remember an open transaction whose batches were deleted.
   const bool begins_copy = std::holds_alternative<replication::AppendRecords>(step) &&
                            log_->config().compaction && log_->log_start() == log_->log_end() &&
                            log_->log_end() < leader_watermark;

@@ -42,6 +42,7 @@ Result<Uuid> decode_partition_metadata(Bytes bytes) {
 std::optional<TopicPartition> parse_partition_directory(std::string_view directory) {
   const std::size_t dash = directory.rfind('-');
   if (dash == std::string_view::npos) return std::nullopt;
+
   TopicPartition name;
   name.topic = directory.substr(0, dash);
   const std::string_view digits = directory.substr(dash + 1);
@@ -106,15 +107,15 @@ Result<> PartitionDirectories::take_offline(LogDirectory& data, const Error& why
   return {};
 }
 
-/// Handles a log that is not in the directory that its placement note names. Returns whether the
-/// log becomes this broker's replica.
+/// Handles a log that was found outside its expected directory. Returns whether the log becomes
+/// this broker's replica.
 Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirectory& data) {
   if (directories_.is_offline(found.id())) return false;
 
   const std::string name = to_string(found.name);
   if (const LogDirectory* home = directories_.home_of(found.id())) {
-    // The noted copy may be an old copy that was adopted while this copy was offline. Then this
-    // copy may have the only records.
+    // The copy in `home` may be outdated, if it was adopted while `data` was offline. The copy in
+    // `data` may then be the only one with some records.
     const auto damage =
         home->disk->open(name + "/" + std::string(damage_file), OpenMode::read, deadline());
     if (damage || damage.error() != Errc::not_found) {
@@ -179,8 +180,9 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
   return found;
 }
 
-/// Reads the topic id, and restores either copy of the id from the other copy. Returns nothing if
-/// the directory has neither copy. Errors: corrupt; any disk error.
+/// Reads the topic id, which is stored twice: in partition.metadata and in a file name. A lost copy
+/// is restored from the other copy. Returns nothing if the directory has neither copy. Errors:
+/// corrupt; any disk error.
 Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(
     Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries) {
   std::optional<Uuid> named;
@@ -222,9 +224,9 @@ Result<> PartitionDirectories::remove_leftover(Disk& disk, const std::string& di
   return disk.sync_dir("", deadline());
 }
 
-// partition.metadata is the first file created in a directory. If a log exists without this file,
-// the file was lost, and the log must not be removed. A directory with unrelated files does not
-// belong to a partition, despite its name.
+// Removes a directory without partition.metadata if its creation was interrupted. That file is
+// created first, so if the directory holds a log, the file was lost and the log must stay. A
+// directory with unrelated files is ignored, because it does not belong to a partition.
 Result<> PartitionDirectories::remove_half_made(Disk& disk, const std::string& directory,
                                                 const std::vector<DirectoryEntry>& entries) {
   for (const DirectoryEntry& entry : entries) {
@@ -240,8 +242,8 @@ Result<> PartitionDirectories::remove_half_made(Disk& disk, const std::string& d
   return remove_leftover(disk, directory);
 }
 
-// The checkpoint is the last file of a new log, and nothing is appended before it. If a log has
-// records but no checkpoint, the checkpoint was lost.
+// Returns whether the log's creation was interrupted. The checkpoint is created last, and before
+// any append. So a log with records but no checkpoint was complete, and has lost its checkpoint.
 Result<bool> PartitionDirectories::was_never_finished(Disk& disk, const std::string& directory,
                                                       const std::vector<DirectoryEntry>& entries) {
   for (const DirectoryEntry& entry : entries) {
@@ -254,7 +256,8 @@ Result<bool> PartitionDirectories::was_never_finished(Disk& disk, const std::str
   return true;
 }
 
-// If the files cannot be read, opening the log also fails and reports the reason.
+// Rebuilds a lost `DurableExtent` from the log's files. Read errors are ignored here, because
+// opening the log then fails and reports them.
 Result<> PartitionDirectories::replace_lost_extent(const FoundDirectory& found) {
   const TopicIdPartition id{found.topic_id, found.name.partition};
   if (!extents_.is_incomplete() || extents_.of(id)) return {};
@@ -279,6 +282,7 @@ Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const Foun
     opened.log = std::move(*log);
     return opened;
   }
+
   if (log.error() == Errc::cancelled) return log.error();
   env_.trace.emit(log_refused, {{"log", directory},
                                 {"verdict", to_string(report.verdict)},
@@ -311,9 +315,9 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   if (!log) {
     // After a disk error, the next attempt uses another directory. Other errors may be caused by
     // the client's request, for example by a long name.
-    const bool is_of_disk = log.error() == Errc::io_error || log.error() == Errc::read_only ||
-                            log.error() == Errc::timed_out;
-    if (is_of_disk) TRY(take_offline(data, log.error()));
+    const bool is_disk_error = log.error() == Errc::io_error || log.error() == Errc::read_only ||
+                               log.error() == Errc::timed_out;
+    if (is_disk_error) TRY(take_offline(data, log.error()));
     return log.error();
   }
 
@@ -327,17 +331,20 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_in(LogDirecto
                                                                       const LogConfig& config) {
   Disk& disk = *data.disk;
   const std::string directory = to_string(wanted.name);
-  // Thousands of new logs would use up the reserve.
+  // A nearly full disk accepts new logs only for internal topics, because thousands of logs would
+  // use up its reserve.
   if (!metadata::is_internal_topic(wanted.name.topic) &&
       !context_in(data).has_space_for(DiskUse::urgent)) {
     return Error(Errc::no_space, "the disk is too full for a new log");
   }
+
   Result<> made = disk.create_directory(directory, deadline());
   if (!made && made.error() == Errc::already_exists) {
     TRY(put_away(disk, directory));
     made = disk.create_directory(directory, deadline());
   }
   TRY(made);
+
   TRY(disk.sync_dir("", deadline()));
   TRY(write_topic_id(disk, directory, wanted.topic_id));
   RecoveryReport report;
@@ -354,6 +361,7 @@ Result<> PartitionDirectories::delete_log(const FoundDirectory& found) {
   return away;
 }
 
+/// Durably renames the directory to deleted~ID, and then removes it in the background.
 Result<> PartitionDirectories::put_away(Disk& disk, const std::string& directory) {
   const std::string away = std::string(deleted_prefix) + to_string(sample_id());
   TRY(disk.rename(directory, away, deadline()));

@@ -41,7 +41,7 @@ std::optional<TopicPartition> parse_partition_directory(std::string_view directo
 
 class PartitionDirectories {
  public:
-  /// Requires: the data directory is locked by this process for as long as this lives.
+  /// Requires: this process holds the data directory's lock for the lifetime of this object.
   PartitionDirectories(Env& env, Duration disk_timeout);
 
   /// Returns the state shared by all logs that are opened or created here. It has no limits until
@@ -61,17 +61,18 @@ class PartitionDirectories {
     bool refused = false;
     RecoveryReport report;
   };
-  /// A partition's directory. find_logs() returns all such directories, and removes those that a
-  /// crash has left unfinished. It suspends, and returns only the first disk's errors. Any other
-  /// disk that fails goes offline.
+  /// A partition's directory.
   struct FoundDirectory {
     TopicPartition name;
     Uuid topic_id;
 
     TopicIdPartition id() const { return {topic_id, name.partition}; }
   };
+
+  /// Returns all partition directories, and removes those that a crash has left unfinished.
+  /// Suspends. Returns only the first disk's errors; any other disk that fails goes offline.
   Result<std::vector<FoundDirectory>> find_logs();
-  /// Recovers a log that is here. Suspends. If the log cannot be opened, that is no error, but
+  /// Recovers an existing log. Suspends. If the log cannot be opened, the call still succeeds, and
   /// FoundLog::log is nullptr. Errors: cancelled.
   Result<FoundLog> open_log(const FoundDirectory& found, const LogConfig& config);
   /// Requires: the log is not open. Suspends. Errors: as the disk.
@@ -80,8 +81,8 @@ class PartitionDirectories {
   /// in use. A leftover directory of that name is moved away first.
   Result<std::unique_ptr<PartitionLog>> create_log(const TopicPartition& name, const Uuid& topic_id,
                                                    const LogConfig& config);
-  /// Renames the directory, durably, and removes its files in the background. Running reads can go
-  /// on. In a data directory that is offline the files stay until it is back.
+  /// Durably renames the directory, and removes its files in the background. Reads in progress can
+  /// continue. If the data directory is offline, the files stay until it is back.
   Result<> delete_log(const FoundDirectory& found);
 
  private:

@@ -38,20 +38,22 @@ bool holds_marker(const Slice& batches) {
   return false;
 }
 
-// Groups and transactions keep working when the disk is full.
+// Internal topics and transaction markers may use the disk's reserve, so that groups and
+// transactions keep working when the disk is full.
 bool has_space_to_store(const LogContext& logs, std::string_view topic,
                         const protocol::Records& records) {
   if (logs.has_space_for(DiskUse::fetched) || metadata::is_internal_topic(topic)) return true;
   return logs.has_space_for(DiskUse::urgent) && holds_marker(records.joined());
 }
 
-replication::FetchResult as_rules_see_it(const PartitionResponse& response) {
+replication::FetchResult to_fetch_result(const PartitionResponse& response) {
   using Kind = replication::FetchResult::Kind;
   replication::FetchResult seen;
   seen.high_watermark = response.high_watermark;
   seen.log_start = response.log_start_offset;
   seen.diverging = {response.diverging_epoch.epoch, response.diverging_epoch.end_offset};
   if (!response.records.empty()) seen.first_offset = first_offset(response.records);
+
   switch (response.error_code) {
     case ErrorCode::none:
       seen.kind = seen.diverging == EpochEnd() ? Kind::records : Kind::diverging;
@@ -107,8 +109,9 @@ void Partition::fetched(const replication::FetchPosition& asked,
   // A response that arrives while records are being stored or the log is being truncated belongs to
   // an earlier role. That role may have had the same leader or a different leader.
   if (role == nullptr || !role->fetching()) return;
+
   const replication::FollowerStep step =
-      mind_compaction(role->rules().check(asked, as_rules_see_it(response), follower_log()),
+      mind_compaction(role->rules().check(asked, to_fetch_result(response), follower_log()),
                       response.log_start_offset, response.high_watermark);
   if (std::holds_alternative<replication::AppendRecords>(step)) {
     store(*role, response);
@@ -138,16 +141,19 @@ void Partition::store(FollowerRole& role, const PartitionResponse& response) {
     }
     end = appended->ticket.end_offset;
   }
+
   role.begin_storing(end);
   note_stored();
 }
 
-// Runs whenever the log has made progress.
+// Once the fetched records are stored, advances the follower's high watermark and allows the next
+// fetch. Runs whenever the log has made progress.
 void Partition::note_stored() {
   auto* role = std::get_if<FollowerRole>(&role_);
   if (role == nullptr) return;
   if (role->was_taken_back(*log_)) host_.cannot_write(*this);
   if (!role->check_stored(*log_, host_.env.clock.now(), host_.fetch_backoff)) return;
+
   const std::int64_t before = role->rules().high_watermark();
   role->rules().appended(log_->log_end(), role->leader_watermark());
   const std::int64_t watermark = role->rules().high_watermark();
@@ -155,6 +161,7 @@ void Partition::note_stored() {
     note_watermark(watermark, false);
     wake_all();
   }
+
   follow_log_start(std::min(role->leader_start(), watermark));
   tell_may_fetch();
 }

@@ -44,6 +44,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
       produce_rules_of(config_, produce_version, to_unix_ms(host_.env.clock.wall_now()));
   const Result<protocol::ProducedBatch> checked =
       host_.batches.check(records.joined(), produce_rules);
+
   const NoSuspend decision;
   const replication::Leader* rules = leading();
   if (rules == nullptr) return ApiError(ErrorCode::not_leader_or_follower);
@@ -53,6 +54,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
                         " in sync, min.insync.replicas is " +
                         std::to_string(config_.min_insync_replicas));
   }
+
   if (!checked)
     return ApiError(protocol::produce_error_code(checked.error().code), checked.error().detail);
   const protocol::BatchView& batch = checked->batch;
@@ -65,6 +67,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   TRY(check_new_batch(config_, *checked));
   if (!log_->context().has_space_for(DiskUse::produced)) return disk_is_full(host_.self);
   if (batch.is_transactional()) TRY(admit_to_transaction(batch, produce_version, guard));
+
   AppendedBatch appended;
   if (append_time) {
     appended.log_append_time_ms = to_unix_ms(host_.env.clock.wall_now());
@@ -74,12 +77,14 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
     // and retention depend on it.
     batch.set_timestamps(protocol::TimestampType::create_time, checked->max_timestamp);
   }
+
   const Result<AppendInfo> info = log_->append(batch, rules->leader_epoch());
   if (!info && info.error() == Errc::no_space) return disk_is_full(host_.self);
   if (!info)
     return ApiError(info.error() == Errc::too_large ? ErrorCode::message_too_large
                                                     : ErrorCode::kafka_storage_error,
                     info.error().detail);
+
   if (batch.has_producer_id() && !host_.refused.empty())
     host_.refused.stored({topic_partition_, batch.producer_id(), batch.producer_epoch()},
                          batch.last_sequence());
@@ -97,11 +102,11 @@ Outcome<AppendedBatch> Partition::append_own(const protocol::BatchView& batch) {
 }
 
 bool Partition::has_capacity_for_producer() const {
-  // Every partition may have this many producers, so that partitions with many producers do not
-  // block other partitions.
-  constexpr std::size_t producers_in_any_case = 16;
+  // Every partition may have this many producers even at the broker's limit, so that busy
+  // partitions cannot starve the others.
+  constexpr std::size_t guaranteed_producers = 16;
   const std::size_t count = log_->producers().entries().size();
-  return count < host_.producers_max && (count < producers_in_any_case || !log_->producers_full());
+  return count < host_.producers_max && (count < guaranteed_producers || !log_->producers_full());
 }
 
 // Returns the original batch if `batch` is a duplicate, or nullopt if `batch` may be appended.
@@ -136,6 +141,7 @@ Outcome<std::optional<AppendedBatch>> Partition::check_producer(const protocol::
 
   const auto* duplicate = std::get_if<replication::DuplicateBatch>(&verdict);
   if (duplicate == nullptr) return std::optional<AppendedBatch>();
+
   AppendedBatch appended;
   appended.base_offset = duplicate->original.base_offset;
   appended.log_append_time_ms = duplicate->original.timestamp_ms;
@@ -190,8 +196,8 @@ bool Partition::may_lack_first_batch() const {
   return may_have_predecessor && host_.env.clock.now() - role.since < client_request_timeout;
 }
 
-// The next batches of these producers may arrive before the handlers of the earlier requests have
-// noticed the failure.
+// Marks the batches that the log has rolled back as refused. This cannot be left to their request
+// handlers, because a producer's next batch may arrive before they notice the failure.
 void Partition::note_taken_back() {
   for (const replication::ProducerBatch& batch : log_->batches_taken_back())
     host_.refused.refused({topic_partition_, batch.producer_id, batch.epoch},

@@ -24,8 +24,8 @@ ApiError read_error(const Error& error) {
   return ApiError(read_error_code(error), to_string(error));
 }
 
-// Builds the list of aborted transactions from the batches. The list is therefore never longer than
-// the response, even if compaction has removed many nearby batches.
+// Returns the aborted transactions that have records in `batches`. Deriving the list from the
+// batches bounds its length, even if compaction has removed many batches in the same offset range.
 auto aborted_in(const std::vector<Slice>& batches, const replication::TransactionIndex& index) {
   using Aborted = protocol::FetchResponse::Topic::Partition::AbortedTransaction;
   std::vector<Aborted> aborted;
@@ -37,6 +37,7 @@ auto aborted_in(const std::vector<Slice>& batches, const replication::Transactio
     if (found != nullptr && batch.count() > 0)
       aborted.push_back({found->producer_id, found->first_offset});
   }
+
   std::ranges::sort(aborted, {}, &Aborted::first_offset);
   aborted.erase(std::unique(aborted.begin(), aborted.end()), aborted.end());
   return aborted;
@@ -56,8 +57,8 @@ std::size_t Partition::readable_bytes(std::int64_t offset, Reader reader) const 
   return offset >= end ? 0 : static_cast<std::size_t>(log_->bytes_between(offset, end));
 }
 
-/// Calls `read`. If the read finds damage and the repair succeeds, calls `read` again, as often as
-/// needed.
+/// Calls `read`. Whenever it finds damage, waits for a repair and retries. Gives up if the repair
+/// fails or times out, or if the leader epoch changes.
 template <class Read>
 std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
   const std::int32_t epoch = leader_epoch();
@@ -71,9 +72,11 @@ std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
         repairs_.start();
       return found;
     }
+
     const bool is_repaired =
         repairs_.wait(times_repaired, give_up, [&] { return leader_epoch() != epoch; });
-    // The client's epoch was checked before the repair, which may have taken long.
+    // The leader epoch that the client's request was checked against may have ended during the
+    // wait.
     if (leader_epoch() != epoch)
       return ApiError(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
     if (!is_repaired) return found;
@@ -148,11 +151,11 @@ ErrorCode Partition::check_replica(const ReplicaFetch& fetch) const {
 
 ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   ReplicaRead response;
-  const auto put_bounds = [&] {
+  const auto fill_bounds = [&] {
     response.high_watermark = high_watermark();
     response.log_start_offset = log_start_offset();
   };
-  put_bounds();
+  fill_bounds();
 
   response.error_code = check_replica(fetch);
   if (response.error_code != ErrorCode::none) return response;
@@ -178,14 +181,14 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   if (response.error_code != ErrorCode::none) return response;
 
   if (found && must_start_over(fetch.follower, found->batches)) {
-    put_bounds();
+    fill_bounds();
     response.diverging =
         EpochEnd{fetch.last_fetched_epoch, std::max(log_start_offset(), fetch.follower.log_start)};
     return response;
   }
 
   note_fetch(fetch, found ? replication::ReadOutcome::done : replication::ReadOutcome::failed);
-  put_bounds();
+  fill_bounds();
   if (!found) {
     response.error_code = read_error_code(found.error());
     if (log_->has_damage()) repairs_.start();
@@ -223,6 +226,8 @@ void Partition::note_bounds_sent(BrokerId follower, std::int64_t high_watermark,
     role->sent[follower] = {high_watermark, log_start};
 }
 
+/// Returns whether the follower needs a newer log start or high watermark. The high watermark
+/// matters only for a follower with a rack, because consumers may read from it.
 bool Partition::has_new_bounds_for(BrokerId follower) const {
   const auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr) return false;
@@ -236,6 +241,7 @@ std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack,
                                                           std::int64_t fetch_offset) const {
   const replication::Leader* rules = leading();
   if (rules == nullptr || rack.empty()) return std::nullopt;
+
   std::vector<replication::ReplicaView> in_sync;
   in_sync.push_back({host_.self, host_.rack_of(host_.self), log_->log_start(), log_->log_end(),
                      host_.env.clock.now()});
@@ -251,10 +257,11 @@ std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack,
                        .log_end = *follower->second.log_end(),
                        .caught_up_at = follower->second.caught_up_at().value_or(Time())});
   }
+
   return replication::preferred_read_replica(rack, fetch_offset, in_sync);
 }
 
-// --- by time ---
+// --- offset lookup by timestamp ---
 
 Outcome<OffsetAndTimestamp> Partition::find_offset(std::int64_t timestamp, ReadFrom from,
                                                    Reader reader) {
@@ -276,6 +283,7 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
   const bool end_known = rules == nullptr || rules->latest_offset_known();
   ApiError not_yet(ErrorCode::offset_not_available,
                    "a new leader does not know yet what its predecessor had committed");
+
   if (timestamp == latest_timestamp) {
     if (!end_known) return not_yet;
     return OffsetAndTimestamp{end_for(reader), -1, leader_epoch()};
@@ -283,6 +291,7 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
   if (timestamp == earliest_timestamp || timestamp == earliest_local_timestamp) {
     return OffsetAndTimestamp{log_start_offset(), -1, epoch_at(log_start_offset())};
   }
+
   const Result<std::optional<OffsetAndTimestamp>> found =
       timestamp == max_timestamp ? newest_record(*log_, end_for(reader))
                                  : first_record_since(*log_, timestamp, end_for(reader));

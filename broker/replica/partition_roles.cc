@@ -104,8 +104,8 @@ void Partition::learn(const replication::PartitionState& state, std::int32_t min
     progress_.notify_all();  // Requests must stop waiting for a broker that is gone.
   } else if (std::holds_alternative<FollowerRole>(role_)) {
     const bool before = std::exchange(in_sync_, replication::contains(state.isr, host_.self));
-    // Acknowledgements wait for this replica from now on, and the throttle may have put off its
-    // next fetch.
+    // On joining the ISR, fetch at once even if the throttle has delayed the next fetch, because
+    // acknowledgements now wait for this replica.
     if (in_sync_ && !before) tell_may_fetch();
   }
 }
@@ -124,8 +124,8 @@ void Partition::on_follower_cannot_write(const replication::FollowerFetch& follo
   auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch || !role->rules.knows(follower))
     return;
-  // Reactivate the partition in the follower's fetch session first. If its idle period ended later,
-  // the follower would count as caught up until now.
+  // First end the partition's idle period in the follower's fetch session. Doing so afterwards
+  // would wrongly mark the follower as caught up until now.
   watchers_.ring_for(follower.replica);
   take(role->rules.cannot_write(follower.replica, host_.env.clock.now()));
   role->rules.check_invariants();

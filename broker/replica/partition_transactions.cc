@@ -1,10 +1,11 @@
 // A leader's part in transactions: it decides which batch may open a transaction, and appends the
 // markers that end transactions.
 //
-// If a batch opened a transaction that the coordinator does not know, the transaction would never
-// get a marker and would block the last stable offset forever. So the leader asks the coordinator
-// first. The response is stale if a marker has arrived in the meantime. To detect this, the leader
-// takes a guard before it asks, and checks the guard in the same step as the append (KIP-890).
+// A transaction that the coordinator does not know would never get a marker, and would block the
+// last stable offset forever. So the leader asks the coordinator before it lets a batch open a
+// transaction. The response is stale if a marker arrives in the meantime. To detect this, the
+// leader first saves the producer's state in a `TransactionGuard`, and compares it with the current
+// state in the same step as the append (KIP-890).
 #include <algorithm>
 
 #include "broker/protocol/marker.h"
@@ -25,11 +26,13 @@ Outcome<TransactionGuard> Partition::take_guard(replication::ProducerId producer
   const replication::ProducerEntry* entry = log_->producers().find(producer_id);
   if (entry != nullptr && epoch < entry->epoch)
     return ApiError(ErrorCode::invalid_producer_epoch, "the producer has a later epoch");
+
   const bool open = is_open_in(entry, epoch);
   if (!open && !log_->has_capacity_for_transaction()) {
     return ApiError(ErrorCode::throttling_quota_exceeded,
                     "too many aborted transactions are retained");
   }
+
   return TransactionGuard{
       .producer_id = producer_id,
       .producer_epoch = epoch,
@@ -58,6 +61,7 @@ Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch,
     // Every client retries after this error code.
     return ApiError(ErrorCode::not_enough_replicas, holds.error().message);
   }
+
   if (log_->producers().find(batch.producer_id()) != nullptr) return {};
   // If each transaction has its own epoch, the first batch of a transaction has sequence 0.
   if (produce_version >= produce_adds_partitions_since && batch.base_sequence() != 0)
@@ -82,8 +86,9 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
                         leader_epoch()};
   }
 
-  // The coordinator will resend the marker. Skipping the marker would be wrong, because only a
-  // committed marker proves that no later leader has batches of the transaction.
+  // If there is no room for another producer, refuse the marker so that the coordinator resends it.
+  // It cannot be skipped: only a committed marker proves that no later leader has batches of the
+  // transaction.
   if (entry == nullptr && !has_capacity_for_producer())
     return ApiError(ErrorCode::throttling_quota_exceeded);
 

@@ -1,10 +1,9 @@
 // Trimming: records are deleted because a client asks for it, because they are too old, or because
 // the leader has deleted them.
 //
-// A client's deletion is permanent only when every replica that may lead next has deleted the
-// records too, so the response waits for these replicas. A leader includes its log start in each
-// response to a follower, and responds at once if the log start has moved. A follower includes its
-// own log start in each fetch.
+// A deletion is permanent only after every possible next leader has applied it, so the response to
+// the client waits for those replicas. Each fetch response carries the leader's log start, and is
+// sent at once if that has moved. Each fetch request carries the follower's log start.
 #include <algorithm>
 
 #include "broker/replica/partition.h"
@@ -18,6 +17,7 @@ Outcome<Deletion> Partition::delete_records_before(std::int64_t offset) {
   if (!leads()) return ApiError(ErrorCode::not_leader_or_follower);
   if (config_.compacts() && !config_.deletes())
     return ApiError(ErrorCode::policy_violation, "cleanup.policy does not have 'delete'");
+
   const std::int32_t epoch = leader_epoch();
   const std::int64_t watermark = high_watermark();
   const std::int64_t target = offset == up_to_watermark ? watermark : offset;
@@ -26,6 +26,7 @@ Outcome<Deletion> Partition::delete_records_before(std::int64_t offset) {
                                                         std::to_string(watermark) + ", not " +
                                                         std::to_string(offset) + " or more");
   }
+
   const Result<> deleted = log_->delete_records_before(target, watermark);
   if (!deleted) return ApiError(ErrorCode::kafka_storage_error, to_string(deleted.error()));
   return Deletion{target, epoch};
@@ -40,6 +41,7 @@ Outcome<std::int64_t> Partition::wait_deleted(const Deletion& deletion, Time dea
     }
     const std::optional<std::int64_t> low = rules->low_watermark();
     if (low && *low >= deletion.offset) return *low;
+
     const Result<> woken = progress_.wait(deadline);
     if (woken) continue;
     if (woken.error() == Errc::timed_out) {
@@ -53,11 +55,12 @@ Result<> Partition::tidy(Duration producer_age) {
   const Mutex::Guard guard = TRY(trimming_.lock());
   // Before the topic's settings are in force, retention could delete records that should stay.
   if (retired_ || !configured_ || log_->fenced()) return {};
-  // This age is well above the two minutes for which producers retry a batch by default
-  // (delivery.timeout.ms).
-  constexpr Duration age_in_a_crowd = 300s;
+
+  // Producers expire sooner when there is no room for more. This age is still well above the two
+  // minutes for which they retry a batch by default (delivery.timeout.ms).
+  constexpr Duration age_when_full = 300s;
   log_->expire_producers(has_capacity_for_producer() ? producer_age
-                                                     : std::min(producer_age, age_in_a_crowd));
+                                                     : std::min(producer_age, age_when_full));
   TRY(log_->apply_retention(high_watermark()));
   return log_->write_checkpoint();
 }

@@ -24,7 +24,7 @@ struct Peers {
                                                 const protocol::FetchRequest&, Time deadline)>
       read;
   /// Sends the request to the active controller, one call at a time. Sets `repeated` if the request
-  /// had to be sent more than once: a copy may still be carried out.
+  /// was sent more than once, in which case the controller may still execute a duplicate.
   std::function<Result<protocol::AlterPartitionResponse>(const protocol::AlterPartitionRequest&,
                                                          Time deadline, bool& repeated)>
       alter_partition;

@@ -19,8 +19,8 @@ std::optional<protocol::Codec> codec_of(std::string_view compression_type) {
   return Codec::none;
 }
 
-/// Returns `time_ms` + `distance_ms`. The bound is unlimited if the distance has its maximum
-/// positive or negative value, or if the sum overflows.
+/// Returns `time_ms` + `distance_ms`, saturating on overflow. A distance of plus or minus INT64_MAX
+/// means "no limit" and also saturates.
 std::int64_t bound_of(std::int64_t time_ms, std::int64_t distance_ms) {
   std::int64_t sum = 0;
   const bool unlimited = distance_ms == INT64_MAX || distance_ms == -INT64_MAX ||

@@ -13,9 +13,9 @@ namespace faultline {
 protocol::ProduceRules produce_rules_of(const TopicConfig& config, codec::Version produce_version,
                                         std::int64_t now_ms);
 
-/// The rules for a batch that is no duplicate. The clock or the settings may have changed since an
-/// original was appended, and its retry must not be refused for that. Errors:
-/// RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP (KIP-937), INVALID_RECORD (no key).
+/// Checks a batch that is not a duplicate. Duplicates are exempt, so that a retry is not refused
+/// just because the clock or the settings have changed.
+/// Errors: RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP (KIP-937), INVALID_RECORD (no key).
 Outcome<> check_new_batch(const TopicConfig& config, const protocol::ProducedBatch& produced);
 
 }  // namespace faultline

@@ -1,7 +1,7 @@
-// Reconciles the replicas with the metadata. The comparison with the metadata never suspends. It
-// ends obsolete roles, applies the changes that need no disk I/O, and leaves the rest to one fiber
-// per partition. That fiber works towards the current target until nothing is left to do. So if
-// several changes arrive in a row, only the last is carried out.
+// Reconciles the replicas with the metadata. compare() derives each partition's desired state (its
+// target) without suspending. It ends obsolete roles, applies the changes that need no disk I/O,
+// and leaves the rest to one fiber per partition. That fiber always works towards the latest
+// target, so it skips changes that have been superseded.
 #include <algorithm>
 #include <utility>
 
@@ -79,10 +79,11 @@ void Replicas::compare() {
   move_applied();
 }
 
-// Returns whether any broker information that replication uses has changed.
+// Copies the status of all brokers from the metadata. Returns whether anything has changed.
 bool Replicas::learn_brokers() {
   if (brokers_as_of_ == image_->brokers_as_of()) return false;
   brokers_as_of_ = image_->brokers_as_of();
+
   bool same = true;
   for (const auto& [id, record] : image_->brokers()) {
     const replication::BrokerStatus status{record.broker_epoch, record.fenced,
@@ -91,6 +92,7 @@ bool Replicas::learn_brokers() {
     same = same && !is_new && known->second == status;
     known->second = status;
   }
+
   if (host_.brokers.size() == image_->brokers().size()) return !same;
   std::erase_if(host_.brokers,
                 [&](const auto& known) { return image_->broker(known.first) == nullptr; });
@@ -106,6 +108,7 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
     const bool same_state = slot.target &&
                             slot.target->state.partition_epoch == record.partition_epoch &&
                             slot.target->state.leader_epoch == record.leader_epoch;
+
     // A partition is stuck if it has lost its role although its target is unchanged.
     const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);
     if (!same_state || slot.target->config != *config || stuck) {
@@ -129,8 +132,9 @@ TopicConfig Replicas::settings_of(const std::string& topic) const {
   return config;
 }
 
-// Returns the settings without the lists of throttled replicas, because the lists grow with the
-// number of partitions, and each partition copies the settings.
+// Moves the lists of throttled replicas into the throttles, and returns the remaining settings.
+// Each partition copies the settings, so they should not include lists that grow with the partition
+// count.
 TopicConfig Replicas::take_throttle_lists(const Uuid& topic, TopicConfig config) {
   follower_throttle_.add_list(topic,
                               std::exchange(config.follower_replication_throttled_replicas, {}));
@@ -148,6 +152,7 @@ void Replicas::aim(const TopicIdPartition& id, Slot& slot, std::optional<Target>
     if (!same_epoch) partition->end_role();
     if (same_epoch) partition->learn(target->state, target->config.min_insync_replicas);
   }
+
   slot.target = std::move(target);
   ++slot.version;
   if (slot.job_runs) slots_changed_.notify_all();
@@ -180,11 +185,13 @@ void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
   new_jobs_.emplace_back(id, compared_before_);
 }
 
+/// Runs steps until the partition reaches its target or a retry would be useless. The applied
+/// metadata position is held at `since` until the change has been attempted.
 void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
   bool waited_for = true;
   // Metadata count as applied even if a disk problem prevents the change. The partition is offline
   // then.
-  const auto tried = [&] {
+  const auto mark_attempted = [&] {
     if (!std::exchange(waited_for, false)) return;
     under_way_.erase(under_way_.find(since));
     move_applied();
@@ -192,7 +199,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
 
   for (;;) {
     Slot& slot = slots_.at(id);  // The slot's address is stable while its job runs.
-    if (slot.bad_log) tried();
+    if (slot.bad_log) mark_attempted();
     const std::uint64_t version = slot.version;
     const Result<> done = slot.target ? step(id, slot) : remove(id, slot);
     if (!done && done.error() == Errc::cancelled) return;
@@ -204,7 +211,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     }
 
     if (done && slot.version != version) continue;
-    tried();
+    mark_attempted();
     if (slot.version != version) continue;
     if (!done && !hopeless(slot)) {
       if (!sleep_until(after(env_.clock.now(), job_retry_pause))) return;
@@ -218,8 +225,8 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
   }
 }
 
-// A replica that cannot create its log, or cannot begin to follow, never fetches. Its leader must
-// not wait for it.
+// Reports to the leader that this ISR member failed to create its log or to begin following. Such a
+// replica does not fetch, so the leader must not wait for it.
 void Replicas::report_failed_step(const TopicIdPartition& id, const Slot& slot) {
   if (!slot.target || (slot.partition != nullptr && slot.partition->following() != nullptr)) return;
   const replication::PartitionState& state = slot.target->state;
@@ -258,6 +265,7 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
     TRY(partition->configure(target.config));
   if (target.state.leader == replication::no_broker || !slot.target || *slot.target != target)
     return {};
+
   if (replication::contains(target.state.isr, config_.broker_id)) slot.former_end.reset();
   if (partition->leader_epoch() == target.state.leader_epoch) {
     partition->learn(target.state, target.config.min_insync_replicas);
@@ -272,15 +280,18 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   return {};
 }
 
+/// Creates the log and the `Partition` for `slot`, unless its target is withdrawn first.
 Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& target) {
-  // A topic of the same name may still use the directory while that topic is being deleted.
+  // Wait for the deletion of any older topic with the same name, which uses the same directory.
   TRY(slots_changed_.wait_until(
       [&] { return !slot.target || slot.name == target.name || !names_.contains(target.name); }));
   if (!slot.target) return {};
+
   // The controller applies its own limit, which may be higher.
   if (slot.name != target.name && names_.size() >= config_.partitions_max)
     return Error(Errc::resource_exhausted, "max.partitions.per.broker is reached");
   if (std::exchange(slot.name, target.name) != target.name) names_.insert(target.name);
+
   TRY(directory_changes_.acquire());
   const HeldPermits permit(directory_changes_, 1);
   const LogConfig config = log_config_of(target.config, config_.disk_timeout);
@@ -290,8 +301,8 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
   return slot.partition->configure(target.config);
 }
 
-// The slot owns the partition, rather than this fiber. A crash destroys the newest fiber first, and
-// older fibers may still use the log.
+// Shuts down `slot.leaving`. The slot, not this fiber, keeps ownership meanwhile: a crash destroys
+// the newest fiber first, while older fibers may still use the log.
 void Replicas::retire_leaving(Slot& slot) {
   if (slot.leaving == nullptr) return;
   slot.leaving->retire();
@@ -308,6 +319,7 @@ Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
     env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
     names_.erase(names_.find(std::exchange(slot.name, {})));
   }
+
   TRY(directory_.directories().forget(id));
   slot.damage.reset();
   slot.offline = slot.bad_log = slot.damaged = slot.torn = slot.salvaged = false;
@@ -317,7 +329,7 @@ Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
   return {};
 }
 
-/// Errors: cancelled.
+/// Waits until the slot's target changes, for at most `longest`. Errors: cancelled.
 Result<> Replicas::wait_for_other_target(const Slot& slot, Duration longest) {
   const std::uint64_t version = slot.version;
   const Result<> woken = slots_changed_.wait_until([&] { return slot.version != version; },
@@ -325,6 +337,8 @@ Result<> Replicas::wait_for_other_target(const Slot& slot, Duration longest) {
   return !woken && woken.error() == Errc::cancelled ? woken : Result<>();
 }
 
+/// Publishes how much of the metadata has taken effect. The oldest change in progress limits that
+/// position.
 void Replicas::move_applied() {
   applied_ = under_way_.empty() ? compared_ : std::min(compared_, *under_way_.begin());
   if (applied_listener_) applied_listener_(applied_);

@@ -53,9 +53,10 @@ Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::
       if (!newest || record.timestamp_ms > newest->timestamp_ms) newest = record;
       return true;
     }));
-    // Compaction may have emptied the batch since the search.
+    // The result is final unless the log starts inside this batch, or compaction has just emptied
+    // it.
     if (batch.base_offset() >= log.log_start() && batch.count() > 0) return newest;
-    // The remaining records of this batch may not include the newest record.
+    // The batch may have lost its newest record, so search the later batches too.
     from = batch.next_offset();
   }
 }

@@ -1,8 +1,8 @@
 // Finds a record by its timestamp. PartitionLog::find_timestamp() finds the batch, and these
 // functions search inside the batch.
 //
-// The log may start inside a batch, after retention or DeleteRecords. The records below the log
-// start do not count, so that the search may have to go on in the next batch.
+// After retention or DeleteRecords, the log may start inside a batch. Records below the log start
+// are ignored, so the search may have to continue in the next batch.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,8 @@ struct OffsetAndTimestamp {
   std::int32_t leader_epoch = -1;
 };
 
-/// The first record below `end` that is at least as new as `timestamp_ms`. Suspends. Errors: as
-/// PartitionLog::read.
+/// Returns the first record below offset `end` with a timestamp of at least `timestamp_ms`.
+/// Suspends. Errors: as PartitionLog::read.
 Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log,
                                                              std::int64_t timestamp_ms,
                                                              std::int64_t end);

@@ -32,16 +32,17 @@ ReplicaFetcher::ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig
       bytes_max_(config.bytes_max) {}
 
 void ReplicaFetcher::add(Partition& partition) {
-  // During a fetch the partition may have been removed and created again: the entry may be the old
-  // one.
+  // Overwrite any existing entry, because the partition may have been deleted and recreated during
+  // a fetch.
   if (active_.insert_or_assign(partition.id(), partition.shared_from_this()).second)
     at_rest_.erase(partition.id());
   news_.set();
+
   // After a failover, producers wait until this partition is fetched. So the partition must not
   // wait for the long poll of idle partitions.
   if (!waiting_ || partition.fetch_due(leader_) == no_deadline) return;
-  // The fetcher also interrupts a request of an older epoch: only a write shows that a power loss
-  // has ended the connection.
+  // Also interrupt a request that carries an older leader epoch. A power loss may have killed the
+  // connection, and only a write would detect that.
   const auto asked = asked_.find(partition.id());
   if (asked != asked_.end() && asked->second.position.leader_epoch == partition.leader_epoch())
     return;
@@ -70,7 +71,7 @@ void ReplicaFetcher::run() {
       continue;
     }
 
-    // The request waits at the leader only until another partition can join.
+    // End the long poll when the next omitted partition is due to be fetched.
     const Time now = env_.clock.now();
     const Duration wait =
         asked_.empty() ? Duration(0)
@@ -140,6 +141,7 @@ bool ReplicaFetcher::any_busy() const {
       active_, [&](const auto& entry) { return entry.second->waits_for_disk(leader_); });
 }
 
+/// Builds the next fetch request.
 ReplicaFetcher::Round ReplicaFetcher::gather() {
   if (std::exchange(session_broker_epoch_, broker_epoch_) != broker_epoch_) end_session();
   Round round;
@@ -176,6 +178,7 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
   return round;
 }
 
+/// Removes the partition from the leader's fetch session.
 void ReplicaFetcher::forget(Round& round, const TopicIdPartition& id) {
   if (asked_.erase(id) == 0) return;
   bounds_.erase(id);
@@ -216,8 +219,8 @@ void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id,
 }
 
 void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& response) {
-  bool in_sync_took = false;
-  bool late_took = false;
+  bool in_sync_got_records = false;
+  bool lagging_got_records = false;
   for (const auto& topic : response.responses) {
     for (const auto& result : topic.partitions) {
       const TopicIdPartition id{topic.topic_id, result.partition_index};
@@ -237,7 +240,7 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
       if (!result.records.empty()) {
         if (!partition.in_sync())
           throttle_.took(id, static_cast<std::int64_t>(result.records.size()), env_.clock.now());
-        (partition.in_sync() ? in_sync_took : late_took) = true;
+        (partition.in_sync() ? in_sync_got_records : lagging_got_records) = true;
         // The leader stops at the first partition that does not fit. The next request starts there.
         start_at_[partition.in_sync()] = {id.topic_id, id.partition + 1};
       }
@@ -252,7 +255,8 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
   }
   for (const TopicIdPartition& id : round.named) take_in_omitted(id);
 
-  late_first_ = in_sync_took && !late_took && !late_first_;
+  // If only in-sync partitions got records, let out-of-sync partitions go first for one request.
+  late_first_ = in_sync_got_records && !lagging_got_records && !late_first_;
   session_id_ = response.session_id;
   session_epoch_ = fetch_cache::next_epoch(session_epoch_);
   if (session_id_ == fetch_cache::no_session) end_session();
@@ -265,11 +269,13 @@ void ReplicaFetcher::take_in_omitted(const TopicIdPartition& id) {
   Partition& partition = *asked.partition;
   const auto bounds = bounds_.find(id);
   if (bounds == bounds_.end()) return partition.fetch_failed(asked.position);
+
   protocol::FetchResponse::Topic::Partition repeated;
   repeated.high_watermark = bounds->second.high_watermark;
   repeated.log_start_offset = bounds->second.log_start;
   partition.fetched(asked.position, repeated);
   if (active_.at(id) != asked.partition || partition.fetch_due(leader_) > env_.clock.now()) return;
+
   // This replica may still be deleting records below the leader's log start, and the deletion may
   // fail. Each response triggers another attempt.
   const bool has_deleted = partition.log_start_offset() >= repeated.log_start_offset;

@@ -1,19 +1,17 @@
 // ReplicaFetcher fetches all partitions that this broker replicates from one leader. It sends one
 // request at a time.
 //
-// A request asks for every partition whose log is ready for more, and waits at the leader until
-// there is something, so that an idle pair of brokers exchanges two requests a second, however many
-// partitions they share. The fetcher appends the response to all logs at once, and then waits for
-// their syncs together. A log whose sync is slower than the others, or that has to be cut first,
-// does not delay them for long: the next request leaves it out, and does not wait at the leader, so
-// that the log can join again soon.
+// Each request covers every partition whose log can accept records, and long-polls at the leader.
+// An idle pair of brokers therefore exchanges two requests per second, however many partitions they
+// share. The fetcher appends the response to all logs and waits for their syncs together. If a log
+// syncs slowly or needs truncation, the next request omits it. That request uses a short wait, so
+// the log can rejoin soon.
 //
-// The requests form a fetch session (KIP-227), so that an idle partition costs nothing. A partition
-// is *at rest* when the leader has left it out of the response to a request that named it. Requests
-// do not name it until the leader reports it again, or its log or role changes here. The leader
-// takes each request to repeat the last position of such a partition. So before a request is sent,
-// each partition that has changed is named anew, or removed from the session. After any failure a
-// new session begins.
+// The requests form a fetch session (KIP-227), so idle partitions cost nothing. A partition is *at
+// rest* once a request has listed it and the response has omitted it. Later requests omit it until
+// the leader reports it again or its local log or role changes. The leader assumes that an omitted
+// partition is still at its last position, so every changed partition must be listed again or
+// removed from the session. Any failure starts a new session.
 //
 // Responses have a limited size. In-sync partitions come first, since producers wait for them.
 // Within each class, partitions that got nothing last time come first. On a slow network the
@@ -53,8 +51,8 @@ class ReplicaFetcher {
 
   /// Adds a partition that now follows this leader, or that may be fetched again. Does not suspend.
   void add(Partition& partition);
-  /// Call this when the partition's fetch may have changed. The next request names the partition or
-  /// removes it from the session.
+  /// Call this when the partition's fetch state may have changed. The next request lists the
+  /// partition or removes it from the session.
   void look_at(const Partition& partition);
   /// The next request tells the leader that this broker cannot write the partition. That request
   /// may be lost, so call this after each failed attempt. Does not suspend.

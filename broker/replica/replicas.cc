@@ -79,6 +79,7 @@ Result<std::unique_ptr<Replicas>> Replicas::open(Env& env, PartitionDirectories&
   TRY(replicas->open_logs());
   if (!directory.directories().can_take_logs())
     return *directory.directories().all().back().failure;
+
   Replicas* self = replicas.get();
   directory.directories().on_failure([self] { self->follow_directories(); });
   self->tasks_.spawn("replicas.metadata", [self] { self->follow_metadata(); });
@@ -185,8 +186,8 @@ const Replicas::Losses& Replicas::begin_registration() {
   return reported_;
 }
 
-// These messages are repeated for each partition of a request, so they do not contain names, which
-// may be long.
+// The error messages omit topic names, because names can be long and a response repeats the message
+// for each partition.
 Outcome<std::shared_ptr<Partition>> Replicas::in_slot(const metadata::TopicImage& topic,
                                                       std::int32_t index) const {
   if (index < 0 || static_cast<std::size_t>(index) >= topic.partitions.size()) {
@@ -253,8 +254,10 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
         .end = controller::no_log, .torn = may_come_back, .former_end = slot.damage->former_end};
   }
   if (slot.partition == nullptr || slot.partition->log().fenced()) return std::nullopt;
+
   const PartitionLog& log = slot.partition->log();
   const replication::FollowerLog held{log.log_start(), log.log_end(), log.epochs()};
+
   // A leader may have committed records of earlier epochs without writing any records itself. Its
   // log must not lose an election to a stale log whose last batch has a higher epoch (Raft, section
   // 5.4.2).
@@ -267,17 +270,19 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
       .end = {epoch, log.log_end()}, .torn = torn, .former_end = slot.former_end};
 }
 
-// Also notes the damage on the disk, if that still works: after a failed sync the log may lack
-// acknowledged records.
+// Handles a failed log. After a failed sync the log may lack acknowledged records, so this also
+// tries to record the damage on disk.
 void Replicas::note_failure(Partition& partition) {
   // A truncation has found damage. The disk works, and the other logs are unaffected.
   if (partition.log().fence_reason() == Errc::corrupt) {
     const std::optional<LogDamage> damage = partition.log().take_damage();
     return close_damaged(partition, damage ? damage->met_at : partition.log_end_offset());
   }
+
   jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] {
     static_cast<void>(kept->log().note_damage());
   });
+
   LogDirectories& directories = directory_.directories();
   LogDirectory* const home = directories.home_of(partition.id());
   if (home != nullptr && home != &directories.first())
@@ -316,6 +321,7 @@ std::vector<BrokerId> Replicas::others_with(const TopicIdPartition& partition) c
     const auto broker = host_.brokers.find(id);
     return id == config_.broker_id || broker == host_.brokers.end() || broker->second.fenced;
   });
+
   const auto rank = [&](BrokerId id) {
     if (id == record->leader) return std::pair(0, id);
     return std::pair(replication::contains(record->isr, id) ? 1 : 2, id);

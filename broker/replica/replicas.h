@@ -7,11 +7,8 @@
 // removing a log), so that no partition waits for another. applied() says how much of the metadata
 // has taken effect.
 //
-//   image -> learn() -> compare -> a fiber for each partition that changes -> Partition
-//                                    fetchers, one for each leader         -> Partition
-//                                    (replica_fetcher.h)
-//                                    IsrUpdates, one for the broker        <- Partition
-//                                    (isr_updates.h)
+// A Partition receives records from the ReplicaFetcher of its leader (replica_fetcher.h). It
+// submits ISR changes to the broker's single IsrUpdates object (isr_updates.h).
 //
 // The metadata is stale until it contains the registration of this incarnation. The broker does not
 // lead, follow or delete anything based on stale metadata.
@@ -59,15 +56,15 @@ struct ReplicasConfig {
   std::size_t partitions_max = SIZE_MAX;                 // max.partitions.per.broker
   std::size_t producers_max = SIZE_MAX;                  // max.producers.per.partition
   bool awaits_first_batches = true;                      // See OwnFeatures::defers_after_refusal.
-  /// Returns the settings of a topic. Needed only if they are more than the defaults above plus the
-  /// topic's overrides.
+  /// Returns the settings of a topic. Leave this empty if `topic_defaults` plus the topic's
+  /// overrides are sufficient.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
 };
 
 class Replicas {
  public:
-  /// Opens and recovers every log of the directory. Suspends. Errors: as the disk; a log that is
-  /// damaged is no error.
+  /// Opens and recovers every log in the directory. Suspends. Errors: disk errors. A damaged log is
+  /// not an error.
   static Result<std::unique_ptr<Replicas>> open(Env& env, PartitionDirectories& directory,
                                                 const ReplicasConfig& config, Peers peers);
   ~Replicas();
@@ -78,7 +75,7 @@ class Replicas {
   /// to get them.
   struct Losses {
     std::vector<TopicIdPartition> damaged;
-    /// logs that lost only a tail that looked like an interrupted write
+    /// The logs that lost only their tail, apparently to an interrupted write.
     std::vector<TopicIdPartition> torn;
     bool all_torn = false;  // True if the DurableExtents are incomplete.
   };
@@ -90,10 +87,10 @@ class Replicas {
   /// The log may be changed only after that.
   bool must_register() const { return must_register_; }
 
-  /// Notes that there are newer metadata. `image` is also read later: it must live until this
-  /// object ends or learn() is called again, and must not change during a call that does not
-  /// suspend. `self_epoch` is the broker epoch of this incarnation, or -1 before it is registered.
-  /// Does not suspend.
+  /// Records that the metadata has changed. Keeps a reference to `image`, which must stay alive
+  /// until the next learn() or this object's destruction. The image must not change during a
+  /// non-suspending call. `self_epoch` is the broker epoch of this incarnation, or -1 before
+  /// registration. Does not suspend.
   void learn(const metadata::ClusterImage& image, metadata::BrokerEpoch self_epoch);
   /// Returns the number of metadata records that have been applied.
   std::int64_t applied() const { return applied_; }
@@ -155,7 +152,7 @@ class Replicas {
 
     bool operator==(const Target&) const = default;
   };
-  /// Why a log is not open, although its disk works.
+  /// Describes the damage that keeps a log closed even though its disk works.
   struct Damage {
     /// An offset in the damaged segment. Unset if no part of the log is worth keeping.
     std::optional<std::int64_t> offset;
@@ -260,7 +257,8 @@ class Replicas {
   std::int64_t brokers_as_of_ = 0;
   std::map<TopicIdPartition, Slot> slots_;
   Losses reported_;
-  /// The names of the slots that have a name. Two data directories may hold the same name.
+  /// The names of all named slots. This is a multiset because two data directories may hold the
+  /// same name.
   std::multiset<TopicPartition> names_;
   /// Jobs that have no fiber yet, with their entries in under_way_.
   std::vector<std::pair<TopicIdPartition, std::int64_t>> new_jobs_;

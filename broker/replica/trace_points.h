@@ -39,7 +39,7 @@ struct BatchRefused {
                                      EventField("last", &BatchRefused::last_sequence)};
 };
 
-/// A batch that the log already has was received again.
+/// The leader received a duplicate of a batch in its log.
 struct BatchRepeated {
   std::string_view partition;
   std::int64_t last_offset = 0;  // The last offset of the original batch.
@@ -89,7 +89,7 @@ struct WatermarkMoved {
                                      EventField("watermark", &WatermarkMoved::watermark)};
 };
 
-/// A leader asks the controller for an ISR with the broker that has this epoch.
+/// A leader proposes an ISR to the controller. `broker_epoch` identifies one proposed member.
 struct MemberProposed {
   std::string_view directory;
   std::int32_t partition_epoch = 0;

@@ -1,5 +1,5 @@
-// Watchers: the readers that wait for new data in a partition. These are long polls, and fetch
-// sessions in which the partition is at rest.
+// `Watchers` tracks the readers that wait for new data in a partition. These are long polls, and
+// fetch sessions that skip the partition until it changes.
 #pragma once
 
 #include <cstdint>

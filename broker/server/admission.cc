@@ -11,9 +11,11 @@ namespace {
 constexpr TracePoint connection_refused{"server.connection_refused", TraceLevel::warning};
 constexpr TracePoint connection_evicted{"server.connection_evicted", TraceLevel::warning};
 
-// This time allows two round trips inside a cluster, on a busy machine.
+// The minimum time that a connection may stay on probation. It allows two round trips inside a
+// cluster, on a busy machine.
 constexpr Duration probation_min = 50ms;
-// This time allows the six round trips of the TLS and SASL handshakes, even across an ocean.
+// The time that a client gets to log in before it can be evicted. It allows the six round trips of
+// the TLS and SASL handshakes, even across an ocean.
 constexpr Duration login_time_min = 1s;
 
 }  // namespace
@@ -41,17 +43,18 @@ Result<> Admission::wait_for_capacity() {
 std::string_view Admission::limit_for(const std::string& host) const {
   if (clients_ >= config_.max_connections) return "max.connections";
   if (clients_ >= config_.connection_descriptors) return "ulimit -Hn";
-  const auto of_host = clients_by_host_.find(host);
-  return of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip
+  const auto host_entry = clients_by_host_.find(host);
+  return host_entry != clients_by_host_.end() &&
+                 host_entry->second >= config_.max_connections_per_ip
              ? "max.connections.per.ip"
              : "";
 }
 
 /// Closes one unauthenticated connection if that frees a connection slot for a client from `host`.
 void Admission::evict_for(const std::string& host) {
-  const auto of_host = clients_by_host_.find(host);
+  const auto host_entry = clients_by_host_.find(host);
   const bool host_is_full =
-      of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip;
+      host_entry != clients_by_host_.end() && host_entry->second >= config_.max_connections_per_ip;
   const auto frees_seat = [&](const Seat* seat) {
     return !host_is_full || seat->stream_.peer().host == host;
   };
@@ -81,6 +84,7 @@ Admission::Seat::Seat(Admission& admission, Stream& stream, Proof proof)
     admission.on_probation_.push_back(this);
     return;
   }
+
   counted_ = true;
   ++admission.clients_;
   ++admission.clients_by_host_[stream.peer().host];
@@ -115,8 +119,8 @@ void Admission::Seat::vacate() {
   limit_reached_ = {};
   if (!std::exchange(counted_, false)) return;
   --admission_.clients_;
-  const auto of_host = admission_.clients_by_host_.find(stream_.peer().host);
-  if (--of_host->second == 0) admission_.clients_by_host_.erase(of_host);
+  const auto host_entry = admission_.clients_by_host_.find(stream_.peer().host);
+  if (--host_entry->second == 0) admission_.clients_by_host_.erase(host_entry);
 }
 
 }  // namespace faultline

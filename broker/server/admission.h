@@ -6,9 +6,9 @@
 // kept for a moment, *on probation*: it may only do the handshake. When too many connections are on
 // probation, the oldest is closed, once it has had time for a handshake.
 //
-// Peers without credentials must not keep clients out. So at the limit, a new client replaces a
-// connection to the quorum's port whose peer is not a node. If there is none, it replaces a
-// connection that has not finished its login within a second.
+// Peers without credentials must not keep clients out. At the limit, a new client therefore evicts
+// another connection. The first choice is an unauthenticated connection to the quorum's port. The
+// second is a connection that has not finished its login within a second.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ class Admission {
   /// What a new connection must prove so that other connections cannot evict it.
   enum class Proof : std::uint8_t {
     none,
-    login,        // The peer must finish a TLS handshake or a SASL login, whichever ends later.
+    login,  // The peer must finish the TLS handshake and SASL login that its listener requires.
     cluster_key,  // A peer on the quorum's port must prove that it has the cluster key.
   };
 
@@ -46,9 +46,10 @@ class Admission {
     /// Returns whether to close the connection at once. A single-node cluster needs no probation,
     /// since it has no other nodes.
     bool refused() const { return on_probation() && admission_.config_.is_alone(); }
-    /// The peer has finished its login.
+    /// Call when the peer has finished its login.
     void log_in();
-    /// The peer has proved that it is a node of the cluster.
+    /// Call when the peer has proved that it is a node of the cluster. Frees the slot, and moves
+    /// `memory` to the nodes' pools.
     void promote(PeerMemory& memory);
 
    private:

@@ -9,8 +9,8 @@ namespace {
 Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, const Slice& body,
                                        Caller& caller, const metadata::ClusterImage& image,
                                        const RequestSlot& slot) {
-  // An element takes memory in the request, the handler's tables, the response (with an error
-  // message) and the frame. So does a string.
+  // Each element and each string takes memory several times: in the request, the handler's tables,
+  // the response (with an error message) and the frame.
   constexpr std::size_t bytes_per_element = 512;
   constexpr std::size_t copies_of_text = 6;
   constexpr std::size_t text_bytes_per_element = 128;

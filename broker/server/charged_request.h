@@ -12,8 +12,8 @@
 
 namespace faultline {
 
-/// A type-erased reference to a default-constructed request to decode into, so that
-/// decode_charged() is compiled only once.
+/// A type-erased reference to the request that decode_charged() fills in, so that the function is
+/// compiled only once. The request must be default-constructed.
 struct RequestSlot {
   template <class Request>
   explicit RequestSlot(Request& request)
@@ -32,8 +32,8 @@ struct RequestSlot {
 
 /// Decodes `body` into `slot`. Suspends until there is memory. Returns: the memory that was
 /// charged.
-/// Errors: as decode; cancelled. The detail names the request and its client, because only the
-/// broker's log tells of the error.
+/// Errors: as decode; cancelled. The detail identifies the request and its client, because the
+/// error appears only in the broker's log.
 Result<MemoryCharge> decode_charged(const protocol::RequestHeader& header, const Slice& body,
                                     Caller& caller, const metadata::ClusterImage& image,
                                     const RequestSlot& slot);

@@ -33,7 +33,8 @@ const TracePoint* event_of_end(Errc code) {
   }
 }
 
-/// In a cluster without a key, nodes cannot be distinguished from other peers.
+/// Returns what a new connection must prove. The quorum's port requires nothing in a cluster
+/// without a key, because nodes cannot be distinguished from other peers.
 Admission::Proof proof_for(const RequestStarter& starter) {
   if (!starter.is_for_nodes()) return Admission::Proof::login;
   return starter.trusts_all_peers() ? Admission::Proof::none : Admission::Proof::cluster_key;
@@ -143,6 +144,7 @@ Result<std::optional<Frame>> Connection::first_frame() {
   std::optional<Frame> first = TRY(next_frame());
   if (!first || !quorum::is_hello(first->bytes))
     return seat_.on_probation() ? std::nullopt : std::move(first);
+
   first->memory = {};
   const NextFrame next = [this]() -> Result<Slice> {
     const std::optional<Frame> frame = TRY(next_frame());
@@ -151,6 +153,7 @@ Result<std::optional<Frame>> Connection::first_frame() {
   };
   admitted_ = TRY(starter_.authenticator().accept(
       *stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
+
   caller_.is_node = true;
   login_.reset();
   caller_.elements_max = codec::max_array_elements;
@@ -159,6 +162,7 @@ Result<std::optional<Frame>> Connection::first_frame() {
   return next_frame();
 }
 
+/// Offers the stream to `starter_`, and returns whether it has taken the stream over.
 bool Connection::taken_over(Frame& first) {
   const Slice bytes = first.bytes;
   const NextFrame next = [this, &first]() -> Result<Slice> {
@@ -173,6 +177,7 @@ bool Connection::taken_over(Frame& first) {
   return taken;
 }
 
+/// Starts a request. On a SASL listener, `login_` sees the frame first and may handle it itself.
 Result<FinishRequest> Connection::start(const Slice& frame) {
   if (!login_) return starter_.start(frame, caller_);
   const bool had_principal = login_->has_principal();
@@ -180,17 +185,18 @@ Result<FinishRequest> Connection::start(const Slice& frame) {
   // Admission is checked here too, because a peer that only guesses passwords never reaches the
   // dispatcher.
   const Result<> admitted = had_principal ? Result<>() : starter_.admit(caller_);
-  Result<std::optional<FinishRequest>> of_login =
+  Result<std::optional<FinishRequest>> login_reply =
       admitted ? login_->screen(frame) : admitted.error();
   may_be_cancelled_ = false;
-  if (!of_login) return of_login.error();
+  if (!login_reply) return login_reply.error();
+
   if (!had_principal && login_->has_principal()) {
     seat_.log_in();
     caller_.memory.requests.move_to(admission_.client_pools().requests);
     frames_.set_limits(limits_.frame);
   }
-  if (!*of_login) return starter_.start(frame, caller_);
-  return **std::move(of_login);
+  if (!*login_reply) return starter_.start(frame, caller_);
+  return **std::move(login_reply);
 }
 
 Result<> Connection::read_requests() {
@@ -201,6 +207,7 @@ Result<> Connection::read_requests() {
       peer_ended_ = true;
       return {};
     }
+
     if (!caller_.is_node) maybe_yield();
     const bool is_metered = meters_ != nullptr && frame->bytes.size() >= sizeof(protocol::ApiKey);
     const auto api =
@@ -236,16 +243,17 @@ Result<> Connection::send(const Reply& reply) {
   PendingWrite rest(reply.frame);
   // Check the peer's progress after each timeout, so that a stalled peer cannot further delay a
   // shutdown or the requests that need this memory.
-  for (Time look = after(begin, limits_.contended_timeout);;
-       look = after(look, limits_.contended_timeout)) {
+  for (Time next_check = after(begin, limits_.contended_timeout);;
+       next_check = after(next_check, limits_.contended_timeout)) {
     const std::uint64_t before = rest.written();
-    Result<> sent = rest.write_all(*stream_, std::min(look, end));
+    Result<> sent = rest.write_all(*stream_, std::min(next_check, end));
     if (sent || !(sent.error() == Errc::timed_out)) return sent;
-    if (look >= end)
+
+    if (next_check >= end)
       return Error(Errc::timed_out,
                    "the peer has not read its response within connections.max.idle.ms");
     const bool takes_too_long =
-        rest.written() == before || look >= after(begin, limits_.contended_send_timeout);
+        rest.written() == before || next_check >= after(begin, limits_.contended_send_timeout);
     if (stopping_)
       return Error(Errc::timed_out, "the peer does not read its response, and the broker stops");
     if (takes_too_long && caller_.memory.contended())

@@ -39,10 +39,10 @@ struct ConnectionLimits {
   std::size_t request_elements_max = 0;  // The maximum number of elements in a client's request.
   /// The connection is closed if the peer has not received a response within this time.
   Duration send_timeout{};
-  /// The send timeout for a peer that receives nothing while others wait for the memory or the
-  /// broker is stopping.
+  /// The send timeout for a peer that reads nothing. It applies while other requests wait for the
+  /// memory, or while the broker is stopping.
   Duration contended_timeout{};
-  /// Like contended_timeout, for a peer that receives too little.
+  /// The send timeout for a peer that reads slowly while other requests wait for the memory.
   Duration contended_send_timeout{};
   Duration linger{};  // The connection stays open this long after the last response.
 };

@@ -15,8 +15,8 @@ constexpr TracePoint accept_failed{"server.accept_failed", TraceLevel::warning};
 constexpr std::size_t requests_in_flight_max = 64;
 // The pause when no file descriptors are left. It is short, because connections close all the time.
 constexpr Duration accept_pause = 100ms;
-// A client that does not read may delay a shutdown, or hold memory that other requests need, for
-// this long. The time is well below the 30 s that clients wait for a response.
+// The longest time that a stalled client may delay a shutdown, or hold memory that other requests
+// need. It is well below the 30 s that clients wait for a response.
 constexpr Duration stalled_peer_timeout = 5s;
 // By default, clients wait this long for a response (request.timeout.ms), and then retry on another
 // connection.
@@ -49,6 +49,7 @@ Result<> ConnectionServer::run() {
     acceptors.start("acceptor", [this, &listener] { return accept_from(listener); });
   const Result<> waited = acceptors.wait();
   const Result<> ended = acceptors.end();
+
   stop();
   env_.trace.emit(closing_all, {{"connections", connections_.size()}});
   for (const auto& [number, connection] : connections_) connection->stop_reading();
@@ -87,6 +88,7 @@ void ConnectionServer::serve(std::unique_ptr<Stream> stream, const NamedListener
             listener.tls != nullptr ? listener.tls->accept(*held) : nullptr;
         Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name,
                               listener.sasl.get());
+
         const std::uint64_t number = next_connection_++;
         connections_.emplace(number, &connection);
         Meters* const meters = starter_.meters();

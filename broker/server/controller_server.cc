@@ -58,7 +58,7 @@ Result<FinishRequest> start_decision(ControllerCall call) {
 
   call.context.decisions.spawn("decision",
                                [decision, &service = *call.context.broker.controller_service()] {
-                                 // a forwarded client request
+                                 // A request that may not be repeated was forwarded from a client.
                                  if (!control::may_be_repeated<Request>)
                                    maybe_yield_before(control::usual_decision_time);
                                  decision->response = service.handle(decision->request);

@@ -22,9 +22,10 @@ using protocol::ApiKey;
 using BrokerCall = Call<HandlerContext>;
 using BrokerApi = ServedApi<HandlerContext>;
 
-// After this time, the client should ask another broker instead.
+// The longest wait for metadata. After this time, the client should ask another broker instead.
 constexpr Duration metadata_timeout = 1s;
 
+/// Runs `handler` subject to the access checks of `rule`.
 template <class Request, class Handler>
 client::ResponseTo<Request> screened(Rule<Request> rule, const BrokerCall& call, Request& request,
                                      const Handler& handler) {
@@ -52,8 +53,8 @@ Result<FinishRequest> defer_forwarded(BrokerCall call) {
   });
 }
 
-/// Starts a request whose response size only the handler knows. The response's memory is charged
-/// like the records of a fetch.
+/// Starts a request whose response size cannot be estimated in advance. The handler charges the
+/// response's memory, like the records of a fetch.
 template <class Request, Rule<Request> rule>
 Result<FinishRequest> defer_view(BrokerCall deferred) {
   return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
@@ -67,6 +68,7 @@ Result<FinishRequest> defer_view(BrokerCall deferred) {
       return seen ? *std::move(seen) : client::ResponseTo<Request>();
     });
     TRY(charged);
+
     Reply reply =
         reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
     described.correct_to(reply.frame.front().held_bytes());
@@ -123,9 +125,10 @@ Result<FinishRequest> append_produced(BrokerCall call) {
   });
 }
 
-// Kafka appends only after it has responded to the connection's previous request. So after a
-// failover, a request that waits for a follower delays the appends that would end that follower's
-// long poll.
+// With `fast_failover`, appends at once. Otherwise appends only after the response to the
+// connection's previous request, as Kafka does. Kafka's way is slow after a failover: a request
+// that waits for a follower blocks later appends, although they would end that follower's long
+// poll.
 Result<FinishRequest> start_produce_request(BrokerCall call) {
   if (call.context.broker.config().own.fast_failover) return append_produced(std::move(call));
   return defer(std::move(call), [](const BrokerCall& deferred) -> Result<Reply> {

@@ -22,8 +22,8 @@ class Dispatcher : public RequestStarter {
   Result<const metadata::ClusterImage*> current_metadata() override;
   Result<> admit(Caller& caller) override { return quotas_.admit(caller); }
   /// Errors: unsupported (an API or version that is not served), malformed, truncated, timed_out
-  /// (the broker has not caught up with the metadata since its start, or cannot name a broker): the
-  /// connection is to be closed.
+  /// (the broker has not caught up with the metadata since its start, or has no broker to list).
+  /// After any error, the caller must close the connection.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
 
  private:

@@ -30,7 +30,7 @@ struct Call {
 template <class Context>
 using StartCall = Result<FinishRequest> (*)(Call<Context> call);
 
-/// The mechanism that rejects requests that a client is not authorized to send.
+/// Specifies how an API rejects unauthorized requests.
 enum class Guard : std::uint8_t {
   /// A rule from broker/security/access/rules.h checks access. The rule is a template argument of
   /// the row.
@@ -58,7 +58,7 @@ Result<MemoryCharge> decode_call(const Call<Context>& call, Request& request) {
                         RequestSlot(request));
 }
 
-/// May suspend. `memory` is the memory that was charged for the response.
+/// Encodes `response` as a reply. `memory` is the memory charged for the response. May suspend.
 template <class Response>
 Reply reply_to(const protocol::RequestHeader& header, const Response& response,
                MemoryCharge memory = {}) {
@@ -78,8 +78,8 @@ Reply reply_to(Caller& caller, const protocol::RequestHeader& header, Response r
   return reply_to(header, response, std::move(memory));
 }
 
-/// Calls `finish` when the request's turn comes. It is a plain function, so that all requests share
-/// one type of closure.
+/// Returns a closure that calls `finish` when the request's turn comes. `finish` is a plain
+/// function pointer, so that all requests share one closure type.
 template <class Context>
 FinishRequest defer(Call<Context>&& call,
                     std::type_identity_t<Result<Reply> (*)(const Call<Context>&)> finish) {
@@ -103,8 +103,8 @@ FinishRequest defer_call(Call<Context>&& call, Respond /*respond*/) {
   });
 }
 
-/// Starts a login request. Such requests reach a dispatcher only if no login is expected: see
-/// login.h.
+/// Rejects a login request with ILLEGAL_SASL_STATE. Such requests reach a dispatcher only if no
+/// login is expected (see login.h).
 template <class Response, class Context>
 Result<FinishRequest> start_outside_login(Call<Context> call) {
   return defer(std::move(call), [](const Call<Context>& taken) -> Result<Reply> {
@@ -128,7 +128,8 @@ std::vector<protocol::ApiKey> keys_of(std::span<const ServedApi<Context>> served
   return keys;
 }
 
-/// Errors: unsupported (an API or version that is not served), malformed, truncated; as
+/// Decodes the request header in `frame`, and starts the matching API in `served`.
+/// Errors: unsupported (the API or version is not served), malformed, truncated; as
 /// check_history().
 template <class Context>
 Result<FinishRequest> start_call(std::span<const ServedApi<Context>> served, Context context,

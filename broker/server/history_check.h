@@ -1,6 +1,6 @@
-// Checks histories (quorum/raft/history.h) outside the quorum's own messages. Two histories use the
-// same epochs, so a heartbeat or a fetch from another history can look valid. A node therefore
-// sends its history in its request headers.
+// Rejects Kafka requests from nodes whose quorum history has diverged from this node's
+// (quorum/raft/history.h). Diverged histories use the same epochs, so such a heartbeat or fetch can
+// look valid. Each node therefore sends its history in its request headers.
 #pragma once
 
 #include "base/result.h"
@@ -16,7 +16,8 @@ namespace faultline {
 /// request is not ApiVersions); as quorum::decode_message().
 Result<> check_history(quorum::Node& node, Caller& caller, protocol::RequestHeader& header);
 
-/// The error with which a node that is left out closes a connection.
+/// Returns the error for closing connections while this node is *left out*, that is, while the
+/// majority has a different history.
 Error left_out_error();
 
 }  // namespace faultline

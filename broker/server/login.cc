@@ -16,8 +16,8 @@ namespace {
 constexpr TracePoint login_refused{"auth.login_refused", TraceLevel::warning};
 constexpr TracePoint logged_in{"auth.logged_in", TraceLevel::debug};
 
-// The maximum number of array elements in a request that is decoded here, where the request's
-// memory is not charged.
+// Requests decoded here are not charged for their memory, so they are limited to this many array
+// elements.
 constexpr std::size_t login_elements_max = 1000;
 
 /// Returns an upper estimate of a step's cost. A step computes a few hashes, or checks a signature
@@ -90,6 +90,7 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
       version_requests_left_ = 0;
     return Screened();
   }
+
   if (state_ != State::tokens && header.api_key == ApiKey::sasl_handshake)
     return Screened(TRY(handshake(
         header, TRY(protocol::decode<protocol::SaslHandshakeRequest>(reader, header.api_version))
@@ -102,8 +103,8 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
   Error out_of_turn(Errc::malformed,
                     std::string(to_string(header.api_key)) + " came before a SASL login");
   if (state_ == State::tokens && mechanism_ == sasl::Mechanism::oauthbearer) {
-    // kafkajs treats the status of a bad token as a success. Supply its missing acknowledgement to
-    // get the reason for the log.
+    // kafkajs mistakes the error status for a bad token for success, and never acknowledges it.
+    // Supply the acknowledgement here, so that the real reason for the failure can be logged.
     const Result<sasl::Step> acknowledged = exchange_("\1");
     if (!acknowledged && acknowledged.error() == Errc::invalid_argument)
       out_of_turn = acknowledged.error();
@@ -156,6 +157,7 @@ Result<FinishRequest> Login::take_token(const protocol::RequestHeader& header, c
   const auto frame = [&] {
     return protocol::response_frame(header.correlation_id, header.api_version, response);
   };
+
   const Result<std::string> next = step(as_text(token));
   if (!next && is_refusal(next.error())) {
     response.error_code = ErrorCode::sasl_authentication_failed;
@@ -164,6 +166,7 @@ Result<FinishRequest> Login::take_token(const protocol::RequestHeader& header, c
     return fail(next.error(), frame());
   }
   if (!next) return next.error();
+
   response.auth_bytes.assign(next->begin(), next->end());
   // A lifetime of 0 would mean that the login never expires.
   if (state_ == State::complete && ends_ != no_deadline)
@@ -171,7 +174,7 @@ Result<FinishRequest> Login::take_token(const protocol::RequestHeader& header, c
   return respond_with(frame());
 }
 
-/// Returns: the token for the client.
+/// Processes one token from the client, and returns the token to send back.
 Result<std::string> Login::step(std::string_view token) {
   // The frames of a renewal may be as large as any request, and the cost of such a token would
   // delay all other logins.
@@ -189,10 +192,12 @@ Result<> Login::complete(const sasl::Identity& identity) {
   if (has_principal_ && principal != caller_.principal)
     return Error(Errc::invalid_argument,
                  "the login of " + caller_.principal + " cannot be renewed as " + principal);
+
   caller_.principal = principal;
   has_principal_ = true;
   state_ = State::complete;
   exchange_ = nullptr;
+
   const Time now = env_.clock.now();
   const Duration lifetime = listener_.lifetime(mechanism_);
   ends_ = std::min(lifetime > 0s ? after(now, lifetime) : no_deadline,
@@ -203,8 +208,8 @@ Result<> Login::complete(const sasl::Identity& identity) {
   return {};
 }
 
-/// The delay slows down password guessing, and stops a client with a wrong password from
-/// reconnecting at full speed (KIP-306).
+/// Fails the login, and sends `response` after a delay. The delay slows down password guessing, and
+/// stops a client with a wrong password from reconnecting at full speed (KIP-306).
 FinishRequest Login::fail(const Error& why, std::vector<Slice> response) {
   state_ = State::failed;
   env_.trace.emit(login_refused,

@@ -35,13 +35,14 @@ class Login {
         Caller& caller)
       : env_(env), listener_(listener), budget_(budget), starter_(starter), caller_(caller) {}
 
-  /// Returns the remaining work if the frame belongs to a login, or nothing if the frame is a
-  /// request that may be served. Suspends. After any error, the caller must close the connection.
+  /// If the frame is part of a login, handles it and returns a function that produces the reply.
+  /// Returns nothing for an ordinary request that may be served. Suspends. After any error, the
+  /// caller must close the connection.
   Result<std::optional<FinishRequest>> screen(const Slice& frame);
 
   /// Whether there has been a login, which has set the caller's principal.
   bool has_principal() const { return has_principal_; }
-  /// Whether no further frame is to be read.
+  /// Returns whether the login has failed. No more frames may be read after that.
   bool has_failed() const { return state_ == State::failed; }
 
  private:

@@ -20,6 +20,7 @@ Result<> LoginBudget::spend(const std::string& host, Duration cost, Time deadlin
     paid_until_ = due + cost * 100 / percent_;
     return due > clock_.now() ? sleep_until(due) : Result<>();
   };
+
   ++own->second.waiting;
   const Result<> waited = wait_for_turn();
   if (--own->second.waiting == 0) hosts_.erase(own);

@@ -2,8 +2,8 @@
 // can request them, and each costs as much as a thousand small requests. So each step is charged
 // its estimated cost in advance, and waits if the share is used up.
 //
-// Hosts take turns: a host that floods the broker delays the logins of another host by one step of
-// its own.
+// Hosts take turns. Even if one host floods the broker, another host waits for only one of the
+// flooding host's steps at a time.
 #pragma once
 
 #include <cstdint>

@@ -46,19 +46,21 @@ Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_dea
   return true;
 }
 
-/// Small steps cost extra system calls, so they are used only once a quarter of the pool is in use.
-/// Each small step doubles the received size.
+/// Returns how many more bytes of a body to charge and read. Small steps cost extra system calls,
+/// so they are used only once a quarter of the pool is in use. Each small step doubles the received
+/// size.
 std::size_t RequestReader::next_step(std::size_t received) const {
   const bool plenty = memory_.pool().used() < memory_.pool().capacity() / 4;
   return plenty ? step_bytes_max : std::clamp(received, buffer_bytes, step_bytes_max);
 }
 
-/// If other requests are waiting for memory, a peer that is too slow to meet its deadline fails
-/// before the deadline.
+/// Fills `rest` from the stream. If other requests are waiting for memory, this fails early when
+/// the peer is sending too slowly to meet its deadline.
 Result<> RequestReader::receive(MutableBytes rest, Pace& pace) {
   const std::size_t ready = std::min(rest.size(), buffered());
   std::memcpy(rest.data(), buffer_.data() + begin_, ready);
   begin_ += ready;
+
   for (rest = rest.subspan(ready); !rest.empty();) {
     if (const Time now = clock_.now(); now >= std::min(pace.next_look, pace.deadline)) {
       if (now >= pace.deadline || (pace.since_look < pace.due_per_look && memory_.contended()))
@@ -66,6 +68,7 @@ Result<> RequestReader::receive(MutableBytes rest, Pace& pace) {
       pace.next_look = after(now, pace_interval);
       pace.since_look = 0;
     }
+
     const Result<std::size_t> got =
         stream_.read_some(rest, std::min(pace.next_look, pace.deadline));
     if (!got && got.error() == Errc::timed_out) continue;

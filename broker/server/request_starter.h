@@ -15,13 +15,14 @@
 
 namespace faultline {
 
-/// Looks at a request's frame without decoding it.
+/// Returns whether `frame` is a request for the API `key`, without decoding the frame.
 inline bool asks_for(protocol::ApiKey key, const Slice& frame) {
   return frame.size() >= sizeof key &&
          load_be<std::int16_t>(frame.data()) == static_cast<std::int16_t>(key);
 }
 
-/// A finished request: the frame to send, none for acks=0; the charges are held until it is sent.
+/// The result of a finished request. `frame` is empty for acks=0. The memory stays charged until
+/// the frame is sent.
 struct Reply {
   std::vector<Slice> frame;
   MemoryCharge memory = {};
@@ -31,8 +32,8 @@ struct Reply {
   bool is_to_follower = false;
 };
 
-/// Does the second half of a request. Errors: anything; the connection is closed without a
-/// response.
+/// Finishes a request that RequestStarter::start() began. After any error, the connection is closed
+/// without a response.
 using FinishRequest = std::function<Result<Reply>()>;
 
 using quorum::NextFrame;
@@ -49,15 +50,16 @@ class RequestStarter {
   virtual bool is_for_nodes() const { return false; }
   /// Behaves like Broker::meters().
   virtual Meters* meters() = 0;
-  /// The cluster's metadata, once they have all that was committed before this process began. An
-  /// older image could have users that were deleted since. Suspends. Errors: timed_out, cancelled.
+  /// Returns the cluster's metadata, after waiting for everything that was committed before this
+  /// process started. An older image could still contain deleted users. Suspends. Errors:
+  /// timed_out, cancelled.
   virtual Result<const metadata::ClusterImage*> current_metadata() = 0;
   /// Counts a client's connection against the connection rate limits, unless it is already counted.
   /// Suspends.
   /// Errors: timed_out (the connection is to be closed), cancelled.
   virtual Result<> admit(Caller& /*caller*/) { return {}; }
-  /// Does the first half of a request. Waits in the second half end when the long polls of `caller`
-  /// end.
+  /// Begins a request, and returns the function that finishes it. That function stops waiting when
+  /// the long polls of `caller` end.
   /// Errors: anything; the connection is closed after the earlier responses are sent.
   virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
   /// Returns false if a node's first frame uses Kafka's protocol. Otherwise serves the stream, and

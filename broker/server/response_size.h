@@ -1,6 +1,6 @@
-// Estimates the memory that a response needs beyond what the size of its request implies. This
-// matters for APIs in which a few bytes ask for a description of many topics, partitions or
-// settings. The estimates are upper bounds for the response and its frame together.
+// Estimates the extra memory for responses that are much larger than their requests. In such APIs,
+// a few bytes ask for a description of many topics, partitions or settings. The estimates are upper
+// bounds for the response and its frame together.
 #pragma once
 
 #include <cstddef>

@@ -9,7 +9,7 @@
 namespace faultline {
 namespace {
 
-/// Runs the broker and its listeners, from the moment when they are bound.
+/// Binds the listeners, and runs them and the broker until `stop` is set or one of the fibers ends.
 Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop,
                const BrokerWatch& watch) {
   Admission admission(env, broker.config_in_force());
@@ -35,16 +35,19 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop,
   if (watch.read_key)
     parts.start("key", [&] { return broker.quorum().authenticator().follow_key(watch.read_key); });
   parts.start("stop", [&] { return stop.wait(); });
+
   TaskGroup readiness(env.tasks);
   readiness.spawn("ready", [&] {
     if (broker.wait_ready(no_deadline) && watch.on_ready) watch.on_ready(broker, server);
   });
+
   TRY(parts.wait());
   if (stop.is_set() && parts.outcome()) {
     broker.leave(std::chrono::milliseconds(broker.config().controlled_shutdown_max_wait_ms));
   } else {
     broker.resign();  // Otherwise responses would wait for records that can no longer be committed.
   }
+
   server.stop();
   if (broker.config().has_broker_role()) TRY(responded.wait());
   return parts.end();
@@ -57,13 +60,14 @@ Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const Bro
   BrokerMonitor monitor(env, config);
   TRY(monitor.listen());
   const std::unique_ptr<Broker> broker = TRY(Broker::open(env, config, stop, further));
-  struct Farewell {
+
+  struct ExitNotifier {
     const BrokerWatch& watch;
-    ~Farewell() {
+    ~ExitNotifier() {
       if (watch.on_going) watch.on_going();
     }
   };
-  const Farewell farewell{watch};
+  const ExitNotifier exit_notifier{watch};
   if (watch.on_opened) watch.on_opened(*broker);
   TRY(serve(env, *broker, monitor, stop, watch));
   return broker->close();

@@ -14,12 +14,13 @@ namespace faultline {
 
 /// Callbacks for the code that runs a broker. All may be absent.
 struct BrokerWatch {
-  /// The logs are recovered; nothing is served or changed before this returns. May suspend.
+  /// Called after the logs are recovered. Nothing is served or changed before it returns. May
+  /// suspend.
   std::function<void(Broker&)> on_opened = {};
-  /// Clients are served: the broker is registered and not fenced.
+  /// Called when the broker is registered and unfenced, and so can serve clients.
   std::function<void(Broker&, const BrokerServer&)> on_ready = {};
-  /// The broker, if it was opened, is about to be destroyed, which may take a while. It must not be
-  /// used any more.
+  /// Called before an opened broker is destroyed, which may take a while. The broker must not be
+  /// used after this call.
   std::function<void()> on_going = {};
   /// If set, the cluster key can be replaced while the broker runs.
   quorum::ReadKey read_key = {};

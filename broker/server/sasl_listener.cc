@@ -16,8 +16,8 @@ using sasl::Mechanism;
 constexpr TracePoint keys_not_read{"auth.jwks_not_read", TraceLevel::warning};
 
 constexpr Duration issuer_timeout = 3s;
-// The minimum interval between requests to the issuer that unknown keys trigger. Any peer can
-// present a token with an unknown key.
+// A token with an unknown key triggers a request to the issuer. Any peer can present such a token,
+// so these requests are at least this far apart.
 constexpr Duration issuer_pause = 5s;
 
 std::optional<sasl::ScramCredential> credential_in(const metadata::ClusterImage& image,
@@ -42,6 +42,7 @@ Result<std::unique_ptr<SaslListener>> SaslListener::open(Env& env, const BrokerC
     return wrong(
         "any peer could skip the login as a node, since no cluster key is required: see `faultline "
         "key --help`");
+
   std::unique_ptr<SaslListener> listener(
       new SaslListener(env, security_settings_of(config.security, name)));
   for (const std::string_view wanted : list_items(listener->settings_.sasl_enabled_mechanisms)) {
@@ -53,6 +54,7 @@ Result<std::unique_ptr<SaslListener>> SaslListener::open(Env& env, const BrokerC
     if (!enabled)
       return enabled.error() == Errc::cancelled ? enabled.error() : wrong(enabled.error().detail);
   }
+
   if (listener->lifetimes_.empty())
     return wrong(
         "sasl.enabled.mechanisms must name PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
@@ -120,6 +122,7 @@ void SaslListener::refresh_keys() {
     env_.trace.emit(keys_not_read, {{"url", keys_url_}, {"why", to_string(read.error())}});
 }
 
+/// Validates a token. If its key is unknown, refreshes the issuer's keys and tries once more.
 Result<sasl::Identity> SaslListener::check_token(std::string_view jwt) {
   Result<sasl::Identity> identity = check_jwt(jwt, *keys_, token_rules_, env_.clock.wall_now());
   if (identity || identity.error() != Errc::not_found) return identity;
@@ -139,12 +142,14 @@ Result<sasl::ServerExchange> SaslListener::begin(Mechanism mechanism,
     return sasl::ServerExchange(
         sasl::BearerServer([this](std::string_view jwt) { return check_token(jwt); }));
   }
+
   std::array<std::uint8_t, sasl::nonce_bytes> random{};
   env_.secrets.fill(random);
   const auto find = [&image, mechanism](std::string_view user) {
     return credential_in(image, mechanism, user);
   };
-  // Use the producer id secret, because all brokers share it and it never changes.
+  // The salts of unknown users are derived from the producer id secret, because all brokers share
+  // it and it never changes.
   return sasl::ServerExchange(sasl::ScramServer(mechanism, find, sasl::printable_nonce(random),
                                                 to_string(image.producer_ids().secret)));
 }

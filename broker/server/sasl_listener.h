@@ -1,6 +1,5 @@
-// SaslListener: the ways to log in on one listener, and what each is checked against. PLAIN has its
-// users in the settings, SCRAM in the cluster's metadata, and OAUTHBEARER has the public keys of an
-// issuer.
+// SaslListener holds the login mechanisms of one listener. PLAIN checks users against the settings,
+// SCRAM against the cluster's metadata, and OAUTHBEARER against an issuer's public keys.
 #pragma once
 
 #include <map>
@@ -19,16 +18,17 @@ namespace faultline {
 
 class SaslListener {
  public:
-  /// Reads the issuer's keys, if there is one. An issuer that cannot be reached does not keep the
-  /// broker from starting. Suspends.
-  /// Errors: invalid_argument, with the setting.
+  /// Sets up the enabled mechanisms. For OAUTHBEARER, reads the issuer's keys, but an unreachable
+  /// issuer does not keep the broker from starting. Suspends.
+  /// Errors: invalid_argument; the detail identifies the setting.
   static Result<std::unique_ptr<SaslListener>> open(Env& env, const BrokerConfig& config,
                                                     const std::string& name);
 
   const SecuritySettings& settings() const { return settings_; }
   std::vector<std::string> mechanism_names() const;
   bool serves(sasl::Mechanism mechanism) const { return lifetimes_.contains(mechanism); }
-  /// How long a login lasts at most; 0: there is no limit. Requires: serves(mechanism).
+  /// Returns the maximum lifetime of a login, or 0 if there is no limit. Requires:
+  /// serves(mechanism).
   Duration lifetime(sasl::Mechanism mechanism) const { return lifetimes_.at(mechanism); }
 
   /// Begins a login. `image` outlives it. This and the login's steps may suspend. Requires:

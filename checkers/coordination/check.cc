@@ -15,6 +15,8 @@ using MaybeFinding = std::optional<checkers::Finding>;
 
 constexpr std::size_t sequence_digits = 10;
 
+/// Checks that the session keeps its id across connections, and that the zxids of its responses
+/// never decrease.
 MaybeFinding check_order(const SessionHistory& session) {
   const Step* newest = nullptr;
   for (const Step& step : session.steps) {
@@ -41,6 +43,7 @@ std::string version_text(std::optional<Zxid> mzxid) {
   return mzxid ? "as it was set at zxid " + hex(*mzxid) : "as missing";
 }
 
+/// Compares a read, a listing or a sequential name with the tree at the response's zxid.
 MaybeFinding check_response(const SessionHistory& session, const Step& step,
                             const Timeline& timeline) {
   const auto wrong_read = [&](const std::string& saw, const std::string& truth) {
@@ -82,15 +85,15 @@ MaybeFinding check_responses(const SessionHistory& session, const Timeline& time
   return std::nullopt;
 }
 
-// A client cannot see which of its requests the leader has heard of. But a server responds only if
-// the leader has confirmed all requests that are older than a third of the timeout. So when the
-// server responds to a request, the checker knows that those older requests of the connection have
-// reached the quorum. Such a request keeps the session alive, unless the session had already been
-// silent for its whole timeout.
+// Checks that the session did not expire early. A request that reaches the quorum keeps the session
+// alive, unless the timeout has already passed.
+//
+// Clients cannot see which requests have reached the quorum, so the checker infers it. A server
+// responds only after the leader has confirmed all requests older than a third of the timeout. Each
+// response therefore proves that those older requests of the connection have arrived.
 MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expiry) {
   const Step* last_heard = nullptr;
-  // The index of this connection's first response whose request is not known to have reached the
-  // quorum.
+  // The index of this connection's first step that is not yet known to have reached the quorum.
   std::size_t unconfirmed = 0;
   for (std::size_t index = 0; index < session.steps.size(); ++index) {
     const Step& step = session.steps[index];
@@ -144,6 +147,8 @@ MaybeFinding check_ephemerals(const std::vector<Transaction>& transactions) {
   return std::nullopt;
 }
 
+/// Checks consecutive writes by different lock holders. The holders must not overlap, and the
+/// earlier holder must write first.
 MaybeFinding check_lock(const std::vector<GuardedWrite>& writes, const Timeline& timeline) {
   for (std::size_t i = 1; i < writes.size(); ++i) {
     const GuardedWrite& before = writes[i - 1];

@@ -1,9 +1,9 @@
 // A History records a run of a service with ZooKeeper's semantics. It holds the committed
 // transactions and the observations of each session.
 //
-// Each response and each event has a zxid, which places it among the transactions. So the checker
-// needs no search: it compares what a client saw with the tree at that zxid. Whether writes took
-// effect in an order that fits real time is a question for checkers/linearizability.
+// Each response and each event has a zxid, which orders it relative to the transactions. The
+// checker therefore needs no search: it compares what a client saw with the tree at that zxid. The
+// real-time order of writes is checked separately, by checkers/linearizability.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,8 @@ using SessionId = std::int64_t;
 /// The values are those of the wire protocol.
 enum class EventType : std::uint8_t { created = 1, deleted, data_changed, children_changed };
 
-/// A znode was created, deleted or set. The checker derives the changes of its parent's children.
+/// The creation, deletion or update of a znode. The checker derives the resulting changes to the
+/// parent's child list.
 struct Change {
   EventType type = EventType::created;
   std::string path{};
@@ -41,7 +42,7 @@ struct Transaction {
 
 enum class Watch : std::uint8_t { none, data, exists, children, persistent, recursive };
 
-/// One thing that a client received.
+/// One message that a client received: a connect response, a watch event or another response.
 struct Step {
   enum class Kind : std::uint8_t {
     connected,
@@ -61,7 +62,7 @@ struct Step {
   /// connection.
   Time sent{};
   Time at{};
-  Zxid zxid = 0;  // The zxid is -1 for an event that a restored watch has missed.
+  Zxid zxid = 0;  // The zxid is -1 for a missed event that is delivered when its watch is restored.
   std::string path{};
   /// The znode's mzxid in a `read` or `listed` step. It is unset if the znode did not exist.
   std::optional<Zxid> mzxid{};
@@ -78,7 +79,7 @@ struct SessionHistory {
   std::vector<Step> steps{};  // The steps in their order on the wire.
 };
 
-/// A client has written to a resource that a lock protects, and the resource has accepted that.
+/// A write that a lock-protected resource has accepted from a client.
 struct GuardedWrite {
   std::string client{};
   std::string lock{};  // The client's lock znode.

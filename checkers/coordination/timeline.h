@@ -18,14 +18,13 @@ class Timeline {
     EventType type = EventType::created;
     std::string path{};
     bool is_public = true;
-    // The number of children that the parent has had before this znode. It is set only for a
-    // creation.
+    // For a creation, the number of children created under the same parent before this znode.
     std::int64_t older_siblings = 0;
   };
 
   explicit Timeline(const std::vector<Transaction>& transactions);
 
-  /// Returns all events that can fire a watch after `after` and up to `until`, in order.
+  /// Returns the events with zxids in (after, until], in order.
   std::span<const Event> between(Zxid after, Zxid until) const;
   /// Returns the events of one path.
   const std::vector<Event>& of(const std::string& path) const;
@@ -43,7 +42,7 @@ class Timeline {
 
 // --- text for findings ---
 
-/// "0x2a".
+/// Returns text such as "0x2a".
 std::string hex(std::int64_t number);
 /// Returns text such as "NodeDeleted /a".
 std::string event_text(EventType type, const std::string& path);

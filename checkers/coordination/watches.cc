@@ -40,9 +40,11 @@ class WatchChecker {
     }
     if (step.kind == Step::Kind::event && step.zxid < 0) return take_missed_event(step);
     if (step.kind == Step::Kind::restored) return take_restoration(step);
+
     advance_to(step.zxid);
     if (step.kind == Step::Kind::event) return take_event(step);
     if (!required_.empty()) return lost(required_.front(), step);
+
     const auto is_same = [&](const Step* set) {
       return set->watch == step.watch && set->path == step.path;
     };
@@ -66,6 +68,8 @@ class WatchChecker {
     });
   }
 
+  // Fires the armed watches with all changes up to `zxid`, and queues the events that the client
+  // must receive.
   void advance_to(Zxid zxid) {
     for (const Event& event : timeline_.between(armed_.empty() ? zxid : reached_, zxid)) {
       const auto watch = std::ranges::find_if(
@@ -78,20 +82,22 @@ class WatchChecker {
   }
 
   Finding take_event(const Step& step) {
-    const auto is_it = [&](const Event& event) {
+    const auto matches_step = [&](const Event& event) {
       return event.zxid == step.zxid && event.type == step.event && event.path == step.path;
     };
-    if (std::ranges::none_of(
-            required_, [&](const RequiredEvent& required) { return is_it(*required.event); })) {
+    if (std::ranges::none_of(required_, [&](const RequiredEvent& required) {
+          return matches_step(*required.event);
+        })) {
       const std::vector<Event>& events = timeline_.of(step.path);
-      const auto cause = std::ranges::find_if(events, is_it);
+      const auto cause = std::ranges::find_if(events, matches_step);
       if (cause == events.end())
         return unwanted(anomaly::event_invented, step, "although no such change has happened");
       if (!cause->is_public)
         return unwanted(anomaly::event_without_right, step, "although it may not read that znode");
       return unwanted(anomaly::event_invented, step, "although it had no watch for it");
     }
-    if (!is_it(*required_.front().event)) return lost(required_.front(), step);
+
+    if (!matches_step(*required_.front().event)) return lost(required_.front(), step);
     required_.pop_front();
     remove_fired(held_, step.event, step.path);
     return std::nullopt;
@@ -106,7 +112,8 @@ class WatchChecker {
     return found == events.end() ? nullptr : &*found;
   }
 
-  // A deletion is reported once for the data watch and once for the child watch.
+  // Checks an event that the client missed while it was disconnected. A deletion is reported once
+  // for the data watch and once for the child watch.
   Finding take_missed_event(const Step& step) {
     const auto has_cause = [&](const Step* set) {
       return fires_once(set->watch) && fires(*set, step.event, step.path) &&
@@ -122,6 +129,8 @@ class WatchChecker {
     return std::nullopt;
   }
 
+  // Checks that all missed events arrived before the setWatches response, and re-arms the remaining
+  // watches.
   Finding take_restoration(const Step& step) {
     for (const Step* set : held_) {
       const Event* const trigger = fires_once(set->watch) ? first_trigger(*set) : nullptr;

@@ -2,9 +2,9 @@
 // the session's watches with the committed changes, up to the zxid of each message that the client
 // received. It compares the result with the client's events.
 //
-// While a client has no connection ZooKeeper promises less. A watch that fires once catches up when
-// it is restored, unless its znode was created and deleted again meanwhile. A persistent watch
-// misses what happened.
+// ZooKeeper promises less for changes made while a client is disconnected. A one-shot watch fires
+// when it is restored, unless its znode was created and deleted again in the meantime. A persistent
+// watch does not report such changes.
 #pragma once
 
 #include <optional>

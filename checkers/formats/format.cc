@@ -27,6 +27,7 @@ std::optional<Format> detect_json(const Value& first) {
 std::optional<Value> first_value(std::string_view text, Notation notation, Arena& arena) {
   FormParser parser(notation, arena);
   std::size_t origin = 0;
+  // Skip white space twice: before and after the optional opening bracket.
   for (int step = 0; step < 2; ++step) {
     parser.start(text, true, origin);
     if (parser.skip() != FormParser::Status::done || parser.at_end()) return std::nullopt;
@@ -35,6 +36,7 @@ std::optional<Value> first_value(std::string_view text, Notation notation, Arena
     if (step == 0 && bracket) parser.advance();
     origin = parser.position();
   }
+
   Value value;
   parser.start(text, true, origin);
   if (parser.parse(value) != FormParser::Status::done) return std::nullopt;
@@ -82,6 +84,7 @@ std::optional<Format> detect_format(std::string_view beginning) {
     const Value& event = edn->kind() == Kind::tagged ? edn->items()[1] : *edn;
     if (event.contains("type")) return Format::edn;
   }
+
   for (std::string_view rest = beginning; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));

@@ -1,5 +1,5 @@
-// Writing only formats text. Reading uses an event reader (map_reader.cc) and a converter
-// (log_converter.cc).
+// The writer formats the text directly. Reading uses an event reader (map_reader.cc) and a
+// converter (log_converter.cc).
 #include "checkers/formats/history_jsonl.h"
 
 #include <fmt/format.h>
@@ -118,6 +118,7 @@ class Writer {
       case OperationKind::offset_fetch: break;
       default: write_records(R"(,"value":[)", all(operation), {.values = false}); break;
     }
+
     if (operation.acks != checkers::Acks::all)
       field(R"(,"acks":)", static_cast<std::int64_t>(operation.acks));
     if (operation.final_read) part(R"(,"final":true)");
@@ -214,13 +215,16 @@ class Writer {
     if (row.bytes > 0) field(R"(,"bytes":)", row.bytes);
     if (row.timestamp != RecordAttributes::no_time)
       field(R"(,"timestamp":)", row.timestamp.time_since_epoch().count());
+
+    // Each field begins with a comma, so the opening brace goes after the first comma. Without
+    // fields, the comma is added too.
     text_.insert(opening + (text_.size() > opening ? 1 : 0), text_.size() > opening ? "{" : ",{");
     part("}");
   }
 
   const LogHistory& history_;
   const TextSink& sink_;
-  std::vector<std::string> partitions_;  // quoted
+  std::vector<std::string> partitions_;  // The partition names as JSON strings.
   std::string text_;
 };
 

@@ -85,6 +85,7 @@ std::optional<SessionOperation> parse_session_line(std::string_view line) {
 }
 
 std::optional<std::size_t> jepsen_event_at(std::string_view line) {
+  // Look for an event type such as ":invoke", and check that the word before it is a process.
   for (std::size_t colon = line.find(':'); colon != std::string_view::npos;
        colon = line.find(':', colon + 1)) {
     if (colon < 2 || !is_blank(line[colon - 1]) || !type_at(line, colon)) continue;

@@ -18,7 +18,7 @@ struct Line {
 };
 Result<std::optional<Line>> next_line(TextInput& input);
 
-/// r(1,2,3,4).
+/// One line of the `sessions` format: r(key,value,session,txn) or w(key,value,session,txn).
 struct SessionOperation {
   bool write = false;
   std::int64_t key = 0;
@@ -26,7 +26,8 @@ struct SessionOperation {
   std::int64_t session = 0;
   std::int64_t transaction = 0;
 };
-/// The operation of a line; white space around it and around its numbers is allowed.
+/// Parses a line, or returns nothing if it is not an operation. White space is allowed around the
+/// operation and its numbers.
 std::optional<SessionOperation> parse_session_line(std::string_view line);
 
 /// Returns where the event at the end of a log line begins: at the "5" of "INFO jepsen.util - 5

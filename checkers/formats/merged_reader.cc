@@ -27,6 +27,7 @@ class MergedReader final : public EventReader {
     } else {
       TRY(advance(sources_[current_]));
     }
+
     const std::optional<std::size_t> chosen = first();
     if (!chosen) return false;
     current_ = *chosen;
@@ -64,11 +65,13 @@ class MergedReader final : public EventReader {
     if (!reader.has_realtime() || !head.time)
       return reader.error(
           "to be merged, each event needs its \"time\", by a clock common to all files");
+
     if (!head.client) return {};
     if (!head.process) return reader.error("to be merged, each event needs its \"process\"");
     if (*head.time < source.last_time)
       return reader.error(head.fields.find("time"), "this event is earlier than the one before it");
     source.last_time = *head.time;
+
     const auto [owner, is_new] = owners_.emplace(*head.process, &source);
     if (is_new || owner->second == &source) return {};
     return reader.error(
@@ -77,15 +80,18 @@ class MergedReader final : public EventReader {
                     *head.process, owner->second->from.name));
   }
 
-  // Our own format lists its faults first, whatever their times.
-  bool comes_at_once(const Source& source) const {
+  // Returns whether the source's next event is a fault in our own format. That format lists faults
+  // first, regardless of their times.
+  bool is_leading_fault(const Source& source) const {
     return !source.head.client && !header_.is_nil();
   }
 
+  // Returns the source with the earliest event. At equal times, invocations come before
+  // completions.
   std::optional<std::size_t> first() const {
     std::optional<std::size_t> best;
     const auto rank = [&](const Source& source) {
-      return std::tuple(!comes_at_once(source), *source.head.time,
+      return std::tuple(!is_leading_fault(source), *source.head.time,
                         source.head.type != EventType::invoke);
     };
     for (std::size_t i = 0; i < sources_.size(); ++i) {
@@ -94,6 +100,8 @@ class MergedReader final : public EventReader {
     return best;
   }
 
+  // Fails if an invocation would follow another file's completion with the same time, because their
+  // real order is unknown.
   Result<> check_order(const Source& source) {
     if (*source.head.time != now_) returned_.clear();
     now_ = *source.head.time;
@@ -101,6 +109,7 @@ class MergedReader final : public EventReader {
       returned_.push_back(&source);
       return {};
     }
+
     for (const Source* other : returned_) {
       if (other == &source) continue;
       return source.from.reader->error(
@@ -142,6 +151,7 @@ class MergedReader final : public EventReader {
     return {};
   }
 
+  // Converts a count of events in `source` to the corresponding count in the merged history.
   std::int64_t merged_count(std::int64_t events, const Source& source) const {
     if (events <= 0) return 0;
     const auto known = static_cast<std::int64_t>(source.events_until.size());
@@ -171,6 +181,7 @@ class MergedReader final : public EventReader {
                                           sources_.front().from.name));
       for (const Value& name : header.find("partitions").items()) partitions.push_back(name);
     }
+
     std::vector<Value> entries{Value::text("partitions"), Value::items(kept_.copy(partitions))};
     const Value model = sources_.front().from.reader->header().find("model");
     if (!model.is_nil()) entries.insert(entries.end(), {Value::text("model"), model});

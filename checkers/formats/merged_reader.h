@@ -21,8 +21,9 @@ struct NamedReader {
 };
 
 /// Requires: all readers are of one format.
-/// Errors of the reader: an event without a time or without a process, times that go back within a
-/// file, clocks or processes that collide; headers that state different models.
+/// The merged reader fails if an event lacks a time or a process, if time goes backwards within a
+/// file, if simultaneous events cannot be ordered, if two files share a process, or if the headers
+/// state different models.
 std::unique_ptr<EventReader> make_merged_reader(std::vector<NamedReader> readers);
 
 }  // namespace faultline::formats

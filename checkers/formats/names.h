@@ -49,8 +49,8 @@ class NameTable {
   std::vector<std::string> names_;
 };
 
-/// Values as 64-bit numbers: an integer is itself; anything else gets a number so far below zero
-/// that no test uses it.
+/// Maps values to 64-bit numbers. An integer maps to itself. Any other value gets a very large
+/// negative number that no test uses.
 class ValueNumbers {
  public:
   std::int64_t number(const Value& value) {

@@ -101,6 +101,7 @@ faultline::Result<> read_output(const Value& value, const Event& /*event*/,
                                 const SyntaxContext& context, const RegisterInput& input,
                                 RegisterOutput& output) {
   if (input.kind == RegisterInput::Kind::read) output.value = content(value, context);
+  // A cas that completes as ok has succeeded, unless its value is `false`.
   if (input.kind == RegisterInput::Kind::cas)
     output.succeeded = value.kind() != Kind::boolean || value.is_true();
   return {};
@@ -113,6 +114,7 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   if (!event.value.is_sequence())
     return context.reader.error(
         event.value, "the value must be a vector of [:read key value] and [:write key value]");
+
   for (const Value& item : event.value.items()) {
     const std::span<const Value> parts = item.items();
     const std::string_view name = parts.empty() ? std::string_view() : parts[0].text();
@@ -137,9 +139,11 @@ faultline::Result<> read_output(const Value& value, const Event& event,
         event.value,
         "the completion must repeat the operations of the invocation, with what was read");
   }
+
   for (const Value& item : value.items()) {
     if (item.items().size() != 3)
       return context.reader.error(item, "expected [:read key value] or [:write key value]");
+
     const std::span<const Value> parts = item.items();
     const bool write = parts[0].text() == "w" || parts[0].text() == "write";
     const linearizability::Value told = content(parts[2], context);
@@ -161,6 +165,7 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
       Function<K>{K::get, "get"},  Function<K>{K::put, "put"},   Function<K>{K::append, "append"},
       Function<K>{K::get, "read"}, Function<K>{K::put, "write"}, Function<K>{K::get, "r"},
       Function<K>{K::put, "w"},    Function<K>{K::put, "set"}};
+
   input.kind = TRY(kind_of(event, context, "kv", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -183,6 +188,7 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   static constexpr std::array functions{
       Function<K>{K::acquire, "acquire"}, Function<K>{K::release, "release"},
       Function<K>{K::acquire, "lock"}, Function<K>{K::release, "unlock"}};
+
   input.kind = TRY(kind_of(event, context, "mutex", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -210,6 +216,7 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
                                         Function<K>{K::remove, "delete"},
                                         Function<K>{K::contains, "contains?"},
                                         Function<K>{K::read, "r"}};
+
   input.kind = TRY(kind_of(event, context, "set", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -227,6 +234,7 @@ faultline::Result<> read_output(const Value& value, const Event& event,
   if (input.kind == SetInput::Kind::contains && output.result == Reply::not_told) {
     return context.reader.error(event.value, "the completion of a contains is true or false");
   }
+
   if (input.kind != SetInput::Kind::read) return {};
   if (!value.is_collection() && !value.is_nil())
     return context.reader.error(event.value,
@@ -242,6 +250,7 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
       Function<K>{K::put, "enqueue"}, Function<K>{K::take, "dequeue"}, Function<K>{K::put, "push"},
       Function<K>{K::take, "pop"},    Function<K>{K::put, "put"},      Function<K>{K::take, "take"},
       Function<K>{K::put, "offer"},   Function<K>{K::take, "poll"}};
+
   input.kind = TRY(kind_of(event, context, "queue", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -264,11 +273,13 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   static constexpr std::array functions{
       Function<K>{K::append, "append"}, Function<K>{K::read, "read"},
       Function<K>{K::append, "send"}, Function<K>{K::read, "poll"}};
+
   input.kind = TRY(kind_of(event, context, "log", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
   writes = input.kind == K::append;
   input.key = number_of(target.key, context);
+
   if (writes) input.value = content(target.value, context);
   if (writes || target.value.is_nil()) return {};
   if (!target.value.is_integer() || target.value.integer() < 0)

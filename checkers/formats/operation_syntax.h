@@ -27,8 +27,8 @@ struct Target {
   Value value;
   bool keyed = false;
 };
-/// `value_is_pair` says that even an unkeyed value is a pair, as for a cas. This tells it apart
-/// from a key and a value.
+/// Splits an event into key and value. Set `value_is_pair` if the operation's own value is a pair,
+/// as for a cas, so that it is not mistaken for [key value].
 Target target_of(const Event& event, bool value_is_pair);
 
 /// Reads the input that an invocation describes, and sets `keyed` and `writes`. Errors: malformed.

@@ -14,6 +14,8 @@ Request::Request(const Value& key, const Value* argument) : key_(plain_text(key)
   if (argument->is_map()) argument_kind_ = ArgumentKind::map;
 }
 
+/// Returns whether `result` is a plain acknowledgement, such as nil, true or "ok", rather than an
+/// echo of the argument.
 bool Request::only_acknowledges(const Value& result) const {
   if (result.is_name())
     return argument_kind_ != ArgumentKind::name || result.text().empty() || result.text() == "ok" ||

@@ -1,7 +1,7 @@
-// Request: what an operation on an object asked for, kept until its response arrives.
+// Request: the key and argument of an invocation, kept for comparison with its completion.
 //
-// A response about another key or value means that the recorder has mixed up its operations.
-// Checkers differ in which of the two events they trust, so either verdict would be a guess.
+// A completion with a different key or value means that the recorder has mixed up its operations.
+// Such a history is rejected, because checkers disagree on which of the two events to trust.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +14,8 @@ namespace faultline::formats {
 
 class Request {
  public:
-  /// `argument` is what the operation writes, or nullptr if the response is a result that does not
-  /// repeat the argument.
+  /// `argument` is the value that the operation writes. Pass nullptr if the completion is not
+  /// expected to repeat it.
   Request(const Value& key, const Value* argument);
 
   /// Compares an ok completion with the request. The completion may omit the key, and may just

@@ -1,8 +1,8 @@
-// Tally: how much a history has tested, counted while it is read. (A log checker measures this
-// itself, on the whole history.)
+// Tally: counts operations and faults while a history is read, to measure how much the history
+// tests. The log checker does not need it, because it computes these counts itself.
 //
-// For operations and transactions that are not on a log, a write counts as a send and a pure read
-// as a poll, with one record each.
+// The counters use the terms of log workloads. A write counts as a send, and a read-only operation
+// counts as a poll of one record.
 #pragma once
 
 #include <algorithm>
@@ -37,6 +37,7 @@ class Tally {
     vacuity_.ok_polls += writes ? 0 : 1;
     vacuity_.records_read += writes ? 0 : 1;
   }
+  /// Counts an operation that never completed.
   void left_open(bool writes) {
     ++vacuity_.operations;
     ++vacuity_.indefinite;

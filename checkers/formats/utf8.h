@@ -1,5 +1,5 @@
-// UTF-8, as the Unicode standard defines it (table 3-7): what JSON texts are made of (RFC 8259,
-// section 8.1).
+// Validates UTF-8 as defined in table 3-7 of the Unicode standard. JSON text must be UTF-8 (RFC
+// 8259, section 8.1).
 #pragma once
 
 #include <cstddef>
@@ -7,11 +7,11 @@
 
 namespace faultline::formats {
 
-/// How many bytes the UTF-8 sequence at the beginning of `text` has; 0 if there is none. Requires:
-/// `text` is not empty.
+/// Returns the length in bytes of the first character of `text`, or 0 if it is not valid UTF-8.
+/// Requires: `text` is not empty.
 std::size_t utf8_length(std::string_view text);
 
-/// How many bytes at the beginning of `text` are UTF-8: `text.size()` if all are.
+/// Returns the length in bytes of the longest prefix of `text` that is valid UTF-8.
 std::size_t utf8_prefix(std::string_view text);
 
 }  // namespace faultline::formats

@@ -1,4 +1,4 @@
-// Value: JSON or EDN data from a history file as a tree, before it is interpreted.
+// Value: a tree of parsed JSON or EDN data from a history file.
 //
 // A value is 16 bytes and owns nothing. Texts point into the file's window
 // (checkers/formats/read/text_input.h), or into an arena if they had to be unescaped. The items of
@@ -74,12 +74,13 @@ class Value {
   std::span<const Value> items() const {
     return has_items() ? std::span(items_, size()) : std::span<const Value>();
   }
-  /// The value of a map's entry whose key is the name `key`, or a nil.
+  /// Returns the map's value for the name `key`, or nil if there is none.
   Value find(std::string_view key) const;
   bool contains(std::string_view key) const;
 
   /// Returns the byte offset of the value in its form.
   std::uint32_t position() const { return position_; }
+  /// Returns a copy of this value with its position set to `index`.
   Value at(std::size_t index) const {
     Value copy(*this);
     copy.position_ = static_cast<std::uint32_t>(index);
@@ -141,8 +142,8 @@ class Arena {
 
 /// Formats `value` as EDN, for messages and names. Examples: 17, "a \"b\"", [1 2], :ok.
 std::string to_edn(const Value& value);
-/// The same text for all values that are equal in Clojure and in JSON: maps and sets are sorted,
-/// and a list is a vector.
+/// Formats `value` as EDN so that values that are equal in Clojure and JSON get the same text. Maps
+/// and sets are sorted, and lists are written as vectors.
 std::string to_canonical_edn(const Value& value);
 
 }  // namespace faultline::formats

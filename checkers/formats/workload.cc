@@ -53,7 +53,7 @@ struct Seen {
   }
 };
 
-void look_at_object(const Event& event, Seen& seen) {
+void note_object_event(const Event& event, Seen& seen) {
   const bool invoked = event.type == EventType::invoke;
   const Target target = target_of(event, false);
   if (event.f == "add" && invoked && target.value.is_integer())
@@ -80,7 +80,7 @@ void look_at_object(const Event& event, Seen& seen) {
     seen.reads_other_maps |= !result.items()[i].is_integer();
 }
 
-void look_at_queue(const Event& event, Seen& seen) {
+void note_queue_event(const Event& event, Seen& seen) {
   const bool is_collection = event.value.is_collection();
   if (event.f == "enqueue" && event.type == EventType::invoke)
     seen.enqueues_collections |= is_collection;
@@ -92,9 +92,10 @@ void look_at_queue(const Event& event, Seen& seen) {
 
 void look_at(const Event& event, Seen& seen) {
   if (states_initial_values(event)) return;
-  look_at_object(event, seen);
-  look_at_queue(event, seen);
+  note_object_event(event, seen);
+  note_queue_event(event, seen);
   if (!event.f.empty()) seen.functions.emplace(event.f);
+
   if (!event.value.is_sequence()) return;
   for (const Value& item : event.value.items()) {
     const std::span<const Value> parts = item.items();
@@ -103,6 +104,7 @@ void look_at(const Event& event, Seen& seen) {
     constexpr std::array<std::string_view, 7> micro{"append", "r",    "w",   "read",
                                                     "write",  "send", "poll"};
     if (std::ranges::find(micro, name) == micro.end()) continue;
+
     seen.micro.emplace(name);
     if (name == "write" && parts.size() == 3 && event.type == EventType::invoke)
       seen.note_argument(parts[1], parts[2]);
@@ -111,7 +113,7 @@ void look_at(const Event& event, Seen& seen) {
   }
 }
 
-Seen look(Format format, std::string_view sample) {
+Seen summarize_sample(Format format, std::string_view sample) {
   Seen seen;
   TextInput input(sample, "sample");
   const std::unique_ptr<EventReader> reader = make_reader(format, input);
@@ -125,7 +127,7 @@ Seen look(Format format, std::string_view sample) {
   return seen;
 }
 
-std::optional<Workload> transactions_of(const Seen& seen) {
+std::optional<Workload> guess_transactions(const Seen& seen) {
   const auto has = [&](std::string_view name) { return seen.micro.contains(name); };
   if (has("send") || has("poll")) return Workload{WorkloadKind::log};
   if (has("append") || seen.list_read) return Workload{WorkloadKind::list_append};
@@ -153,7 +155,7 @@ std::optional<Workload> object_of(const Seen& seen) {
   return std::nullopt;
 }
 
-std::optional<Workload> only_reads_of(const Seen& seen) {
+std::optional<Workload> guess_read_only(const Seen& seen) {
   if (!seen.micro.empty()) return Workload{WorkloadKind::rw_register};
   if (seen.functions.size() != 1 || seen.read_kinds.empty()) return std::nullopt;
   return Workload{WorkloadKind::model, seen.reads_collections() ? Model::set : Model::register_};
@@ -166,7 +168,8 @@ std::string_view foreign_workload_of(const Seen& seen) {
   return seen.has("read-init") ? "causal" : "";
 }
 
-// A register would return one of the values that were written, and not a collection of them.
+// Returns whether single values are written but collections are read. Such a history cannot come
+// from a register.
 bool collects_writes(const Seen& seen) {
   const bool writes_scalars = !seen.writes_collections && seen.writes_pairs == seen.keyed_reads;
   return seen.functions == Names{"read", "write"} && writes_scalars && seen.reads_collections();
@@ -174,12 +177,13 @@ bool collects_writes(const Seen& seen) {
 
 // A counter and a set both have :add and :read. But a read of a set returns a collection, and a set
 // test adds each element only once.
-std::optional<Guess> counter_or_set_of(const Seen& seen, const std::string& operations) {
+std::optional<Guess> guess_counter_or_set(const Seen& seen, const std::string& operations) {
   using enum messaging::Checker;
   const bool decrements = seen.negative_add || seen.any({"dec", "decr", "decrement"});
   const messaging::Checker final_counter = decrements ? pn_counter : g_counter;
   const Workload some_counter = messaging_workload(!seen.final_read ? counter : final_counter);
   const std::string finals = seen.final_read ? ", some marked as final" : "";
+
   if (seen.any({"inc", "incr", "increment", "dec", "decr", "decrement"}))
     return Guess{some_counter, operations + finals};
   if (!seen.has("add") || seen.any({"contains", "contains?", "remove", "delete"}))
@@ -193,7 +197,7 @@ std::optional<Guess> counter_or_set_of(const Seen& seen, const std::string& oper
   return Guess{messaging_workload(seen.read_count == 1 ? set : set_full), operations};
 }
 
-std::optional<Guess> messaging_of(const Seen& seen, const std::string& operations) {
+std::optional<Guess> guess_messaging(const Seen& seen, const std::string& operations) {
   using enum messaging::Checker;
   if (seen.has("transfer")) return Guess{messaging_workload(bank), operations};
   if (seen.has("generate")) return Guess{messaging_workload(unique_ids), operations};
@@ -202,18 +206,20 @@ std::optional<Guess> messaging_of(const Seen& seen, const std::string& operation
     return Guess{messaging_workload(total_queue), operations};
   if (seen.functions == Names{"receive", "send"})
     return Guess{messaging_workload(total_queue), operations};
+
   if (seen.functions == Names{"enqueue"})
     return Guess{
         .workload = messaging_workload(total_queue), .reason = "only enqueues", .tentative = true};
   if (seen.empty_is_failure)
     return Guess{messaging_workload(total_queue), "dequeues that fail when the queue is empty"};
+  // Exactly one side uses collections, so they are batches rather than messages.
   if (seen.has("enqueue") && seen.dequeues_collections == !seen.enqueues_collections)
     return Guess{messaging_workload(total_queue), "enqueues or dequeues of batches"};
   if (seen.functions == Names{"read"} && seen.reads(Kind::map) && !seen.reads_other_maps)
     return Guess{.workload = messaging_workload(bank),
                  .reason = "reads that return a map of accounts",
                  .tentative = true};
-  return counter_or_set_of(seen, operations);
+  return guess_counter_or_set(seen, operations);
 }
 
 }  // namespace
@@ -255,14 +261,14 @@ Result<Workload> workload_of_model(std::string_view name) {
 
 Guess guess_workload(Format format, std::string_view sample, bool whole) {
   if (!whole) sample = sample.substr(0, sample.rfind('\n') + 1);
-  const Seen seen = look(format, sample);
+  const Seen seen = summarize_sample(format, sample);
   if (!seen.stated.empty()) {
     if (const auto stated = parse_workload(seen.stated)) return {stated, "the header says so"};
     return {std::nullopt, fmt::format("the header's model \"{}\" is not known", seen.stated)};
   }
 
   const std::string what = fmt::format("operations {}", fmt::join(seen.functions, ", "));
-  if (const auto workload = transactions_of(seen))
+  if (const auto workload = guess_transactions(seen))
     return {workload, fmt::format("transactions of {}", fmt::join(seen.micro, ", "))};
   if (const std::string_view foreign = foreign_workload_of(seen); !foreign.empty())
     return {std::nullopt, what, foreign};
@@ -272,15 +278,17 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
   if (seen.inc_without_amount && seen.inc_returns_number)
     return {std::nullopt, "increments that return the new count", "monotonic", true};
 
-  // Porcupine checks only linearizability, so a set in its format is a model.
-  const std::optional<Guess> counted = messaging_of(seen, what);
+  // Porcupine checks only linearizability, so a set history in its format uses the linearizable
+  // model.
+  const std::optional<Guess> counted = guess_messaging(seen, what);
   if (counted) {
     const bool is_model = format == Format::porcupine && object_of(seen) == linearizable_set &&
                           seen.reads_collections();
     if (!is_model) return *counted;
   }
+
   if (const auto workload = object_of(seen)) return {workload, what};
-  if (const auto workload = only_reads_of(seen))
+  if (const auto workload = guess_read_only(seen))
     return {.workload = workload, .reason = "only reads", .tentative = true};
   if (format == Format::jsonl) return {Workload{WorkloadKind::log}, "the format says so"};
   return {std::nullopt,

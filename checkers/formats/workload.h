@@ -1,5 +1,5 @@
-// Workload: what a history is about, which selects its checker. It is inferred from the history
-// itself where that is unambiguous.
+// Workload: the kind of test that produced a history. It selects the checker, and is inferred from
+// the history where that is unambiguous.
 #pragma once
 
 #include <cstdint>
@@ -43,19 +43,19 @@ std::string_view to_string(const Workload& workload);
 /// Parses the names that to_string() returns. The prefix "model:" marks the name of a model.
 std::optional<Workload> parse_workload(std::string_view name);
 
-/// Returns the workload that `--model` calls `name`. Errors: invalid_argument, "NAME: ..." with the
-/// valid names.
+/// Returns the workload for `--model NAME`. Errors: invalid_argument, with a message that begins
+/// with "NAME: " and suggests valid names.
 Result<Workload> workload_of_model(std::string_view name);
 
 struct Guess {
   std::optional<Workload> workload;
-  /// For example "operations append, get, put". Without a workload, it says what was seen and why
-  /// that is not enough.
+  /// The evidence for the guess, such as "operations append, get, put". If `workload` is empty,
+  /// this explains why no guess was possible.
   std::string reason;
   /// The workload's name, such as "echo", if Faultline has no checker for the workload.
   std::string_view unsupported{};
-  /// The history has only reads or only adds. Another file of the run, or the user, may override
-  /// the guess.
+  /// Whether the evidence is weak, as in a history with only reads or only adds. Another file of
+  /// the run, or the user, may then override the guess.
   bool tentative = false;
 };
 
@@ -63,8 +63,8 @@ struct Guess {
 /// the entire history.
 Guess guess_workload(Format format, std::string_view sample, bool whole);
 
-/// Whether the history needs the linearizable model when "set" is asked for: Jepsen's checker knows
-/// no removal and no look-up.
+/// Returns whether "set" must select the linearizable model for this history. Jepsen's set checker
+/// supports neither removals nor lookups.
 inline bool is_linearizable_set(const Guess& guess) {
   return guess.workload == linearizable_set && !guess.tentative;
 }

@@ -18,6 +18,7 @@ std::vector<Finding> check_access(const Right& right, const AccessAttempt& attem
   const auto must_know = [&](const AccessChange& change) {
     return change.acknowledged < attempt.known_until;
   };
+
   const Subject subject("right", right.name);
   const part::Node server{attempt.node};
   std::vector<Finding> findings;

@@ -17,7 +17,7 @@
 
 namespace faultline::checkers {
 
-/// An operator's change. Each time is no_deadline until that event has happened.
+/// A grant or revocation by an operator. Each time is `no_deadline` until its event has happened.
 struct AccessChange {
   Time invoked = no_deadline;
   Time acknowledged = no_deadline;
@@ -38,9 +38,10 @@ struct AccessAttempt {
   bool passed = false;
 };
 
-/// What each server has shown that it knows. The metadata are one log. So a server that honours a
-/// right has applied all changes that were acknowledged before the right was asked for. And a
-/// server that starts has to learn all changes before it serves.
+/// Tracks which access changes each server must know. All changes are ordered in one metadata log.
+/// So once a server honours a right, it has applied every change that was acknowledged before that
+/// grant was invoked. A starting server must also apply all earlier changes before it serves
+/// requests.
 class ServerKnowledge {
  public:
   void started(std::int32_t node, Time at) { known_until_[node] = started_[node] = at; }
@@ -59,7 +60,8 @@ class ServerKnowledge {
   std::map<std::int32_t, Time> known_until_;
 };
 
-/// `right` has all changes that were invoked before the attempt was completed.
+/// Checks that the server was correct to allow or refuse the attempt.
+/// Requires: `right` includes all changes invoked before the attempt completed.
 std::vector<Finding> check_access(const Right& right, const AccessAttempt& attempt);
 
 }  // namespace faultline::checkers

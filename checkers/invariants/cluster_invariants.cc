@@ -51,6 +51,8 @@ std::int64_t first_difference(const std::vector<RecordAt>& model,
   return end;
 }
 
+/// Checks that an ISR or ELR member has all committed records. `model` is the replica with the
+/// greatest high watermark.
 void check_member(const PartitionView& view, const ReplicaSnapshot& model,
                   const ReplicaSnapshot& member, const ReplicationRules& rules,
                   std::vector<Finding>& findings) {
@@ -63,6 +65,7 @@ void check_member(const PartitionView& view, const ReplicaSnapshot& model,
         "eligible, does not have the same record",
         part::Offset{missing}, part::Offset{end}, part::Node{model.node}, part::Node{member.node});
   }
+
   if (!rules.synced) return;
   const std::int64_t volatile_from = first_difference(model.records, member.durable, begin, end);
   if (volatile_from < end) {
@@ -85,6 +88,7 @@ std::vector<Finding> check_view(const PartitionView& view) {
       add(findings, anomaly::fenced_in_isr, view.partition, "{} is in the ISR, and is fenced",
           part::Node{node});
   }
+
   for (const std::int32_t node : view.elr) {
     if (!contains(view.replicas, node) || contains(view.isr, node)) {
       add(findings, {anomaly::isr_outside_replicas, "elr"}, view.partition,
@@ -92,6 +96,7 @@ std::vector<Finding> check_view(const PartitionView& view) {
           contains(view.isr, node) ? "in the ISR as well" : "is no replica");
     }
   }
+
   if (view.leader >= 0 && !contains(view.isr, view.leader))
     add(findings, anomaly::leader_outside_isr, view.partition, "the leader, {}, is not in the ISR",
         part::Node{view.leader});
@@ -153,12 +158,14 @@ std::vector<Finding> check_acknowledged_committed(const PartitionView& view,
   std::vector<Finding> findings;
   const ReplicaSnapshot* model = furthest(replicas);
   if (model == nullptr) return findings;
+
   for (const RecordAt& record : acknowledged) {
     if (record.offset < model->log_start) continue;
     const std::span<const RecordAt> held =
         between(model->records, record.offset, record.offset + 1);
     const bool same = !held.empty() && held.front().value == record.value;
     if (record.offset < high_watermark && same) continue;
+
     const char* const instead = held.empty() ? "holds no record" : "holds another record";
     add(findings, anomaly::acknowledged_not_committed, view.partition,
         "offset {} was acknowledged, and {} (the highest high watermark is {})",
@@ -188,6 +195,7 @@ std::vector<Finding> check_carried_out(const CarriedOut& replica) {
         "{} reports {} metadata records as applied, and {}", part::Node{replica.node},
         replica.applied, what);
   };
+
   if (replica.decided != replica.held)
     broken("role", say("has a role of leader epoch {}, which is over", replica.held->leader_epoch));
   for (const CarriedOut::Setting& setting : replica.settings) {

@@ -1,9 +1,9 @@
 // White-box invariants of replicated partitions. They compare the controller's state with the
 // replicas' state.
 //
-// A probe that knows the cluster fills in the snapshots: the controller's view of a partition, and
-// each replica's marks, records and durable image. Separate functions check the invariants of one
-// moment and those between two moments. A watch class checks the invariants of a whole run.
+// A probe with access to the cluster takes snapshots of the controller's view of a partition, and
+// of each replica's offsets, records and durable records. The free functions check a single moment
+// or compare two moments. `ClusterWatch` checks invariants across a whole run.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 
 namespace faultline::checkers {
 
-/// A partition as the controller has it.
+/// The controller's view of a partition.
 struct PartitionView {
   Subject partition;
   std::int32_t leader = -1;  // The leader's node id, or -1 if there is no leader.
@@ -28,7 +28,7 @@ struct PartitionView {
   std::vector<std::int32_t> replicas;
   std::vector<std::int32_t> isr;  // The in-sync replicas.
   std::vector<std::int32_t> elr;  // The eligible leader replicas (KIP-966).
-  /// the last replicas that had all records, if ISR and ELR are empty
+  /// If the ISR and the ELR are empty, these are the last replicas that had all records.
   std::vector<std::int32_t> last_known{};
   std::vector<std::int32_t> fenced{};  // The replicas that the controller does not hear from.
   bool recovering = false;  // Whether the leader was elected uncleanly and is still recovering.
@@ -45,12 +45,12 @@ struct ReplicaSnapshot {
   std::vector<RecordAt> durable;  // The records that would survive a power loss.
 };
 
-/// Invariants of the controller's view: ISR and ELR are replicas, no node is in both, none in the
-/// ISR is fenced, and the leader is in the ISR.
+/// Checks the controller's view. The ISR and the ELR must be disjoint subsets of the replicas. The
+/// ISR must contain the leader and no fenced broker.
 std::vector<Finding> check_view(const PartitionView& view);
 
-/// Invariants between two views of one partition: the leader epoch never goes back, and a new
-/// leader has a new one.
+/// Checks two successive views of one partition. The leader epoch must never decrease, and must
+/// change with each new leader.
 ///
 /// Requires: the same partition; `before` was taken first.
 std::vector<Finding> check_view_progress(const PartitionView& before, const PartitionView& after);
@@ -79,12 +79,13 @@ std::vector<Finding> check_acknowledged_committed(const PartitionView& view,
                                                   std::span<const ReplicaSnapshot> replicas,
                                                   std::span<const RecordAt> acknowledged);
 
-/// Checks that a broker that the controller has unfenced has applied the metadata records up to its
-/// own registration. The number of that record is the broker's epoch.
+/// Checks that an unfenced broker has applied the metadata up to and including its own registration
+/// record. The broker epoch is the number of that record.
 std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch,
                                     std::int64_t applied);
 
-/// A replica on a broker that reports that it has applied some metadata.
+/// A replica's actual role and settings, together with the values required by its broker's applied
+/// metadata (the `decided` fields).
 struct CarriedOut {
   struct Role {
     std::int32_t leader = -1;
@@ -107,8 +108,8 @@ struct CarriedOut {
   std::vector<Setting> settings;
 };
 
-/// Checks that the replica has ended the roles that the applied metadata end, and uses the settings
-/// that they set.
+/// Checks that the replica's role and settings match the metadata that its broker reports as
+/// applied.
 std::vector<Finding> check_carried_out(const CarriedOut& replica);
 
 /// Checks over a whole run that a partition has one leader per leader epoch, and that each broker

@@ -43,7 +43,7 @@ bool same_producer(const ProducerMark& a, const ProducerMark& b, std::int64_t re
   return true;
 }
 
-std::string spelled(const ProducerMark& mark) {
+std::string producer_text(const ProducerMark& mark) {
   std::string text = fmt::format("epoch {}, last offset {}", mark.epoch, mark.last_offset);
   for (const ProducerMark::Batch& batch : mark.batches) {
     if (batch.last_offset >= 0)
@@ -52,9 +52,12 @@ std::string spelled(const ProducerMark& mark) {
   return text;
 }
 
+/// Checks that `b` has the same state as `a` for each of `a`'s producers. The states are comparable
+/// only if both logs end at the committed offset `end`.
 void compare_producers(const PartitionView& view, const ReplicaMarks& a, const ReplicaMarks& b,
                        std::int64_t end, std::vector<Finding>& findings) {
   if (a.log_end != end || b.log_end != end || a.producers.empty() || b.producers.empty()) return;
+
   const std::int64_t retained = std::max(a.log_start, b.log_start);
   auto other = b.producers.begin();
   for (const ProducerMark& mark : a.producers) {
@@ -64,14 +67,16 @@ void compare_producers(const PartitionView& view, const ReplicaMarks& a, const R
     if (known && same_producer(mark, *other, retained)) continue;
     add(findings, anomaly::producers_differ, view.partition,
         "both logs end at {}, all of it committed, and of producer {} {} knows {}, and {} {}",
-        part::Offset{a.log_end}, mark.producer, part::Node{a.node}, spelled(mark),
-        part::Node{b.node}, known ? spelled(*other) : std::string("nothing"));
+        part::Offset{a.log_end}, mark.producer, part::Node{a.node}, producer_text(mark),
+        part::Node{b.node}, known ? producer_text(*other) : std::string("nothing"));
     return;
   }
 }
 
 }  // namespace
 
+/// Tracks the replicas that have stayed in the ISR since the current leader epoch was first
+/// observed.
 void CommitWatch::note_members(const PartitionView& view) {
   Members& members = members_[view.partition];
   if (members.leader_epoch != view.leader_epoch)
@@ -79,6 +84,8 @@ void CommitWatch::note_members(const PartitionView& view) {
   std::erase_if(members.from_before, [&](std::int32_t node) { return !contains(view.isr, node); });
 }
 
+/// Checks the replicas that joined the ISR during the current leader epoch. Each must have caught
+/// up to the epoch's start offset.
 void CommitWatch::check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas,
                                std::vector<Finding>& findings) const {
   const auto leader = std::find_if(replicas.begin(), replicas.end(),
@@ -86,6 +93,7 @@ void CommitWatch::check_joined(const PartitionView& view, std::span<const Replic
   if (leader == replicas.end() || leader->epochs.empty() ||
       leader->epochs.back().epoch != view.leader_epoch)
     return;
+
   const std::set<std::int32_t>& from_before = members_.at(view.partition).from_before;
   for (const ReplicaMarks& replica : replicas) {
     const bool joined = replica.registered && contains(view.isr, replica.node) &&
@@ -115,6 +123,7 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view,
           part::Offset{replica.high_watermark}, part::Node{replica.node},
           part::Offset{replica.safe_end});
     }
+
     if (replica.leads &&
         (replica.epochs.empty() || replica.epochs.back().epoch != replica.leader_epoch)) {
       add(findings, anomaly::leader_without_its_epoch, view.partition,
@@ -141,6 +150,7 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view,
           part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected",
           view.leader_epoch, part::Offset{replica.safe_end});
     }
+
     if (replica.log_start < deleted_below) {
       add(findings, anomaly::member_keeps_deleted, view.partition,
           "DeleteRecords has reported that nothing below {} is left, and the log of {}, which {} "

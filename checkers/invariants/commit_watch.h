@@ -1,12 +1,11 @@
 // White-box invariants of running replication. A committed record must be on the required replicas
 // at every later moment, not only after all faults have healed.
 //
-// The cause of a loss comes long before the loss is visible. For example, a member joins the ISR
-// without a record, or is readmitted under an old number. A client misses something only if that
-// member is elected and the others are gone. But the guarantee is broken at the first step, and the
-// watch detects it there. It uses marks to check that every member of ISR and ELR that the
-// controller could elect now has everything that was ever committed. Marks are numbers that a
-// replica already has, so the check can run many times a second.
+// Data loss becomes visible long after its cause. For example, a replica may join the ISR although
+// it lacks a record. A client notices only if that replica is elected and the others are gone.
+// `CommitWatch` detects the violation at the first step: it checks that every electable member of
+// the ISR and the ELR has all records that were ever committed. The check reads only "marks", which
+// are offsets and epochs that a replica already tracks, so it can run many times a second.
 #pragma once
 
 #include <array>
@@ -38,7 +37,7 @@ struct ProducerMark {
   std::int64_t producer = 0;
   std::int16_t epoch = 0;
   std::int64_t last_offset = 0;  // The last offset of the producer's newest batch or marker.
-  /// newest first; unused entries have offset -1
+  /// The remembered batches, newest first. Unused entries have offset -1.
   std::array<Batch, batches_to_know_again> batches = {};
 };
 
@@ -50,7 +49,7 @@ struct ReplicaMarks {
   std::int32_t leader_epoch = 0;
   std::int64_t log_start = 0;
   std::int64_t high_watermark = 0;
-  /// The durable end: records below it survive the faults that the topic claims to survive.
+  /// The durable end. Records below it survive every fault covered by the topic's guarantees.
   std::int64_t safe_end = 0;
   std::int64_t log_end = 0;
   std::vector<EpochMark> epochs{};  // Both the epochs and their start offsets increase.
@@ -73,8 +72,8 @@ class CommitWatch {
   /// - A leader has recorded its own epoch.
   /// - A replica that joined the ISR in an epoch has all records up to the start of that epoch in
   ///   the leader's log, because any of them may have been committed earlier.
-  /// - Two required replicas that hold exactly the committed records have the same state for every
-  ///   producer whose batches both retain.
+  /// - If two required replicas hold exactly the committed records, their producer states agree.
+  ///   Only producers with batches in both logs are compared.
   ///
   /// Requires: `view` is not older than the view of the previous call.
   std::vector<Finding> observe(const PartitionView& view, std::span<const ReplicaMarks> replicas,

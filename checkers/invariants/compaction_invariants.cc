@@ -8,6 +8,8 @@
 namespace faultline::checkers {
 namespace {
 
+/// Describes the first record or open transaction of `has` that `other` wrongly lacks. The text
+/// completes the sentence "<has> has ... <other>".
 std::optional<Sentence> record_lacking(const CompactedReplica& has, const CompactedReplica& other,
                                        std::int64_t committed_end) {
   // Unless both logs end at committed_end, one may have a marker that the other has not received

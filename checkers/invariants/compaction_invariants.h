@@ -36,7 +36,7 @@ struct CompactedReplica {
 /// Reports replicas-differ if, below `committed_end`, two replicas have different records at an
 /// offset, or one lacks the last value of a key. Also reports it if a transaction is open on only
 /// one of them.
-/// Requires: all `replicas` have what is committed.
+/// Requires: all `replicas` have replicated the log up to `committed_end`.
 std::vector<Finding> check_compacted(const Subject& partition,
                                      std::span<const CompactedReplica> replicas,
                                      std::int64_t committed_end);

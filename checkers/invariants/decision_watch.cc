@@ -32,6 +32,7 @@ void check_new_leader(const PartitionView& before, const PartitionView& after,
     }
     return;
   }
+
   const bool vouched_for = before.leader >= 0 && contains(after.isr, after.leader);
   if (vouched_for) return;
   add(findings, {anomaly::elected_unheard, "not-marked-unclean"}, after.partition,
@@ -52,6 +53,7 @@ void check_members(const PartitionView& before, const PartitionView& after,
           "{} is new in the ISR, and there was no leader to admit it", part::Node{node});
     }
   }
+
   for (const std::int32_t node : after.elr) {
     if (had_all(before, node)) continue;
     add(findings, {anomaly::admitted_unheard, "elr"}, after.partition,
@@ -141,6 +143,7 @@ std::vector<Finding> DecisionWatch::believed(std::int32_t node, const PartitionV
       decisions->second.begin(), decisions->second.end(),
       [&](const PartitionView& view) { return view.partition_epoch == belief.partition_epoch; });
   if (decided == decisions->second.end()) return findings;
+
   if (decided->leader == belief.leader && decided->leader_epoch == belief.leader_epoch &&
       decided->isr == belief.isr)
     return findings;

@@ -1,10 +1,10 @@
 // White-box invariants of the controller's decisions. Each decision is compared with the previous
 // one.
 //
-// Sampling the metadata shows the controller's state, but not how it got there: between two samples
-// a partition may have had three leaders. The watch sees every decision in the order in which they
-// took effect, so it can check that each step was allowed: who may lead, who may be admitted, and
-// what a broker loses with a new incarnation or a new disk.
+// Sampling the metadata would miss transitions: between two samples, a partition may have had three
+// leaders. `DecisionWatch` instead sees every decision in order. It checks each election, each
+// admission to the ISR or ELR, and that a broker loses its roles when it restarts or changes its
+// disk.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@
 
 namespace faultline::checkers {
 
-/// A broker as the controller has it.
+/// The controller's view of a broker.
 struct BrokerView {
   std::int32_t node = 0;
   std::int64_t epoch = -1;
@@ -41,8 +41,8 @@ class DecisionWatch {
   /// - A leader epoch belongs to one incarnation of one broker.
   /// - A new leader was in the ISR or the ELR, or the previous leader admits it to the ISR, or the
   ///   record marks the election as unclean.
-  /// - Unless unclean elections are allowed, an unclean election needs all replicas that last had
-  ///   the records to be active, so that their logs can be compared.
+  /// - If unclean elections are disabled, one may happen only when all last known holders of the
+  ///   records are active, so that their logs can be compared.
   /// - A new member of the ISR is active, and a leader has admitted it.
   /// - A new member of the ELR was in the ISR.
   std::vector<Finding> decided(const PartitionView& before, const PartitionView& after,
@@ -56,9 +56,9 @@ class DecisionWatch {
   /// Checks that a leader's view of its partition matches the decision with that partition epoch.
   std::vector<Finding> believed(std::int32_t node, const PartitionView& belief) const;
 
-  /// Call this when a broker has reported at its registration that one of its logs may lack
-  /// acknowledged records. `partition` is the state after that report took effect. Checks that the
-  /// broker is in neither ISR nor ELR.
+  /// Checks that a broker with a damaged log is in neither the ISR nor the ELR. Call this when a
+  /// registering broker reports that the log may lack acknowledged records. `partition` is the
+  /// state after the report took effect.
   static std::vector<Finding> reported_damage(std::int32_t node, std::int64_t broker_epoch,
                                               const PartitionView& partition);
 

@@ -16,7 +16,7 @@ struct EpochMark {
 /// increasing order.
 std::int32_t epoch_at(const std::vector<EpochMark>& epochs, std::int64_t offset);
 
-/// The first offset from `begin` to `end` that two logs have in different epochs, or `end`.
+/// Returns the first offset in [begin, end) at which the two logs have different epochs, or `end`.
 std::int64_t first_other_epoch(const std::vector<EpochMark>& a, const std::vector<EpochMark>& b,
                                std::int64_t begin, std::int64_t end);
 

@@ -130,6 +130,7 @@ std::vector<Finding> check_progress(const PartitionSnapshot& before,
   // Compaction rewrites batches, so compacted logs cannot be compared.
   if (!before.batches || !after.batches || before.compacted || after.compacted)
     return std::move(replica).take();
+
   auto now = after.batches->begin();
   for (const BatchSnapshot& batch : *before.batches) {
     if (batch.last_offset >= before.high_watermark) break;

@@ -36,12 +36,12 @@ struct PartitionSnapshot {
   std::int64_t durable_end = 0;     // The records below this offset survive a power loss.
   std::int64_t log_end = 0;         // The offset of the next record.
   bool compacted = false;           // A compacted log may have gaps in its offsets.
-  /// The batches in log order. The first may start below log_start. Unset if only the marks were
-  /// examined.
+  /// The batches in log order. The first may start below `log_start`. The field is unset if the
+  /// snapshot covers only the offsets above.
   std::optional<std::vector<BatchSnapshot>> batches{};
-  /// The log has neither records nor a leader epoch, so that it cannot be compared with its
-  /// leader's. It begins anew at the leader's log start, which may be lower: its own may be from
-  /// before an unclean election.
+  /// Whether the log has neither records nor a leader epoch to compare with the leader's log. Such
+  /// a log starts over at the leader's log start. After an unclean election, that may be lower than
+  /// its own log start.
   bool must_start_over = false;
 };
 
@@ -51,9 +51,9 @@ struct RecordAt {
   std::int64_t value = 0;  // The unique value that the workload gave the record.
 };
 
-/// Invariants of one state: log start <= watermark <= log end; log start and durable end within the
-/// log; batches contiguous from the log start to the log end (ascending if compacted), leader
-/// epochs not decreasing.
+/// Checks the invariants of one state. The high watermark is between the log start and the log end,
+/// and the durable end does not exceed the log end. The batches cover the log without gaps, unless
+/// it is compacted. Their offsets increase, and their leader epochs never decrease.
 std::vector<Finding> check_snapshot(const PartitionSnapshot& snapshot);
 
 /// Checks the invariants between two states of the same replica. The watermark never decreases
@@ -64,8 +64,8 @@ std::vector<Finding> check_snapshot(const PartitionSnapshot& snapshot);
 std::vector<Finding> check_progress(const PartitionSnapshot& before,
                                     const PartitionSnapshot& after);
 
-/// Every acknowledged record at or above the log start is in the durable image, with its value. For
-/// topics that sync before they acknowledge.
+/// Checks that `durable` contains every acknowledged record at or above the log start, with the
+/// same value. This applies only to topics that sync before they acknowledge.
 ///
 /// Requires: both spans are sorted by offset.
 /// Returns:  at most `limit` findings; the last one says how many more there are.

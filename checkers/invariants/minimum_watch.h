@@ -1,9 +1,9 @@
 // A white-box invariant: a leader commits nothing, and so acknowledges nothing to acks=all, while
 // its ISR is below the minimum.
 //
-// A partition can start below the minimum, if it is created while brokers are down. Clients would
-// miss records committed in that state only if the few replicas were lost too. The watch detects
-// the first such record.
+// A partition can start below the minimum if it is created while brokers are down. Clients would
+// notice a commit in that state only if the few in-sync replicas were then lost. `MinimumWatch`
+// detects the first such commit.
 #pragma once
 
 #include <cstddef>
@@ -32,7 +32,7 @@ class MinimumWatch {
                                std::size_t minimum);
 
  private:
-  /// Each leader's marks when it was last seen below the minimum.
+  /// Each leader's state when its ISR was last seen below the minimum.
   std::map<std::pair<Subject, std::int32_t>, LeaderMarks> last_;
 };
 

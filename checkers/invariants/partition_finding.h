@@ -11,8 +11,8 @@
 
 namespace faultline::checkers {
 
-/// A rule, with the variant if it can be broken in several ways: {anomaly::durable_forgotten,
-/// "log-end"}.
+/// Identifies a broken rule. If the rule can be broken in several ways, a variant distinguishes
+/// them, as in {anomaly::durable_forgotten, "log-end"}.
 struct FindingId {
   FindingId(std::string_view rule, std::string_view way = {}) : anomaly(rule), variant(way) {}
 
@@ -20,8 +20,7 @@ struct FindingId {
   std::string_view variant;
 };
 
-/// A finding about a partition, whose name begins the sentence, or about nothing in particular if
-/// `subject` is empty.
+/// Builds a finding. Its sentence begins with the name of `subject`, unless `subject` is empty.
 template <class... Arguments>
 Finding finding_about(FindingId id, const Subject& subject,
                       SentencePattern<sizeof...(Arguments)> pattern,

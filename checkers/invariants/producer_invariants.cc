@@ -21,7 +21,7 @@ bool holds(std::span<const NumberedBatch> batches, const NumberedBatch& batch) {
 }
 
 // Returns the last few batches of each producer's latest epoch.
-std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) {
+std::vector<NumberedBatch> batches_to_remember(std::span<const NumberedBatch> logged) {
   std::map<std::int64_t, std::vector<NumberedBatch>> last;
   for (const NumberedBatch& batch : logged) {
     std::vector<NumberedBatch>& known = last[batch.producer_id];
@@ -31,6 +31,7 @@ std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) 
     if (known.size() == batches_to_know_again) known.erase(known.begin());
     known.push_back(batch);
   }
+
   std::vector<NumberedBatch> all;
   for (const auto& [producer, batches] : last)
     all.insert(all.end(), batches.begin(), batches.end());
@@ -45,11 +46,13 @@ std::vector<Finding> check_producers(const ProducersSnapshot& snapshot) {
     add(findings, {anomaly::producers_at_odds, variant}, snapshot.partition, "on {}, {} {}",
         part::Node{snapshot.node}, words_for(batch), what);
   };
-  for (const NumberedBatch& batch : to_know_again(snapshot.logged)) {
+
+  for (const NumberedBatch& batch : batches_to_remember(snapshot.logged)) {
     if (!holds(snapshot.remembered, batch))
       at_odds("forgotten", batch,
               "is one of the producer's last five in the log, and is not remembered");
   }
+
   for (const NumberedBatch& batch : snapshot.remembered) {
     if (batch.last_offset < snapshot.log_start) continue;  // The batch has been deleted.
     if (!holds(snapshot.logged, batch))

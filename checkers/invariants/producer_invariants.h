@@ -38,7 +38,7 @@ struct NumberedBatch {
   bool operator==(const NumberedBatch&) const = default;
 };
 
-/// What one replica of one partition holds and remembers. No other batch is in flight.
+/// The log and the producer state of one replica, taken while no other batch is in flight.
 struct ProducersSnapshot {
   std::int32_t node = 0;
   Subject partition;

@@ -46,6 +46,8 @@ void compare_committed(const QuorumSnapshot& a, const QuorumSnapshot& b,
   }
 }
 
+/// Checks Raft's leader completeness: the leader has every entry that `other` considers committed,
+/// unless `other` is in a later term.
 void check_completeness(const QuorumSnapshot& leader, const QuorumSnapshot& other,
                         std::vector<Finding>& findings) {
   if (!leader.leader || other.term > leader.term) return;

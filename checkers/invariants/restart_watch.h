@@ -1,8 +1,8 @@
 // A restart must keep everything that a log had made durable, however the process ended.
 //
-// This covers more than acknowledged records. Other parts, above all a leader's watermark, rely on
-// whatever a log reports as durable. If a recovery truncates a little too much, the record is
-// usually fetched again before a client misses it.
+// The check covers more than acknowledged records, because other state, above all the high
+// watermark, relies on whatever a log reports as durable. Clients rarely notice if recovery
+// truncates slightly too much, since the replica usually fetches the lost records again.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace faultline::checkers {
 
-/// The part of a log that, according to the log, survives a power loss.
+/// The range that a log reports as safe from a power loss.
 struct DurableMarks {
   std::int64_t log_start = 0;
   std::int64_t end = 0;
@@ -26,8 +26,8 @@ struct DurableMarks {
 std::vector<Finding> check_restart(std::int32_t node, const Subject& partition,
                                    const DurableMarks& before, const DurableMarks& after);
 
-/// Returns the finding for a recovery that refuses a log, and so loses all of it. This too applies
-/// only to such disks.
+/// Returns the finding for a recovery that rejects a log and so loses all its records. This applies
+/// only to disks that keep their guarantees.
 Finding refused_log(std::int32_t node, const Subject& partition, const DurableMarks& before);
 
 }  // namespace faultline::checkers

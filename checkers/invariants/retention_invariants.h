@@ -1,6 +1,6 @@
-// Retention may delete only whole segments that no longer grow, only committed records, and only
-// while more than retention.bytes remain. The check is pure: a probe that follows the log reports
-// what retention is about to do.
+// Checks that retention deletes only whole, closed segments of committed records, and leaves at
+// least retention.bytes. The check is a pure function. A probe that observes the log supplies each
+// deletion before it happens.
 #pragma once
 
 #include <cstdint>

@@ -18,7 +18,7 @@
 
 namespace faultline::checkers {
 
-/// A transaction that is ongoing or prepared, as its coordinator has it.
+/// A coordinator's view of an ongoing or prepared transaction.
 struct CoordinatedTransaction {
   std::string transactional_id;
   std::int64_t producer_id = -1;
@@ -28,7 +28,7 @@ struct CoordinatedTransaction {
   std::vector<TopicPartition> partitions;
 };
 
-/// A transaction without a marker, as a partition's leader has it.
+/// A partition leader's view of a transaction that has no marker yet.
 struct OpenTransaction {
   TopicPartition partition;
   std::int64_t producer_id = -1;
@@ -41,14 +41,15 @@ std::vector<Finding> check_open_transactions(std::span<const OpenTransaction> op
 
 class TransactionWatch {
  public:
-  /// Allows time for broken connections to be noticed and replaced.
+  /// The time limit for writing markers. It is long enough to detect and replace broken
+  /// connections.
   static constexpr Duration marker_time_max = 10s;
   static constexpr Duration timeout_slack = 500ms;
 
   /// Call this while the whole cluster is up and no fault is active.
   std::vector<Finding> observe_stability(Time now,
                                          std::span<const CoordinatedTransaction> coordinated);
-  /// Call this at all other times. It restarts the timers.
+  /// Call this while a node is down or a fault is active. It restarts the timers.
   void observe_failure_reason() { first_seen_.clear(); }
 
  private:

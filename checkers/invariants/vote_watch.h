@@ -1,10 +1,10 @@
-// Checks each promise between the voters of a quorum in the step in which it is made (Ongaro 2014,
-// sections 5.2 and 5.4).
+// Checks each vote and commit of a Raft quorum at the moment it happens (Ongaro 2014, sections 5.2
+// and 5.4).
 //
-// Two leaders in a term, or a leader without something that is committed, need an unlucky moment on
-// top of the mistake that allows them. The mistakes themselves are made much more often: a second
-// vote in a term, a vote for a log that ends too early, an entry that a leader calls committed
-// before a majority has it on its disks.
+// A bug needs unlucky timing to cause two leaders in one term or the loss of a committed entry. The
+// underlying mistakes occur much more often, so this file checks them directly: voting twice in a
+// term, voting for a candidate with an older log, and committing an entry before a majority has it
+// on disk.
 #pragma once
 
 #include <compare>
@@ -18,7 +18,7 @@
 
 namespace faultline::checkers {
 
-/// The holder of promises: a node, with the directory in which it stores them.
+/// A voter's identity: its node and the directory that stores its votes.
 struct Elector {
   std::int32_t node = 0;
   std::uint64_t directory = 0;
@@ -35,17 +35,18 @@ struct LogPosition {
   auto operator<=>(const LogPosition&) const = default;
 };
 
-/// Checks the step in which `voter` tells another node of its vote in `term`.
+/// Checks that the vote of `voter` in `term` is durable before it is sent to another node.
 std::vector<Finding> check_vote_told(const Elector& voter, std::int64_t term, bool durable);
-/// `leader` appends a change of voters in `term`, while its log is committed up to `committed` and
-/// has `open_changes` other changes after that position.
+/// Checks that `leader` may change the voters: it must have committed an entry of `term`, and all
+/// earlier voter changes. `committed` is its commit position, and `open_changes` counts the
+/// uncommitted changes.
 std::vector<Finding> check_voter_change(const Elector& leader, std::int64_t term,
                                         const LogPosition& committed, std::int64_t open_changes);
 
 /// Checks votes and commits over a whole run.
 class VoteWatch {
  public:
-  /// `candidate` has raised the term to stand for election, with a log that ends at `last`.
+  /// Records that `candidate` has started an election in `term`. Its log ends at `last`.
   void stands(const Elector& candidate, std::int64_t term, const LogPosition& last) {
     stood_[{term, candidate}] = last;
   }
@@ -53,8 +54,8 @@ class VoteWatch {
   /// candidate's log is not older than the voter's.
   std::vector<Finding> decides(const Elector& voter, std::int64_t term, const Elector& candidate,
                                const LogPosition& last) const;
-  /// `voter` has told another node which candidate it votes for in `term`: it must not vote for
-  /// another one from then on.
+  /// Records that `voter` has sent its vote for `candidate`, and checks that it has voted for no
+  /// other candidate in `term`.
   std::vector<Finding> promises(const Elector& voter, std::int64_t term, const Elector& candidate);
 
   /// Records that the log of `holder` is on disk up to `end`.

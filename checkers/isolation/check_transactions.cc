@@ -63,6 +63,8 @@ OrderKind order_of(ConsistencyLevel level) {
   return result;
 }
 
+/// Counts what the history has exercised. The counters have Kafka's names: writes count as sends,
+/// and reads as polls.
 checkers::Vacuity measure(const TransactionHistory& history) {
   checkers::Vacuity vacuity;
   vacuity.operations = history.transactions.size();
@@ -156,14 +158,16 @@ class Check {
     if (versions.registers) search_forced(writes, *versions.registers, versions, reads);
   }
 
-  // This search runs only if no other failure was found, so that a direct violation of an axiom is
-  // reported under its own name.
+  // Adds the version orders that the consistency level forces, and searches for cycles again. It
+  // runs only if no other failure was found, so that a direct violation of an axiom is reported
+  // under its own name.
   void search_forced(const WriteIndex& writes, RegisterVersions& registers,
                      const Versions& versions, const RegisterReads& reads) {
     const bool forces =
         proscribes(options_.level, anomaly::read_atomic_cycle) &&
         proscribes(options_.level, cycle_name(CycleKind::g_single, OrderKind::none));
     if (!forces || found_.has_failure() || out_of_budget()) return;
+
     const std::vector<VersionOrder> orders =
         forced_versions(history_, writes, reads, options_.level, options_.out_of_budget);
     const bool news = registers.learn(orders, found_);
@@ -179,6 +183,7 @@ class Check {
     if (!asked ||
         (lists && proscribes(options_.level, cycle_name(CycleKind::g_single, OrderKind::none))))
       return;
+
     if (lists) reads.touches = appends_by_transaction(history_, reads.effective);
     const VisibilityQuestion question{
         .level = options_.level,
@@ -187,6 +192,7 @@ class Check {
         .evidence = [&](std::uint32_t from, std::uint32_t to,
                         EdgeKind kind) { return versions.evidence(from, to, kind); },
         .out_of_budget = options_.out_of_budget};
+
     switch (check_visibility(history_, writes, reads, question, found_, cycles_)) {
       case VisibilityOutcome::decided: return;
       case VisibilityOutcome::too_many_sessions:
@@ -196,6 +202,7 @@ class Check {
     }
   }
 
+  // Counts the appends of committed transactions that some read has observed.
   void count_read_appends(const WriteIndex& writes) {
     for (std::uint32_t slot = 0; slot < writes.slot_count(); ++slot) {
       const Write& write = writes.slot(slot);
@@ -260,6 +267,7 @@ class Check {
     });
   }
 
+  // Fills in the key, the values and the explanation of each step of the cycle.
   void prove(Cycle& cycle, const Versions& versions) const {
     for (std::size_t i = 0; i < cycle.steps.size(); ++i) {
       CycleStep& step = cycle.steps[i];
@@ -274,6 +282,7 @@ class Check {
     }
   }
 
+  // Explains the dependency from the step's transaction to `other`. `a` and `b` are their labels.
   std::string sentence(const CycleStep& step, std::uint32_t other, const std::string& a,
                        const std::string& b) const {
     const Transaction& from = history_.transactions[step.transaction];
@@ -303,6 +312,7 @@ class Check {
       default: break;
     }
 
+    // The remaining case is an anti-dependency (rw).
     if (step.value == nil && history_.initial_of(step.key) != nil) {
       return a + " read the initial " + history_.version_text(step.key, nil) + " from " + key +
              ", which " + b + " replaced by " + newer;
@@ -323,6 +333,8 @@ class Check {
     return true;
   }
 
+  // Records a reason why the check is incomplete. The verdict is then unknown unless a failure is
+  // found.
   void doubt(const std::string& reason) {
     if (std::ranges::find(doubts_, reason) == doubts_.end()) doubts_.push_back(reason);
   }
@@ -364,7 +376,8 @@ class Check {
   std::vector<std::string> doubts_;
 };
 
-// This final check runs only if no anomaly that the level proscribes was found.
+// Reports no-commit-order if no execution at this level can explain the history. This final check
+// runs only if no proscribed anomaly was found.
 void search_executions(const TransactionHistory& history, const TransactionOptions& options,
                        TransactionVerdict& result) {
   Verdict& verdict = result.verdict;
@@ -373,6 +386,7 @@ void search_executions(const TransactionHistory& history, const TransactionOptio
   };
   if (verdict.outcome != Verdict::Outcome::valid || std::ranges::any_of(verdict.counts, proscribed))
     return;
+
   std::optional<Finding> finding = refute_executions(history, options.level);
   if (!finding) return;
   finding->anomaly = no_commit_order;
@@ -393,8 +407,8 @@ std::string_view to_string(Dependency dependency) {
   return names[static_cast<std::size_t>(dependency)];
 }
 
-// Each assumption says that some read is not stale. A stale read closes a cycle with one
-// anti-dependency, so a level that allows such a cycle does not justify the assumption.
+// Each flag of `RegisterOrders` assumes that certain reads are not stale. A stale read closes a
+// cycle with one anti-dependency, so a flag is set only if the level forbids that cycle.
 RegisterOrders orders_implied_by(ConsistencyLevel level) {
   const auto forbids_stale_reads = [&](OrderKind order) {
     return proscribes(level, cycle_name(CycleKind::g_single, order));
@@ -418,6 +432,7 @@ TransactionVerdict check_level(const TransactionHistory& history, TransactionOpt
   const bool promises_more =
       options.workload == Workload::rw_register && options.register_orders.writes_follow_reads;
   if (!promises_more || plain.verdict.outcome == Verdict::Outcome::invalid) return plain;
+
   TransactionVerdict assumed = check_transactions(history, options);
   const bool broken =
       std::ranges::any_of(assumed.verdict.counts, [&](const checkers::AnomalyCount& count) {

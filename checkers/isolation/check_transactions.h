@@ -65,8 +65,8 @@ struct CycleStep {
   /// edges, it is the version that was written and read.
   Value value{0};
   Value newer{0};  // For ww and rw edges, this is the version that replaced `value`.
-  /// For commit edges, this is the transaction that could see this step's transaction, but read
-  /// `key` from the next step's transaction.
+  /// For commit edges, the transaction whose read forces the order. This step's transaction was
+  /// visible to it, yet it read `key` from the next step's transaction.
   std::uint32_t reader = 0;
   std::string text;  // "T1 appended 3 to x before T2 appended 4"
 };
@@ -79,21 +79,21 @@ struct Cycle {
 
 struct TransactionVerdict {
   checkers::Verdict verdict;  // The witnesses are indices into TransactionHistory::transactions.
-  /// the cycle of each finding that has one, in the order of the findings
+  /// The cycles that prove the findings, in the same order. Findings without a cycle have no entry.
   std::vector<Cycle> cycles;
   /// The weakest levels that are ruled out by the detected anomalies.
   std::vector<ConsistencyLevel> ruled_out;
 };
 
-/// Checks `history`. Every history gets a verdict. A history that breaks the rules of its workload
-/// (a value written twice, an append among registers) is `unknown`, unless it is invalid regardless
-/// of what those operations mean.
+/// Checks `history` and always returns a verdict. A history may break the rules of its workload,
+/// for example by writing a value twice or appending to a register. Its verdict is then `unknown`,
+/// unless it is invalid whatever those operations mean.
 TransactionVerdict check_transactions(const TransactionHistory& history,
                                       const TransactionOptions& options);
 
-/// Like check_transactions(), but uses every guarantee of the level. Registers are checked first
-/// without assumptions, and then with orders_implied_by() the level. An anomaly that only the
-/// second check finds rules out that level, but no weaker one.
+/// Like check_transactions(), but uses every guarantee of the level. Registers are checked twice:
+/// without assumptions, and then assuming `orders_implied_by(level)`. If only the second check
+/// finds an anomaly, it rules out this level but no weaker level.
 TransactionVerdict check_level(const TransactionHistory& history, TransactionOptions options);
 
 /// Returns the names of all anomalies that can be found in transactions.

@@ -29,6 +29,7 @@ std::vector<ComponentCycle> ComponentSearch::run(std::span<const std::uint32_t> 
   cycles_.clear();
   build_local(members);
   found_.assign(transactions_, 0);
+
   for (const OrderKind order : order_kinds) {
     if (order > options_.order) break;
     split(order);
@@ -39,6 +40,7 @@ std::vector<ComponentCycle> ComponentSearch::run(std::span<const std::uint32_t> 
   return std::exchange(cycles_, {});
 }
 
+/// Copies the component's subgraph into `local_`, renumbering its nodes from 0.
 void ComponentSearch::build_local(std::span<const std::uint32_t> members) {
   members_.clear();
   transactions_ = 0;
@@ -70,6 +72,7 @@ void ComponentSearch::build_local(std::span<const std::uint32_t> members) {
 void ComponentSearch::add_order(OrderKind order) {
   if (order == OrderKind::realtime && !history_.has_realtime) return;
   const bool by_process = order == OrderKind::process;
+
   events_.clear();
   for (std::uint32_t local = 0; local < transactions_; ++local) {
     const Transaction& t = history_.transactions[members_[local]];
@@ -95,6 +98,8 @@ void ComponentSearch::add_order(OrderKind order) {
   }
 }
 
+/// Splits the component into *parts*, which are strongly connected by the edges that `order`
+/// allows. Each part inherits the cycles already found for its transactions.
 void ComponentSearch::split(OrderKind order) {
   const KindSet allowed = data_edges | relay_edges | order_edges(order);
   const std::uint32_t count = find_components(
@@ -126,6 +131,7 @@ void ComponentSearch::find_kind(CycleKind kind, OrderKind order) {
   bool any = false;
   for (std::uint32_t node = 0; node < transactions_ && !any; ++node) any = open_part(node, kind);
   if (!any) return;
+
   const KindSet free = order_edges(order) | relay_edges;
   switch (kind) {
     case CycleKind::g0: return find_in_components(kind, order, ww_edges, ww_edges | free);
@@ -137,6 +143,7 @@ void ComponentSearch::find_kind(CycleKind kind, OrderKind order) {
   }
 }
 
+/// Finds cycles that start with an edge in `first` and continue with edges in `rest`.
 void ComponentSearch::find_in_components(CycleKind kind, OrderKind order, KindSet first,
                                          KindSet rest) {
   find_components(
@@ -144,6 +151,7 @@ void ComponentSearch::find_in_components(CycleKind kind, OrderKind order, KindSe
       [&](std::uint32_t from, Edge e) {
         return e.is_in(rest) && parts_.of[from] == parts_.of[e.target()];
       });
+
   std::vector<std::uint32_t> starts;
   for (std::uint32_t node = 0; node < transactions_; ++node) {
     if (open_part(node, kind) && leads(local_, component_, node, first)) starts.push_back(node);
@@ -164,6 +172,7 @@ void ComponentSearch::find_single(OrderKind order) {
     if (open_part(node, CycleKind::g_single) && leads(local_, parts_.of, node, rw_edges))
       sources.push_back(node);
   }
+
   std::vector<std::uint32_t> closing;
   if (!closes(sources, rest, closing)) undecided_ = true;
   report(CycleKind::g_single, order, closing,
@@ -256,6 +265,7 @@ void ComponentSearch::find_nonadjacent(OrderKind order) {
   find_components(
       product_, component_, work_, [](std::uint32_t) { return true; },
       [](std::uint32_t, Edge) { return true; });
+
   std::vector<std::uint32_t> starts;
   for (std::uint32_t node = 0; node < transactions_; ++node) {
     if (open_part(node, CycleKind::g_nonadjacent) &&
@@ -272,8 +282,9 @@ void ComponentSearch::find_nonadjacent(OrderKind order) {
          2);
 }
 
-// Every part that contains a start node has a cycle. This function searches the parts for a
-// shortest cycle until the caller has enough examples.
+// Reports one cycle for each part that contains a start node; every such part has one. Searches for
+// a shortest example only if the caller still wants it. `scale` is the number of nodes in the
+// query's graph per local node.
 void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const std::uint32_t> starts,
                              CycleQuery query, std::uint32_t scale) {
   std::vector<std::pair<std::uint32_t, std::uint32_t>> by_part;

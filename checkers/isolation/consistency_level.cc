@@ -185,6 +185,7 @@ std::vector<ConsistencyLevel> weakest_ruled_out(std::span<const std::string> ano
                     [&](const std::string& a) { return proscribes(r, a); }))
       out.push_back(&r);
   }
+
   std::vector<ConsistencyLevel> weakest;
   for (const Rules* r : out) {
     // If two levels have the same rules, only the first is reported.

@@ -37,14 +37,14 @@ enum class ConsistencyLevel : std::uint8_t {
 /// Returns all levels, in the order of the enum.
 std::span<const ConsistencyLevel> all_consistency_levels();
 
-/// "snapshot-isolation".
+/// Returns the level's name, such as "snapshot-isolation".
 std::string_view to_string(ConsistencyLevel level);
 
 /// Returns the level called `name`. Common aliases are accepted too ("strong-serializable",
 /// "PL-3").
 std::optional<ConsistencyLevel> parse_consistency_level(std::string_view name);
 
-/// Whether a history with `anomaly` cannot have come from a system that keeps `level`.
+/// Returns whether `level` forbids `anomaly`.
 bool proscribes(ConsistencyLevel level, std::string_view anomaly);
 
 /// Returns the weakest levels that `anomalies` rule out. No level in the result implies another.

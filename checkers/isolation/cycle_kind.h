@@ -44,7 +44,7 @@ constexpr KindSet order_edges(OrderKind order) {
   return kinds;
 }
 
-/// "G-single-realtime".
+/// Returns the anomaly's name, such as "G-single-realtime".
 std::string cycle_name(CycleKind kind, OrderKind order);
 
 /// A bit set of cycle names.

@@ -11,8 +11,8 @@ using checkers::Outcome;
 
 namespace {
 
-// Returns the events of the history in order. The events of transactions that had no effect are
-// no_node.
+// Returns the transaction of each event, in history order. The entry is `no_node` if the
+// transaction had no effect.
 std::vector<std::uint32_t> events_of(const TransactionHistory& history,
                                      const Effective& effective) {
   std::vector<std::uint32_t> events(history.event_count, no_node);
@@ -28,6 +28,7 @@ std::vector<std::uint32_t> events_of(const TransactionHistory& history,
   return events;
 }
 
+/// Marks the nodes that are on a cycle or reachable from a cycle.
 std::vector<bool> on_cycles_or_after(const DependencyGraph& graph) {
   std::vector<std::uint32_t> incoming(graph.node_count(), 0);
   for (std::size_t i = 0; i < graph.edge_count(); ++i) ++incoming[graph.edge(i).target()];
@@ -59,6 +60,7 @@ void add_order_edges(const TransactionHistory& history, const Effective& effecti
   const bool by_process = order == OrderKind::process || !history.has_realtime;
   const EdgeKind kind = by_process ? EdgeKind::process : EdgeKind::realtime;
   const std::vector<std::uint32_t> events = events_of(history, effective);
+
   std::map<std::int32_t, OrderChain> chains;
   OrderChain of_all(edges, kind);
   for (std::uint32_t i = 0; i < events.size(); ++i) {
@@ -79,6 +81,7 @@ CyclesResult find_cycles(const TransactionHistory& history, const DependencyGrap
   CyclesResult result;
   const std::vector<bool> left = on_cycles_or_after(graph);
   if (std::find(left.begin(), left.end(), true) == left.end()) return result;
+
   std::vector<std::uint32_t> component;
   ComponentsWork work;
   const std::uint32_t count = find_components(
@@ -89,6 +92,7 @@ CyclesResult find_cycles(const TransactionHistory& history, const DependencyGrap
   for (const std::uint32_t c : component) {
     if (c != no_node) ++size[c];
   }
+
   // Sort each component's members in ascending order, and sort the components by their first
   // members.
   constexpr std::uint32_t not_placed = no_node;
@@ -101,6 +105,7 @@ CyclesResult find_cycles(const TransactionHistory& history, const DependencyGrap
     index[c] = starts.back();
     starts.push_back(starts.back() + size[c]);
   }
+
   std::vector<std::uint32_t> members(starts.back());
   for (std::uint32_t node = 0; node < component.size(); ++node) {
     if (component[node] != no_node && size[component[node]] > 1)

@@ -21,7 +21,8 @@ struct CyclesResult {
   bool stopped = false;         // Whether the search ran out of budget.
 };
 
-/// Adds the edges of the strongest order that is wanted among transactions that took effect.
+/// Adds process or real-time edges, as `order` specifies, between the transactions that took
+/// effect.
 void add_order_edges(const TransactionHistory& history, const Effective& effective, OrderKind order,
                      EdgeList& edges);
 

@@ -57,6 +57,7 @@ void EdgeList::build(DependencyGraph& graph) const {
   graph.rows_.assign(std::size_t{nodes_} + 1, 0);
   for (const Row& row : edges_) ++graph.rows_[row.from + 1];
   for (std::size_t i = 1; i <= nodes_; ++i) graph.rows_[i] += graph.rows_[i - 1];
+
   graph.edges_.resize(edges_.size());
   // Each row is filled backwards from its end, so its index finally points to its first edge.
   std::vector<std::size_t>& rows = graph.rows_;

@@ -93,8 +93,7 @@ class EdgeList {
   std::vector<Row> edges_;
 };
 
-/// Builds the order in which a transaction precedes every transaction that begins after it has
-/// ended.
+/// Adds edges so that transaction A precedes transaction B whenever A ends before B begins.
 ///
 /// The caller passes the events in order. The chain adds at most three edges and one relay per
 /// transaction, regardless of the concurrency.

@@ -23,7 +23,7 @@ class ExecutionSearch {
       : reads_(reads),
         serial_(proscribes(level, "G2-item")),
         in_sessions_(proscribes(level, "G-single-process")),
-        read_of_(reads.node_count()),
+        keys_read_from_(reads.node_count()),
         state_(2 * std::size_t{reads.node_count()}, true),
         waiting_readers_(history.keys.size(), 0),
         running_writers_(history.keys.size(), 0) {
@@ -32,9 +32,10 @@ class ExecutionSearch {
       state_[begun_bit(t)] = false;
       state_[committed_bit(t)] = false;
       ++left_;
-      for (const OutsideRead& read : reads.reads_of(t)) read_of_[read.writer].push_back(read.key);
+      for (const OutsideRead& read : reads.reads_of(t))
+        keys_read_from_[read.writer].push_back(read.key);
     }
-    for (const Key key : read_of_[reads.initial()]) ++waiting_readers_[key.value()];
+    for (const Key key : keys_read_from_[reads.initial()]) ++waiting_readers_[key.value()];
   }
 
   /// Returns true if all executions that continue from the current state were tried, and each got
@@ -70,8 +71,8 @@ class ExecutionSearch {
   bool begin_gets_stuck(std::uint32_t t) {
     if (!may_begin(t)) return true;
     step_begin(t, 1);
-    // A transaction that only reads or only writes gains nothing from time between its snapshot and
-    // its commit.
+    // A read-only or write-only transaction can commit immediately, because delaying its commit
+    // would allow no additional executions.
     const bool at_once = serial_ || reads_.reads_of(t).empty() || reads_.written_by(t).empty();
     const bool stuck = at_once ? commit_gets_stuck(t) : all_get_stuck();
     step_begin(t, -1);
@@ -79,6 +80,7 @@ class ExecutionSearch {
   }
 
   bool commit_gets_stuck(std::uint32_t t) {
+    // A commit must not overwrite a version that another transaction has yet to read.
     if (std::ranges::any_of(reads_.written_by(t),
                             [&](Key key) { return waiting_readers_[key.value()] != 0; }))
       return true;
@@ -99,7 +101,7 @@ class ExecutionSearch {
   void step_commit(std::uint32_t t, int direction) {
     state_[committed_bit(t)] = direction > 0;
     left_ = direction > 0 ? left_ - 1 : left_ + 1;
-    for (const Key key : read_of_[t]) waiting_readers_[key.value()] += direction;
+    for (const Key key : keys_read_from_[t]) waiting_readers_[key.value()] += direction;
     for (const Key key : reads_.written_by(t)) running_writers_[key.value()] -= direction;
   }
 
@@ -115,7 +117,7 @@ class ExecutionSearch {
   const bool serial_;
   const bool in_sessions_;
   // For each writer, the keys of all reads that returned one of its versions.
-  std::vector<std::vector<Key>> read_of_;
+  std::vector<std::vector<Key>> keys_read_from_;
 
   // These fields describe the current execution.
   std::vector<bool> state_;

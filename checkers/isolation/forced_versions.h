@@ -1,9 +1,10 @@
 // Infers the order of a register's versions from the visibility rules, where possible.
 //
-// A transaction that writes without reading says nothing about the previous value. But at read
-// atomic and above, a transaction that sees one write of another transaction sees all its writes.
-// So a reader that saw W, and read x from another writer, shows that W's version of x is the older
-// one. With these orders, a long fork of blind writes produces a cycle that proves the anomaly.
+// A blind write (a write without a preceding read) reveals nothing about the previous value. But at
+// read atomic and above, a transaction sees either all or none of another transaction's writes.
+// Suppose that a reader saw a write of transaction W, but read x from another writer. Then W's
+// version of x must be the older one. With these orders, a long fork of blind writes produces a
+// cycle that proves the anomaly.
 #pragma once
 
 #include <cstdint>

@@ -43,7 +43,7 @@ class ListReads {
   struct KeyState {
     std::uint32_t transaction = no_transaction;
     std::uint32_t last = no_operation;  // The transaction's latest operation on the key.
-    // The length of the longest list that the transaction read and that fits the version order.
+    // The length of the transaction's longest read that fits the version order.
     std::uint32_t longest_fitting = 0;
     // This field is set only if the transaction read the key before writing it.
     std::uint32_t first_read = no_operation;
@@ -55,6 +55,7 @@ class ListReads {
     before_.assign(transaction.count, no_operation);
     internal_ = false;
     future_ = false;
+
     for (std::uint32_t i = transaction.first; i < transaction.first + transaction.count; ++i) {
       const MicroOperation& operation = history_.operations[i];
       if (!writes_.usable(operation.key()) || operation.function() == Function::read_unknown)
@@ -77,10 +78,11 @@ class ListReads {
       const Write& write = *writes_.find(operation.key(), operation.value());
       if (write.position != 0 && write.position <= key.longest_fitting) report_future(t, operation);
     }
+
     if (!key.wrote && key.first_read != no_operation && versions_.fits(key.first_read)) {
       const std::uint32_t length = history_.operations[key.first_read].count;
-      // A transaction is not listed if its append directly follows the list that it read.
-      // report_lost_updates() finds such a transaction through the listed updates.
+      // The update is not stored if its append directly follows the list that it read.
+      // report_lost_updates() looks that transaction up when another update has read the same list.
       if (versions_.writer_at(operation.key(), length) != t)
         updates_.push_back({operation.key().value(), length, t});
     }
@@ -100,7 +102,8 @@ class ListReads {
     check_intermediate(t, operation);
   }
 
-  // Handles a list that fits no version order by looking up each of its elements.
+  // Checks whether read `i` contains a value that its own transaction appends later. The list fits
+  // no version order, so each element must be looked up.
   void look_ahead(std::uint32_t t, std::uint32_t i) {
     const MicroOperation& operation = history_.operations[i];
     for (const std::uint32_t value : history_.list_of(operation)) {
@@ -184,6 +187,7 @@ class ListReads {
       const auto end = std::find_if(it, updates_.end(), [it](const Update& u) {
         return u.key != it->key || u.length != it->length;
       });
+
       std::vector<std::uint32_t> group;
       const std::uint32_t owner = versions_.writer_at(Key(it->key), it->length);
       if (owner != no_transaction && updated(owner, *it)) group.push_back(owner);

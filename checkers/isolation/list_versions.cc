@@ -92,6 +92,8 @@ void ListVersions::place_elements() {
   }
 }
 
+/// Records the writer and position of each element in the key's longest list, and finds the first
+/// duplicate.
 void ListVersions::place_elements_of(Key key, Order& order) {
   const auto list = longest(key);
   std::uint32_t unwritten = 0;
@@ -112,6 +114,7 @@ void ListVersions::place_elements_of(Key key, Order& order) {
     write->position = p + 1;
   }
 
+  // The loop above cannot detect duplicates among values that were never written.
   if (unwritten < 2) return;
   const std::uint32_t duplicate = first_duplicate(list);
   if (duplicate < list.size()) order.duplicate = duplicate;
@@ -132,11 +135,13 @@ void ListVersions::note_read_of(Key key, std::uint32_t value, std::uint32_t oper
   }
 }
 
+/// Marks the reads that are not a prefix of their key's longest list.
 void ListVersions::find_misfits() {
   for_each_ok_read([this](std::uint32_t, std::uint32_t index, const MicroOperation& read) {
     Order& order = orders_[read.key().value()];
     const auto list = history_.list_of(read);
     if (std::equal(list.begin(), list.end(), longest(read.key()).begin())) return;
+
     misfit_[index] = true;
     if (order.misfit == no_operation) order.misfit = index;
     for (const std::uint32_t value : list) {
@@ -156,6 +161,7 @@ void ListVersions::find_misfits() {
   garbage_.erase(std::unique(garbage_.begin(), garbage_.end(), same), garbage_.end());
 }
 
+/// Computes Position::next for every position of every key.
 void ListVersions::link_versions() {
   for (std::uint32_t key = 0; key < orders_.size(); ++key) {
     const Order& order = orders_[key];
@@ -253,6 +259,7 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
           history_.transactions[position.writer].outcome != Outcome::fail)
         continue;
       if (position.next == order.length) break;
+
       const std::uint32_t value = longest(Key(k))[p];
       if (std::as_const(writes_).find(Key(k), Value(value))->position != p + 1) continue;
       found.add(anomaly::dirty_update, [&] {
@@ -270,6 +277,7 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
   }
 }
 
+/// Returns whether the list that `read` returned ends with an append by `transaction` itself.
 bool ListVersions::own(std::uint32_t transaction, const MicroOperation& read) const {
   return read.count != 0 && writer_at(read.key(), read.count - 1) == transaction;
 }
@@ -310,6 +318,7 @@ void ListVersions::add_read_edges(EdgeList& edges, std::vector<std::uint64_t>& l
   });
 }
 
+/// Returns the transactions that took effect and appended a value to `key` that no read returned.
 std::vector<std::uint32_t> ListVersions::unseen_writers(Key key) const {
   std::vector<std::uint32_t> writers;
   if (!writes_.usable(key) || orders_[key.value()].misfit != no_operation) return writers;
@@ -386,12 +395,14 @@ Evidence ListVersions::rw_evidence(const MicroOperation& read, std::uint32_t to)
   const Order& order = orders_[read.key().value()];
   const auto index = static_cast<std::uint32_t>(&read - history_.operations.data());
   if (!fits(index)) return {};
+
   const Value older = read.count == 0 ? nil : Value(history_.list_of(read).back());
   const std::uint32_t next = positions_[order.positions + read.count].next;
   if (next != order.length) {
     if (positions_[order.positions + next].writer != to) return {};
     return {read.key(), older, Value(longest(read.key())[next]), true};
   }
+
   for (const MicroOperation& operation : history_.operations_of(to)) {
     if (operation.function() != Function::append || operation.key() != read.key()) continue;
     if (std::as_const(writes_).find(read.key(), operation.value())->position == 0) {

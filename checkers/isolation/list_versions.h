@@ -8,9 +8,10 @@
 //   wr  the writer of the last element of a list -> every reader of that list
 //   rw  a reader of a list -> the writer of the next version; of the whole list: every writer never
 //       seen
-// A list that is not a prefix of the longest one contradicts the order and contributes only its wr
-// edge; a key with such a list says nothing about writers never seen. Each pass goes through the
-// history once, in its order, and touches the keys of the moment only.
+// A writer is "never seen" if no read returned its value. A list that is not a prefix of the
+// longest list contradicts the order, and contributes only its wr edge. Its key then gets no edges
+// to unseen writers. Each pass scans the history once, in order, and touches only the keys in use
+// at that point.
 #pragma once
 
 #include <cstdint>
@@ -40,15 +41,15 @@ class ListVersions {
 
   // The checks of single transactions use these functions (list_reads.h).
 
-  /// Whether the list that the read operation `operation` of an ok transaction returned is a prefix
-  /// of the longest.
+  /// Returns whether the result of the read `operation` is a prefix of the longest list. The read
+  /// must belong to an ok transaction.
   bool fits(std::uint32_t operation) const { return !misfit_[operation]; }
   /// Returns the write of a list's last element, or nullptr.
   const Write* last_write(const MicroOperation& read) const;
   /// Returns the writer of the element at `position` in the longest list of `key`, or
   /// no_transaction.
   std::uint32_t writer_at(Key key, std::uint32_t position) const;
-  /// Whether `read` has an element twice.
+  /// Returns whether the result of the read `operation` contains an element twice.
   bool has_duplicate(std::uint32_t operation) const;
 
  private:

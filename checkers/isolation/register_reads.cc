@@ -171,8 +171,8 @@ class RegisterReader {
     }
   }
 
-  // A transaction that read its own later write has not read a version that existed before the
-  // transaction.
+  // Returns whether the transaction read an earlier version of the key and then replaced it. A read
+  // of the transaction's own later write does not count.
   bool is_update(const Touch& touch) const {
     if (!touch.has_read || !touch.has_write) return false;
     const Write* source = touch.read == nil ? nullptr : writes_.find(touch.key, touch.read);

@@ -24,7 +24,8 @@ struct Touch {
 
 struct RegisterReads {
   Effective effective;
-  /// The touches of ok transactions and the writes of indefinite ones, sorted by transaction.
+  /// The external reads and writes of ok transactions, and the writes of indefinite ones, sorted by
+  /// transaction.
   std::vector<Touch> touches;
 };
 

@@ -41,6 +41,7 @@ RegisterVersions::RegisterVersions(const TransactionHistory& history, const Writ
       cyclic_(history.keys.size()) {
   for (const Touch& touch : reads_.touches) ++touch_rows_[touch.transaction + 1];
   std::partial_sum(touch_rows_.begin(), touch_rows_.end(), touch_rows_.begin());
+
   if (orders.writes_follow_reads) {
     for (const Touch& touch : reads_.touches) {
       if (touch.has_read && touch.has_write) pair_up(touch.key, touch.read, touch.write);
@@ -58,12 +59,14 @@ bool RegisterVersions::learn(std::span<const VersionOrder> orders, checkers::Fin
     if (touch.has_write) writes.emplace_back(touch.transaction, touch.key, touch.write);
   }
   std::sort(writes.begin(), writes.end());
+
   const auto left_by = [&](std::uint32_t t, Key key) {
     const auto write = std::lower_bound(writes.begin(), writes.end(), std::tuple(t, key, Value(0)));
     return write != writes.end() && std::get<0>(*write) == t && std::get<1>(*write) == key
                ? std::get<2>(*write)
                : nil;
   };
+
   const std::size_t known = pairs_.size();
   for (const VersionOrder& order : orders) {
     pair_up(order.key, left_by(order.older, order.key), left_by(order.newer, order.key));
@@ -90,6 +93,8 @@ std::uint32_t RegisterVersions::version_of(Key key, Value value) const {
   return writes_.slot_of(*write);
 }
 
+/// Records that version `older` of `key` precedes version `newer`. No version can precede nil, so
+/// such a pair marks the key as cyclic.
 void RegisterVersions::pair_up(Key key, Value older, Value newer) {
   if (older == newer) return;
   const std::uint32_t to = version_of(key, newer);
@@ -108,8 +113,8 @@ void RegisterVersions::link(const Touch& before, const Touch& after) {
           after.has_read ? after.read : after.write);
 }
 
-// Links each transaction that touches a key to the transactions on that key that ended before it
-// began. Links that follow transitively from other links are omitted.
+// For each key, orders every transaction after those that ended before it began. With `by_process`,
+// only transactions of the same process are compared. Pairs that follow transitively are omitted.
 void RegisterVersions::add_pairs_in_order(bool by_process) {
   std::vector<Event> events;
   for (std::uint32_t i = 0; i < reads_.touches.size(); ++i) {
@@ -184,6 +189,7 @@ void RegisterVersions::add_edges(EdgeList& edges) const {
       edges.add(write->transaction(), t, EdgeKind::wr);
     }
   }
+
   add_pair_edges(edges);
   add_nil_edges(edges);
 }
@@ -222,6 +228,7 @@ void RegisterVersions::add_pair_edges(EdgeList& edges) const {
   }
 }
 
+/// Adds an rw edge from each transaction that read nil to each writer of a version of that key.
 void RegisterVersions::add_nil_edges(EdgeList& edges) const {
   // Each entry is (key, transaction).
   std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;

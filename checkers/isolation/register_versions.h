@@ -1,16 +1,17 @@
-// The versions of registers. A register does not show what it held before. Without further
-// assumptions, only the initial nil is known to precede every written value. The assumptions in
-// RegisterOrders add ordered pairs of versions. The version that a transaction read precedes the
-// version that it wrote. The version that a transaction left precedes the version found by the next
-// transaction on that key, in process order or in real time.
+// Orders the versions of registers. A register does not show what it held before. Without further
+// assumptions, only the initial nil is known to precede every written value. RegisterOrders enables
+// two kinds of assumption:
+// - If a transaction reads a key and then writes it, the version read precedes the version written.
+// - If transaction B follows A, in process order or in real time, A's last version of a key
+//   precedes B's first.
 //
-// More is learned from what the claimed level forces (checkers/isolation/forced_versions.h).
+// The claimed isolation level can imply further pairs (checkers/isolation/forced_versions.h).
 //
 // Edges are added for transactions that took effect. A wr edge leads from a value's writer to each
-// reader. For a pair of versions, a ww edge leads from the older writer to the newer writer, and an
-// rw edge leads to the newer writer from each transaction whose first operation on the key read the
-// older version. A key whose pairs form a cycle (cyclic-versions) contradicts the assumptions, and
-// keeps only the order that follows from nil.
+// reader. For a pair of versions, a ww edge leads from the older writer to the newer writer. An rw
+// edge leads from each reader of the older version to the newer writer, if that read was the
+// reader's first operation on the key. If a key's pairs form a cycle (cyclic-versions), they
+// contradict the assumptions and are dropped; nil still precedes every version.
 #pragma once
 
 #include <cstdint>

@@ -10,7 +10,7 @@ namespace faultline::transactions {
 
 namespace {
 
-constexpr std::size_t steps_told = 12;
+constexpr std::size_t steps_shown_max = 12;
 
 // The steps to show: either all `count` steps, or only the first few and the last few.
 struct Shown {
@@ -48,6 +48,7 @@ void for_each_shown(const Cycle& cycle, std::size_t most, Visit visit) {
   }
 }
 
+/// Returns whether `read` observed `version`: as a register's value, or as a list's last element.
 bool returned(const TransactionHistory& history, const MicroOperation& read, Value version) {
   if (read.function() == Function::read_register) return read.value() == version;
   return read.function() == Function::read_list &&
@@ -103,6 +104,7 @@ std::vector<checkers::CycleNode> cycle_nodes(const TransactionHistory& history,
                              .dependency = std::string(to_string(step.dependency)),
                              .because = step.text};
     if (step.transaction == initial_state) return node;
+
     const Transaction& transaction = history.transactions[step.transaction];
     node.name = short_name(i);
     node.origin = "op " + std::to_string(transaction.source) + ", process " +
@@ -119,13 +121,14 @@ std::vector<checkers::CycleNode> cycle_nodes(const TransactionHistory& history,
 
 std::string cycle_text(const TransactionHistory& history, const Cycle& cycle) {
   std::string text = "Let";
-  for_each_shown(cycle, steps_told, [&](std::size_t i) {
+  for_each_shown(cycle, steps_shown_max, [&](std::size_t i) {
     text += (i == 0 ? " " : ", ") + short_name(i) + " = " +
             name_of(history, cycle.steps[i].transaction);
   });
   text += ". ";
-  const Shown shown = shown_of(cycle.steps.size(), steps_told);
-  for_each_shown(cycle, steps_told, [&](std::size_t i) {
+
+  const Shown shown = shown_of(cycle.steps.size(), steps_shown_max);
+  for_each_shown(cycle, steps_shown_max, [&](std::size_t i) {
     if (i == shown.tail && i != shown.head)
       text += "... (" + std::to_string(shown.tail - shown.head) + " more) ... ";
     const std::size_t next = i + 1 == cycle.steps.size() ? 0 : i + 1;

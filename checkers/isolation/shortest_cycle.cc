@@ -7,7 +7,7 @@ namespace faultline::transactions {
 namespace {
 
 constexpr std::uint64_t first_round_edges = 256;
-constexpr std::uint32_t starts_between_questions = 64;
+constexpr std::uint32_t starts_per_budget_check = 64;
 
 }  // namespace
 
@@ -37,7 +37,7 @@ std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query,
       if (thorough) done_[start] = true;
 
       const bool stop = query.out_of_budget != nullptr && *query.out_of_budget &&
-                        ++asked % starts_between_questions == 0 && (*query.out_of_budget)();
+                        ++asked % starts_per_budget_check == 0 && (*query.out_of_budget)();
       if (left != 0 && !stop) continue;
       exhaustive_ = false;
       return best;
@@ -46,7 +46,8 @@ std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query,
   return best;
 }
 
-// Visits the nodes that edges of `kinds` lead to from reached_[from].
+// Visits the successors of reached_[from] along edges of `kinds`. They join the next level if
+// `later` is set, and otherwise the current level.
 void ShortestCycle::reach(const CycleQuery& query, std::uint32_t from, KindSet kinds, bool later) {
   const std::uint32_t node = reached_[from].node;
   const auto edges = query.graph.edges_of(node);

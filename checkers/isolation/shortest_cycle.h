@@ -1,9 +1,9 @@
 // Uses breadth-first searches to find the shortest cycle whose first edge has a kind from one set
 // and whose other edges have kinds from another set.
 //
-// Edges out of relays have no length. A first round gives every start a few steps only: most cycles
-// are short, and knowing one bounds the depth of the second round, which searches all starts. Both
-// rounds stop at a limit of edges visited, so that the work is bounded and the same on every
+// Edges out of relay nodes have length zero. The first round searches only a few steps from each
+// start node. Most cycles are short, and any cycle found bounds the depth of the second, full
+// round. Both rounds visit a limited number of edges, so the work is bounded and the same on every
 // machine.
 #pragma once
 
@@ -35,7 +35,7 @@ class ShortestCycle {
     EdgeKind edge = EdgeKind::ww;
   };
 
-  /// A shortest cycle through one of `starts`, beginning there; empty if there is none, or none was
+  /// Returns a shortest cycle that begins at one of `starts`. The result is empty if no cycle was
   /// found within the limit.
   std::vector<Step> find(const CycleQuery& query, std::span<const std::uint32_t> starts);
   /// Returns whether the last find() finished its search without being cut short.

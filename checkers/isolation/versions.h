@@ -1,5 +1,5 @@
-// What the analyses of the two workloads have in common: which transactions took effect, and how an
-// edge is proved.
+// Definitions shared by the analyses of lists and registers: which transactions took effect, and
+// the evidence for an edge.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ using Effective = std::vector<bool>;
 /// Formats a transaction for use in a sentence: "op 7 {append(x, 1) read(y) -> [2]}".
 std::string name_of(const TransactionHistory& history, std::uint32_t transaction);
 
-/// The list that `read` returned as "[1 2 3]"; the middle of a long one is left out.
+/// Formats the result of `read`, for example "[1 2 3]". The middle of a long list is omitted.
 std::string list_text(const TransactionHistory& history, const MicroOperation& read);
 
 /// Formats a micro-operation, for example "append(x, 3)" or "read(y) -> [1 2]".

@@ -46,7 +46,8 @@ class VisibilityCheck {
   bool stopped() const { return reads_.stopped(); }
   bool can_check_causal() const { return reads_.causal_is_affordable(); }
 
-  /// Returns whether it found a cycle.
+  /// Builds the graph of commit orders that `axiom` forces, and reports its cycles as the anomaly
+  /// `name`. Returns whether there was a cycle.
   bool check(Axiom axiom, bool sessions, std::string_view name) {
     EdgeList edges(reads_.node_count());
     for (std::uint32_t t = 0; t < history_.transactions.size(); ++t) {
@@ -55,12 +56,14 @@ class VisibilityCheck {
       if (before != no_transaction) edges.add(before, t, EdgeKind::process);
     }
     if (question_.versions_known) question_.add_versions(edges);
+
     infer(axiom, sessions, [&](const ForcedOrder& order) {
       edges.add(order.first, order.second, forced_kind);
       // Nothing can commit before the initial state, so such an order forms a cycle.
       if (order.second == reads_.initial()) edges.add(order.second, order.first, EdgeKind::wr);
     });
     if (reads_.stopped()) return false;
+
     DependencyGraph graph;
     edges.build(graph);
     return report_cycles(graph, axiom, sessions, name);
@@ -215,6 +218,7 @@ class VisibilityCheck {
         wanted.emplace_back(cycle[i].node, cycle[(i + 1) % cycle.size()].node, i);
     }
     std::sort(wanted.begin(), wanted.end());
+
     reads_.ask_no_more();
     infer(axiom, sessions, [&](const ForcedOrder& order) {
       const auto it = std::lower_bound(wanted.begin(), wanted.end(),
@@ -253,6 +257,7 @@ VisibilityOutcome check_visibility(const TransactionHistory& history, const Writ
   const auto result = [&] {
     return check.stopped() ? VisibilityOutcome::out_of_budget : VisibilityOutcome::decided;
   };
+
   if (!question.versions_known && finds(anomaly::read_committed_cycle, Axiom::committed, false))
     return result();
   if (finds(anomaly::read_atomic_cycle, Axiom::atomic, false)) return result();
@@ -261,6 +266,7 @@ VisibilityOutcome check_visibility(const TransactionHistory& history, const Writ
     finds(anomaly::causal_cycle, Axiom::causal, true);
     return result();
   }
+
   if (!question.versions_known &&
       finds(anomaly::read_committed_cycle_process, Axiom::committed, true))
     return result();

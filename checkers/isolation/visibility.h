@@ -31,20 +31,20 @@ namespace faultline::transactions {
 
 struct VisibilityQuestion {
   ConsistencyLevel level = ConsistencyLevel::causal;
-  bool versions_known = false;  // lists
-  /// adds the version order, among other edges; called only if versions_known
+  bool versions_known = false;  // True for lists, which reveal their version order.
+  /// Adds edges that include the version order. Called only if `versions_known` is true.
   std::function<void(EdgeList&)> add_versions{};
   std::function<Evidence(std::uint32_t, std::uint32_t, EdgeKind)> evidence{};
   std::function<bool()> out_of_budget{};  // An empty function means that there is no limit.
 };
 
-/// `too_many_sessions`: the causal check would cost too much, as it takes transactions times
-/// sessions steps.
+/// `too_many_sessions` means that the causal check, which takes O(transactions * sessions) steps,
+/// would be too slow.
 enum class VisibilityOutcome : std::uint8_t { decided, too_many_sessions, out_of_budget };
 
-/// Reports read-committed-cycle, read-atomic-cycle or causal-cycle, as far as the level requires,
-/// and adds their cycles to `cycles`. A name ends in -process if only session order closes the
-/// cycle. If the versions are known, read-committed-cycle is not checked.
+/// Reports the anomalies that the level forbids (read-committed-cycle, read-atomic-cycle,
+/// causal-cycle), and adds their cycles to `cycles`. An anomaly gets the suffix -process if its
+/// cycle depends on session order. If the versions are known, read-committed-cycle is not checked.
 VisibilityOutcome check_visibility(const TransactionHistory& history, const WriteIndex& writes,
                                    const RegisterReads& reads, const VisibilityQuestion& question,
                                    checkers::FindingList& found, std::vector<Cycle>& cycles);

@@ -32,14 +32,16 @@ void VisibilityReads::collect_reads(const WriteIndex& writes, const RegisterRead
   read_rows_.push_back(static_cast<std::uint32_t>(reads_.size()));
 }
 
-// Returns the write whose version `operation` of `t` read, or sets `nothing` if it read the initial
-// state. For a list, the version is the last element that another transaction appended.
+// Returns the write observed by `operation`, a read in transaction `t`. Sets `nothing` if it
+// observed the initial state. For a list, the observed write is the last append by another
+// transaction.
 const Write* VisibilityReads::write_seen(std::uint32_t t, const MicroOperation& operation,
                                          const WriteIndex& writes, bool& nothing) const {
   if (operation.function() == Function::read_register) {
     nothing = operation.value() == nil;
     return nothing ? nullptr : writes.find(operation.key(), operation.value());
   }
+
   if (operation.function() != Function::read_list) return nullptr;
   const auto list = history_.list_of(operation);
   for (auto element = list.rbegin(); element != list.rend(); ++element) {
@@ -110,8 +112,8 @@ bool VisibilityReads::overlaps(std::uint32_t before, std::uint32_t t) const {
          history_.transactions[before].completion_index > history_.transactions[t].invoke_index;
 }
 
-// Orders the transactions so that each follows its predecessors in its session and the writers that
-// it read from. The result is incomplete if there is no such order.
+// Sorts the transactions topologically by session order and write-read dependencies. The result is
+// incomplete if these form a cycle.
 std::vector<std::uint32_t> VisibilityReads::causal_order() const {
   const auto transactions = static_cast<std::uint32_t>(history_.transactions.size());
   EdgeList edges(transactions);
@@ -142,6 +144,8 @@ std::vector<std::uint32_t> VisibilityReads::causal_order() const {
   return order;
 }
 
+/// Computes each transaction's vector clock for the `width` sessions starting at `first_session`.
+/// `order` must come from causal_order().
 void VisibilityReads::advance_clocks(std::span<const std::uint32_t> order,
                                      std::uint32_t first_session, std::uint32_t width) {
   clocks_.assign(order.size() * width, 0);
@@ -156,6 +160,7 @@ void VisibilityReads::advance_clocks(std::span<const std::uint32_t> order,
         return;
       clock[session - first_session] = std::max(clock[session - first_session], position_[before]);
     };
+
     for (const OutsideRead& read : reads_of(t)) {
       if (read.writer != initial()) follow(read.writer);
     }

@@ -1,10 +1,9 @@
-// Infers for checkers/isolation/visibility.h which commits must precede other commits, according to
-// the axioms of the three levels.
+// Infers which commits must precede others, using the axioms of the three levels in
+// checkers/isolation/visibility.h.
 //
-// Each inference is a pass over the transactions that calls a visitor with every forced order. The
-// passes need no more memory than one block of vector clocks. To find the keys that W wrote and T
-// also read, a pass walks the smaller of the two sets, which keeps the total cost in O(n *
-// sqrt(n)).
+// Each inference is one pass over the transactions, which calls a visitor for every ForcedOrder. A
+// pass needs no more memory than one block of vector clocks. To intersect a writer's keys with a
+// reader's keys, it iterates over the smaller set, which keeps the total cost in O(n * sqrt(n)).
 #pragma once
 
 #include <algorithm>
@@ -59,19 +58,20 @@ class VisibilityReads {
   /// transactions overlap does not count as a session.
   std::uint32_t session_before(std::uint32_t t) const { return session_before_[t]; }
 
-  /// A writer that T read from earlier is visible to its later reads.
+  /// Read committed: once a transaction has read from a writer, that writer is visible to its later
+  /// reads.
   template <class Visit>
   void infer_committed(Visit visit);
-  /// A writer that T read from is visible to all its reads; with `sessions`, so is what precedes it
-  /// in its session.
+  /// Read atomic: if a transaction reads from a writer, that writer is visible to all its reads. If
+  /// `sessions` is true, earlier transactions of the same session are visible too.
   template <class Visit>
   void infer_atomic(bool sessions, Visit visit);
-  /// Whether infer_causal is affordable: it takes transactions times sessions steps.
+  /// Returns whether infer_causal(), which takes O(transactions * sessions) steps, is affordable.
   bool causal_is_affordable() const {
     return std::uint64_t{initial()} * sessions_ <= causal_steps_max;
   }
-  /// Everything that precedes T in sessions and wr is visible to its reads. Visits nothing if these
-  /// two have a cycle.
+  /// Causal: a transaction sees all its predecessors in session order and write-read order. Visits
+  /// nothing if these orders form a cycle.
   template <class Visit>
   void infer_causal(Visit visit);
 
@@ -79,6 +79,7 @@ class VisibilityReads {
   // The number of transactions that a pass processes between two checks of the budget.
   static constexpr std::uint32_t transactions_per_look = 1u << 14;
 
+  /// Returns false once the budget has run out. The budget is checked only periodically.
   bool go_on(std::uint32_t t) {
     if (asks_ && t % transactions_per_look == 0 && out_of_budget_ && out_of_budget_())
       stopped_ = true;
@@ -104,7 +105,7 @@ class VisibilityReads {
   struct Session {
     std::uint32_t number = 0;
     std::uint32_t last = no_transaction;  // The session's last ok transaction so far.
-    // The last transaction of the whole session that took effect.
+    // The session's last transaction that took effect.
     std::uint32_t final = no_transaction;
     std::uint32_t length = 0;
     bool overlaps = false;
@@ -153,13 +154,13 @@ class VisibilityReads {
   std::vector<KeyMark> marks_;  // One mark for each key.
   std::vector<Key> keys_read_;  // The distinct keys that the current transaction read.
   std::vector<SessionWrite> session_writes_;
-  /// For each transaction and each session of a block, the last position in the session that
-  /// precedes the transaction.
+  /// The vector clocks for the current block of sessions. The entry for a transaction and a session
+  /// is the position of its latest predecessor in that session.
   std::vector<std::uint32_t> clocks_;
 };
 
-// Calls visit(key) for each of `keys` that `writer` wrote. `keys` are the keys marked with the
-// current transaction.
+// Calls visit(key) for each of `keys` that `writer` wrote. It may also visit other keys of
+// `writer`, so `visit` must skip keys that are not marked with the current transaction.
 template <class Visit>
 void VisibilityReads::visit_shared_keys(std::uint32_t writer, std::span<const Key> keys,
                                         Visit visit) const {
@@ -176,7 +177,7 @@ void VisibilityReads::visit_shared_keys(std::uint32_t writer, std::span<const Ke
 template <class Visit>
 void VisibilityReads::infer_committed(Visit visit) {
   marks_.assign(history_.keys.size(), {});
-  /// per writer: the current reader, once it has read from that writer
+  /// For each writer, the latest transaction that has read from it.
   std::vector<std::uint32_t> first_from(node_count(), no_transaction);
   std::vector<bool> first;
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {

@@ -28,7 +28,7 @@ struct Write {
   std::uint32_t position = 0;
 
   std::uint32_t transaction() const { return transaction_and_final >> 1; }
-  /// Whether it is its transaction's last write of the key: the version that the transaction
+  /// Returns whether this is the transaction's last write to the key, and thus the version that it
   /// installs.
   bool is_final() const { return (transaction_and_final & 1u) != 0; }
 };
@@ -60,7 +60,7 @@ class WriteIndex {
   /// Returns false for a key that breaks the workload's rules, because a value was written twice or
   /// an operation belongs to the other workload. Such a key cannot be checked.
   bool usable(Key key) const { return rows_[key.value()].layout != Layout::unusable; }
-  /// What is wrong with the first such key; empty if all are usable.
+  /// Returns why the first unusable key was rejected, or an empty string if all keys are usable.
   const std::string& flaw() const { return flaw_; }
   std::uint64_t unusable_keys() const { return unusable_keys_; }
 

@@ -38,7 +38,7 @@ struct OperationText {
 /// Sets the text of an invalid result, from its witness.
 void explain(Result& result);
 
-/// Leaves only the latest operations of a witness that is too large to be read.
+/// Trims an overlong witness to its latest operations.
 void keep_latest(Result& result);
 
 template <Model M>
@@ -121,8 +121,7 @@ class Checker {
       if (result.stuck != no_event) result.stuck = index[result.stuck];
     }
 
-    // The step limit for finding out how operations contradict each other, when it is already known
-    // that they do.
+    // The step limit for explaining a violation that a fast path has already proved.
     static constexpr std::uint64_t steps_for_the_explanation = 20'000;
 
     const Checker& owner;
@@ -262,7 +261,7 @@ class Checker {
     SearchChecker checker(*this, items);
     Budget budget(options_, options_.witness_steps);
     SearchOutcome result = checker.check(few, budget);
-    /// the budget ran out before an explanation was found
+    /// If the budget ran out before an explanation was found, the history is still invalid.
     if (result.outcome != Outcome::invalid) result = {.outcome = Outcome::invalid};
 
     result_.linearization.clear();
@@ -292,6 +291,8 @@ class Checker {
     return result;
   }
 
+  /// Groups the items into independent components by the values that they touch. Gives up if a
+  /// state-changing operation touches all values.
   void separate(std::vector<ShrinkItem>& items) const {
     std::vector<std::pair<std::int64_t, std::uint32_t>> touched;
     std::vector<std::int64_t> values;
@@ -340,6 +341,8 @@ class Checker {
          .text = OperationText{options_}.of(model_, operation)});
   }
 
+  /// Returns the object's name for reports, or an empty string if the history has a single unnamed
+  /// object.
   std::string object_of(std::span<const Item> items) const {
     if constexpr (requires(const Op& operation) { operation.input.key; }) {
       if (items.empty()) return "";

@@ -61,14 +61,14 @@
 
 namespace faultline::linearizability {
 
-/// An operation as the search sees it: it must take effect after `invoke`, and before `completion`,
-/// or at any time or never if that is no_event.
+/// An operation as the search sees it. It must take effect between `invoke` and `completion`. If
+/// `completion` is no_event, it may take effect at any time after `invoke`, or never.
 struct Item {
   std::uint32_t index = 0;  // An index into the operations.
   std::uint32_t invoke = 0;
   std::uint32_t completion = no_event;
-  /// True if the operation never completed, and `completion` belongs to another operation that
-  /// shows that this one had happened.
+  /// True if the operation never completed, but another operation proves that it took effect.
+  /// `completion` is then taken from that other operation.
   bool bounded = false;
 
   bool optional() const { return completion == no_event; }
@@ -139,7 +139,7 @@ concept Foreseeing = requires(const M& model, const typename M::State& state,
 struct Decision {
   std::string_view algorithm;
   bool valid = true;
-  /// if invalid, the indices of items that are invalid by themselves
+  /// If `valid` is false, the indices of a subset of items that is invalid on its own.
   std::vector<std::uint32_t> suspects{};
 };
 
@@ -149,24 +149,25 @@ concept Decidable = requires(const M& model, std::span<const OperationOf<M>> ope
   { model.decide(operations, items) } -> std::same_as<std::optional<Decision>>;
 };
 
-/// A model that knows which operations depend only on each other. `touched` lists the values that
-/// an operation involves. The model promises that a valid history stays valid when the operations
-/// on some values, and everything linked to them, are removed. `touched` returns false if the
-/// operation involves every value. If such an operation only observes, it is linked to all values.
-/// If it changes something, the promise no longer holds.
+/// A model whose operations can be split into independent groups. `touched` lists the values that
+/// an operation involves. A valid history must stay valid after removing all operations on some
+/// values, along with the operations linked to them. `touched` returns false if the operation
+/// involves every value. Such an operation is linked to all values if it is read-only. Otherwise it
+/// prevents any splitting.
 template <class M>
 concept Separable =
     requires(const M& model, const OperationOf<M>& operation, std::vector<std::int64_t>& values) {
       { model.touched(operation, values) } -> std::same_as<bool>;
     };
 
-/// A model that knows after which operations the past does not matter.
-/// `settles` is true for a completed operation if two conditions hold. First, the part of the state
-/// that the operation involves (the whole state, if the model is not Separable) is the same after
-/// it, whatever the state was before. Second, the operation is possible at the very beginning, and
-/// after any completed operations that are always possible.
-/// `always_possible` is true if the operation can happen in every state, with its output if it has
-/// one.
+/// A model that can identify operations that make the earlier history irrelevant.
+///
+/// `always_possible` is true if the operation, with its output if known, is legal in every state.
+/// `settles` is true for a completed operation if both of these conditions hold:
+/// - The resulting state does not depend on the previous state. For a Separable model, only the
+///   part of the state that the operation involves counts.
+/// - The operation is legal in the initial state, and after any completed operations that are
+///   always possible.
 template <class M>
 concept Settling = requires(const M& model, const OperationOf<M>& operation) {
   { model.settles(operation) } -> std::same_as<bool>;

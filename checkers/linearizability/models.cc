@@ -111,6 +111,7 @@ bool MultiRegister::observes(const MultiRegisterInput& input, const MultiRegiste
                       [](const auto& access) { return access.write; });
 }
 
+/// Groups the operations with union-find. Keys that are accessed together belong to one group.
 std::vector<std::uint64_t> MultiRegister::groups(
     std::span<const MultiRegisterOperation> operations) const {
   std::unordered_map<Key, std::uint32_t> ids;
@@ -297,6 +298,7 @@ bool Set::observes(const SetInput& input, const SetOutput* output) const {
   return !changes || (output != nullptr && output->result == SetOutput::Reply::no);
 }
 
+/// Treats each element as a separate object, unless some operation reads its whole set.
 std::vector<std::uint64_t> Set::groups(std::span<const SetOperation> operations) const {
   std::unordered_map<Key, bool> read_whole;
   for (const SetOperation& operation : operations) {

@@ -111,8 +111,8 @@ struct MultiRegister {
   std::uint64_t hash(const State& state) const;
   Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
-  /// Returns the object of each operation. Keys that some operation accesses together form one
-  /// object.
+  /// Returns the object of each operation. Two keys belong to the same object if an operation
+  /// accesses both.
   std::vector<std::uint64_t> groups(std::span<const Operation<Input, Output>> operations) const;
   std::size_t bytes(const State& state) const;
   std::uint64_t hash_input(const Input& input) const;
@@ -208,7 +208,7 @@ struct SetOutput {
 struct Set {
   using Input = SetInput;
   using Output = SetOutput;
-  using State = std::vector<Value>;  // ascending
+  using State = std::vector<Value>;  // The elements, in ascending order.
 
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
@@ -380,7 +380,7 @@ using QueueOperation = Operation<QueueInput, QueueOutput>;  // Stacks use this t
 using LogOperation = Operation<LogInput, LogOutput>;
 using ZnodeOperation = Operation<ZnodeInput, ZnodeOutput>;
 
-// Whether `operations` are linearizable. The fastest algorithm that is exact for them is chosen.
+// Checks whether `operations` are linearizable, with the fastest exact algorithm that applies.
 Result check(const Register& model, std::span<const RegisterOperation> operations,
              const Options& options = {});
 Result check(const MultiRegister& model, std::span<const MultiRegisterOperation> operations,

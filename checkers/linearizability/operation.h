@@ -1,5 +1,5 @@
-// The input of the linearizability checker: operations on an object, each with the two events
-// between which it took effect.
+// The input of the linearizability checker: operations on an object. Each operation took effect
+// between two events, its invocation and its completion.
 //
 // Histories come in many notations. A history reader builds a vector of these operations (in any
 // order, since the checker sorts them) for the matching model in checkers/linearizability/models.h.

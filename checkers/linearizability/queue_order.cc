@@ -1,12 +1,13 @@
-// Decides in O(n log n) queues and stacks whose values are put once and whose takes are all known.
-// A value is *certainly present* from the completion of its put to the invocation of its take.
+// Checks queue and stack histories in O(n log n), provided that each value is put only once and the
+// results of all takes are known. A value is *certainly present* from the completion of its put to
+// the invocation of its take. The rules are:
 //
-// Both: a take returns a value that was put, no value is taken twice, and a take does not end
-// before the put began. During a take that found nothing, there was a moment at which no value was
-// certainly present.
-// Queue: if the put of a ended before that of b began, the take of b did not end before that of a
-// began (Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs", 2013).
-// Stack: stack_order.cc, which needs more.
+// - For both: a take returns a value that was put, no value is taken twice, and a take does not end
+//   before its put begins. A take that finds nothing must include a moment when no value is
+//   certainly present.
+// - For a queue: if put(a) ends before put(b) begins, take(b) does not end before take(a) begins
+//   (Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs", 2013).
+// - A stack needs further checks, which are in stack_order.cc.
 #include "checkers/linearizability/queue_order.h"
 
 #include <algorithm>
@@ -47,6 +48,7 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
     }
 
     const std::uint32_t row = row_of(operation.output.value);
+    // The take counts as invalid until it has passed the checks below.
     decision.valid = false;
     decision.suspects = {i};
     if (row == checkers::no_row) break;  // The value was never put.
@@ -69,8 +71,8 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
 
 namespace {
 
-// Reports a take that found nothing, and a chain of values that were certainly present and together
-// cover the take's whole duration.
+// Reports a take that wrongly found nothing. The evidence is a chain of values: at every moment of
+// the take, one of them was certainly present.
 void suspect_cover(const QueueValues& found, std::span<const std::uint32_t> sure,
                    std::uint32_t empty, const Item& item, Decision& decision) {
   decision.valid = false;
@@ -102,7 +104,7 @@ void check_empties(const QueueValues& found, std::span<const Item> items, Decisi
     return found.values[a].put_end < found.values[b].put_end;
   });
 
-  // intervals covered without a gap, ascending
+  // The merged intervals in which some value was certainly present, in ascending order.
   std::vector<std::pair<std::uint32_t, std::uint32_t>> covered;
   for (const std::uint32_t row : sure) {
     const QueueValue& value = found.values[row];
@@ -124,6 +126,7 @@ void check_empties(const QueueValues& found, std::span<const Item> items, Decisi
 
 namespace {
 
+/// Makes the decision invalid if two values violate first-in, first-out order.
 void check_order(const QueueValues& found, Decision& decision) {
   const std::vector<QueueValue>& values = found.values;
   std::vector<std::uint32_t> by_end(values.size());

@@ -70,6 +70,7 @@ checkers::Verdict to_verdict(const Result& result, bool tolerated) {
   verdict.vacuity.indefinite = result.indefinite;
   verdict.vacuity.ok = result.operations - result.indefinite;
   if (result.outcome != checkers::Verdict::Outcome::invalid) return verdict;
+
   if (tolerated) verdict.outcome = checkers::Verdict::Outcome::valid;
   checkers::Finding finding{.anomaly = std::string(checkers::anomaly::not_linearizable),
                             .failure = !tolerated,
@@ -87,6 +88,7 @@ std::string witness_text(const Result& result, std::size_t lines_max) {
   const std::size_t left_out = result.witness.size() - std::min(result.witness.size(), lines_max);
   const std::size_t hidden = left_out + result.witness_left_out;
   if (hidden > 0) text += fmt::format("  ({} earlier operations are not shown)\n", hidden);
+
   for (std::size_t i = left_out; i < result.witness.size(); ++i) {
     const WitnessOperation& operation = result.witness[i];
     const std::string end =

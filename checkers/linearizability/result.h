@@ -26,7 +26,7 @@ struct Options {
   std::uint64_t steps = std::numeric_limits<std::uint64_t>::max();
   /// The search calls this function every few thousand steps, and stops if it returns false.
   std::function<bool()> keep_going{};
-  /// step limit for shrinking the witness; 0 disables shrinking
+  /// The step limit for shrinking the witness. The value 0 disables shrinking.
   std::uint64_t witness_steps = 200'000;
   checkers::Names names{};  // The names of keys and values, for the texts in the result.
   /// If this is false, only the search runs, so that it can be compared with the fast paths.
@@ -65,12 +65,13 @@ struct Result {
   /// The first operation, in order of completion, that the best attempt could not fit into the
   /// order.
   std::optional<std::uint32_t> stuck;
-  /// A small set of operations that is invalid by itself, in order of invocation. Leaving out any
-  /// one (an indefinite operation, a read, or a change together with what depends on it) makes the
-  /// set valid, unless shrinking reached its cost limit. In that case `minimal` is false.
+  /// A small set of operations that is invalid by itself, in order of invocation. If `minimal` is
+  /// true, removing any one part makes the set valid. A part is an indefinite operation, a read, or
+  /// a change together with its dependent operations. `minimal` is false if shrinking reached its
+  /// cost limit.
   std::vector<WitnessOperation> witness;
   bool minimal = false;
-  /// how many of the earliest operations were cut from a very large witness
+  /// The number of earliest operations that were omitted from a very large witness.
   std::size_t witness_left_out = 0;
   std::string text;  // One or two sentences that say which operation cannot be ordered, and why.
 

@@ -58,6 +58,7 @@ class UsedLists {
   bool contains(std::uint32_t b, std::uint32_t a) {
     if (a == b) return true;
     if (nodes_[a].length > nodes_[b].length) return false;
+
     ++mark_;
     missing_.clear();
     while (a != b) {
@@ -210,6 +211,7 @@ class Search {
     return operation.observes ? observing : changing;
   }
 
+  // Builds the three circular, doubly linked lists of unordered operations.
   void link() {
     next_.assign(count_ + list_count, 0);
     previous_.assign(count_ + list_count, 0);
@@ -220,6 +222,7 @@ class Search {
       previous_[i] = tail;
       tail = i;
     }
+
     for (const List list : {changing, observing, indefinite}) {
       next_[last[list]] = head(list);
       previous_[head(list)] = last[list];
@@ -244,6 +247,7 @@ class Search {
     std::uint32_t kinds = 0;
     for (const SearchOperation& operation : operations_)
       kinds = std::max(kinds, operation.kind + 1);
+
     std::vector<std::uint32_t> last(kinds, no_row);
     const auto follow = [&](std::uint32_t i) {
       twin_[i] = std::exchange(last[operations_[i].kind], i);
@@ -274,6 +278,8 @@ class Search {
 
   std::uint64_t bit(std::uint32_t i) const { return std::uint64_t{1} << (slot_[i] % 64); }
 
+  // Appends operation `i` to the order, and records this on the trail so that undo_to() can revert
+  // it.
   void place(std::uint32_t i) {
     placed_[i] = true;
     next_[previous_[i]] = next_[i];
@@ -299,7 +305,8 @@ class Search {
     shared_ = std::min(shared_, trail_.size());
   }
 
-  // Returns the event before which an operation must be invoked to be ordered at `level`.
+  // Returns the completion event of `level`. Only operations invoked before that event can be
+  // ordered at this level.
   std::uint32_t horizon(std::uint32_t level) const {
     return operations_[completions_[level]].completion;
   }
@@ -313,6 +320,7 @@ class Search {
         if (stepper_.step(frame.state, operations_[i].kind) == frame.state) place(i);
         i = following;
       }
+
       const std::uint32_t due = completions_[frame.level];
       if (!placed_[due]) break;
       slots_[slot_[due] / 64] &= ~bit(due);
@@ -448,9 +456,9 @@ class Search {
     return order;
   }
 
-  // Remembers the trail's order when the search abandons it, if it is the longest so far. No order
-  // with this prefix can pass the completion `reach`. Only the changes since the last copy are
-  // copied.
+  // Saves the current order if it is the longest so far. Called when the search abandons that order
+  // because no continuation can pass the completion `reach`. Only the changes since the last save
+  // are copied.
   void keep_longest(std::uint32_t reach) {
     if (has_best_ && reach <= best_reach_) return;
     has_best_ = true;
@@ -471,6 +479,7 @@ class Search {
       ++steps_;
       if (!stepper_.out_of_reach(frame.state, operations_[i].kind) || can_be_reset_for(i, frame))
         continue;
+
       const auto at = std::lower_bound(
           completions_.begin(), completions_.end(), i, [&](std::uint32_t a, std::uint32_t b) {
             return operations_[a].completion < operations_[b].completion;
@@ -481,6 +490,8 @@ class Search {
     return false;
   }
 
+  // Returns whether an unordered operation could reset the state in time to make the result of
+  // `observer` possible again.
   bool can_be_reset_for(std::uint32_t observer, const Frame& frame) {
     for (const List list : {changing, indefinite}) {
       const std::uint32_t end = operations_[observer].completion;

@@ -1,12 +1,11 @@
 // Searches for a valid order of operations. The algorithm follows Wing and Gong (1993) and Lowe
 // ("Testing for linearizability", 2017).
 //
-// The search goes through the completions in order. It can pass a completion only if that operation
-// has been placed in the order. If it has not, it is placed now, alone or after other operations in
-// progress: *just in time*. No operation is placed before some completion requires it, except
-// operations that change nothing, which are placed as soon as they fit. A configuration is
-// (completions passed, operations placed whose completion is still to come, state). A configuration
-// is never explored twice.
+// The search goes through the completions in order. It can pass a completion only after placing
+// that operation in the order, either alone or after other operations in progress. Operations are
+// placed *just in time*, when a completion requires it. Only operations that change nothing are
+// placed as soon as they fit. A *configuration* consists of the number of completions passed, the
+// placed operations that have not completed yet, and the state. No configuration is explored twice.
 //
 // Indefinite operations never complete, so nothing forces them into the order. Three rules keep
 // each of them from doubling the work:
@@ -42,8 +41,8 @@ class Stepper {
   /// Returns the state after a step of this kind, or no_state if the step is impossible in `state`.
   virtual std::uint32_t step(std::uint32_t state, std::uint32_t kind) = 0;
   virtual std::size_t bytes() const = 0;
-  /// Returns whether this observing kind fits no state that is reachable from `state` without a
-  /// reset. `foresees()` says whether it is worth calling.
+  /// Returns true if the observing step `kind` is impossible in `state`, and stays impossible until
+  /// a reset. Calling it is useful only if foresees() is true.
   virtual bool out_of_reach(std::uint32_t state, std::uint32_t kind) = 0;
   virtual bool foresees() const = 0;
 };
@@ -71,7 +70,7 @@ class Budget {
   explicit Budget(const Options& options) : Budget(options, options.steps) {}
   Budget(const Options& options, std::uint64_t steps) : options_(options), steps_(steps) {}
 
-  /// Another search begins, and may take `share` steps of what is left.
+  /// Starts another search, which may use up to `share` of the remaining steps.
   void begin(std::uint64_t share);
   /// Counts `steps` more steps. Returns false if the search has to end, and `reason` then says why.
   bool spend(std::uint64_t steps, std::size_t bytes_in_use);
@@ -105,7 +104,7 @@ struct SearchOutcome {
   std::uint64_t configurations = 0;
 };
 
-/// Requires: `operations` are sorted by invocation; an observing one is not optional.
+/// Requires: `operations` are sorted by invocation, and no observing operation is optional.
 SearchOutcome search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget);
 
 }  // namespace faultline::linearizability

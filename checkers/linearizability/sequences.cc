@@ -1,9 +1,9 @@
 // The models whose state is a sequence: queue, stack, append-only log.
 //
-// Their refine() matters more than their apply(). An indefinite put or append whose value was never
-// seen cannot explain anything. If its value was seen, it must have happened before that. Without
-// refine(), each indefinite put doubles the sequences that a search visits. With refine(), hardly
-// any indefinite operations are left.
+// These models depend on refine() for speed. An indefinite put or append can be dropped if its
+// value was never seen. If its value was seen, the put must have happened before that observation.
+// Without refine(), each indefinite put doubles the sequences that a search visits. With refine(),
+// hardly any indefinite operations are left.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,8 +23,9 @@ struct Seen {
   std::uint32_t first = no_event;
 };
 
-// Drops each indefinite put whose value was never seen. Bounds an indefinite put if it is the only
-// possible source of a value that was seen.
+// Drops each indefinite put whose value was never seen, if `drop_unseen` is set. If an indefinite
+// put is the only possible source of a seen value, it gets the completion of the first operation
+// that saw the value.
 template <class IsPut>
 void resolve_puts(std::vector<Item>& items, const std::unordered_map<Value, Seen>& values,
                   bool drop_unseen, IsPut put_value) {
@@ -54,6 +55,7 @@ void refine_queue(std::span<const QueueOperation> operations, std::vector<Item>&
       seen.first = std::min(seen.first, item.completion);
     }
   }
+
   resolve_puts(items, values, true, [&](const Item& item) -> std::optional<Value> {
     const QueueInput& input = operations[item.index].input;
     return input.kind == QueueInput::Kind::put ? std::optional(input.value) : std::nullopt;
@@ -86,6 +88,7 @@ std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state,
     next.push_back(input.value);
     return next;
   }
+
   Value taken = nil;
   if (!state.empty()) taken = last_in_first_out ? state.back() : state.front();
   if (output != nullptr && output->value != taken) return std::nullopt;
@@ -93,8 +96,8 @@ std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state,
   return next;
 }
 
-// A value can be removed together with its put and its takes. The remaining values still behave
-// like a queue or a stack.
+// A value can be removed from a history together with its put and its takes. The remaining values
+// still behave like a queue or a stack.
 bool touched_by(const QueueOperation& operation, std::vector<std::int64_t>& values) {
   const bool put = operation.input.kind == QueueInput::Kind::put;
   if (put) values.push_back(operation.input.value);
@@ -183,6 +186,7 @@ std::optional<Log::State> Log::apply(const State& state, const LogInput& input,
     next.push_back(input.value);
     return next;
   }
+
   if (output == nullptr) return state;
   const auto from = static_cast<std::size_t>(
       std::clamp<std::int64_t>(input.from, 0, static_cast<std::int64_t>(state.size())));

@@ -1,5 +1,5 @@
-// Decides, without a search, sets that only grow and are read whole. It uses the same sweep as for
-// logs, with sets instead of offsets.
+// Checks a grow-only set without a search, if every read returns the whole set. It uses the same
+// sweep as for logs, with sets instead of offsets.
 //
 // The results of the reads must form a chain, in which each set is contained in the next. An
 // element was added before the first read that has it and after the last read that lacks it. This
@@ -63,6 +63,7 @@ class GrowingSet {
         reads_.push_back(i);
         continue;
       }
+
       const bool plain = operation.input.kind == SetInput::Kind::add &&
                          (!operation.ok() || operation.output.result != SetOutput::Reply::no);
       if (!plain || row_of(operation.input.element) != checkers::no_row) return false;
@@ -71,6 +72,7 @@ class GrowingSet {
                     static_cast<std::uint32_t>(elements_.size() - 1),
                     [&](std::uint32_t row) { return mixed(elements_[row].value); });
     }
+
     std::sort(reads_.begin(), reads_.end(), [&](std::uint32_t a, std::uint32_t b) {
       return std::tuple(elements_of(a).size(), a) < std::tuple(elements_of(b).size(), b);
     });
@@ -116,6 +118,8 @@ class GrowingSet {
     return true;
   }
 
+  // Returns false if the order of the ranks contradicts real time, because an operation ended
+  // before one of its predecessors began.
   bool sweep() {
     for (const Element& element : elements_) {
       const Item& add = items_[element.add];
@@ -124,6 +128,7 @@ class GrowingSet {
     }
     std::sort(positions_.begin(), positions_.end(),
               [](const Rank& a, const Rank& b) { return a.key() < b.key(); });
+
     const Rank* latest = nullptr;
     for (const Rank& position : positions_) {
       if (latest == nullptr || position.invoke > latest->invoke) latest = &position;

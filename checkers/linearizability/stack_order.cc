@@ -3,19 +3,21 @@
 // decrease-and-conquer linearizability monitoring" (arXiv:2410.04581). Abdulla et al. ("Efficient
 // linearizability monitoring", PLDI 2025) reach O(n^2) for stacks and O(n log n) for queues.
 //
-// In a valid stack order, the lifetimes of two values are nested or disjoint. A value whose push
-// and pop overlap can be pushed and popped at the same moment, so it never matters. At a moment
-// when none of the other values is certainly on the stack, the stack can be treated as empty, and
-// the parts before and after are checked separately. A *run* is an interval in which some value is
-// certainly on the stack at every moment. One value must be at the bottom for the whole run: its
-// push can come before the first push that ends, and its pop after the last pop that begins. Any
-// value with this property may be chosen, since it then allows whatever the other values do.
-// Removing that value splits the run into smaller runs, and so on. A run without such a value has
-// no valid order.
+// In a valid stack order, the lifetimes of two values are nested or disjoint. A value is *certainly
+// on the stack* from the end of its push to the start of its pop. If the push and the pop overlap,
+// both can take effect at the same moment, so the value is ignored. When no value is certainly on
+// the stack, the stack can be treated as empty, which splits the history into independent parts.
 //
-// Two trees find the bottom of a run. The first yields the values whose push began before the run,
-// each once, as runs get shorter. Among these values, the second finds the one whose pop ends last.
-// A third tree counts the values that are certainly on the stack at each moment, to find the gaps.
+// A *run* is an interval in which some value is certainly on the stack at every moment. One value
+// must be at the bottom for the whole run: its push must begin before the run, and its pop must end
+// after the run. Any such value may be chosen, since it does not constrain the others. Removing
+// that value splits the run into smaller runs, and so on. A run without such a value has no valid
+// order.
+//
+// Two trees find the bottom of a run. The first yields the values whose push began before the run.
+// Runs only shrink, so it needs to yield each value only once. Among these values, the second tree
+// finds the one whose pop ends last. A third tree finds the gaps between runs, by counting the
+// values that are certainly on the stack at each moment.
 #include <algorithm>
 #include <bit>
 #include <limits>
@@ -53,12 +55,14 @@ class LargestTree {
         best = node;
       }
     };
+
     std::size_t low = begin + leaves_;
     std::size_t high = end + leaves_;
     for (; low < high; low /= 2, high /= 2) {
       if (low % 2 == 1) consider(low++);
       if (high % 2 == 1) consider(--high);
     }
+
     if (best == 0) return nothing;
     while (best < leaves_) best = keys_[2 * best] == key ? 2 * best : 2 * best + 1;
     return static_cast<std::uint32_t>(best - leaves_);
@@ -99,6 +103,7 @@ class CoverTree {
       added_[node] += amount;
       return;
     }
+
     const std::size_t middle = (low + high) / 2;
     add(2 * node, low, middle, begin, end, amount);
     add(2 * node + 1, middle, high, begin, end, amount);
@@ -106,11 +111,14 @@ class CoverTree {
     most_[node] = std::max(most_[2 * node], most_[2 * node + 1]) + added_[node];
   }
 
+  // Searches the subtree `node`, which spans [low, high). `above` is the sum of the amounts added
+  // at its ancestors.
   std::size_t first(std::size_t node, std::size_t low, std::size_t high, std::size_t begin,
                     std::size_t end, bool covered, std::int32_t above) const {
     if (end <= low || high <= begin) return end;
     if (covered ? most_[node] + above == 0 : least_[node] + above > 0) return end;
     if (high - low == 1) return (least_[node] + above > 0) == covered ? low : end;
+
     const std::size_t middle = (low + high) / 2;
     const std::size_t left =
         first(2 * node, low, middle, begin, end, covered, above + added_[node]);
@@ -182,7 +190,7 @@ class StackOrder {
 
       const std::int64_t run_end = end < moments_.size() ? moments_[end] : moments_.back();
       const std::uint32_t bottom = bottoms.find(first, last, run_end);
-      if (bottom == nothing) return left_in(first, last);
+      if (bottom == nothing) return remaining_rows(first, last);
 
       bottoms.set(bottom, -1);
       taken_[bottom] = true;
@@ -215,7 +223,7 @@ class StackOrder {
     return static_cast<std::uint32_t>(row - values_.begin());
   }
 
-  std::vector<std::uint32_t> left_in(std::uint32_t first, std::uint32_t last) const {
+  std::vector<std::uint32_t> remaining_rows(std::uint32_t first, std::uint32_t last) const {
     std::vector<std::uint32_t> rows;
     for (std::uint32_t row = first; row < last; ++row) {
       if (!taken_[row]) rows.push_back(row);
@@ -239,6 +247,7 @@ std::optional<Decision> Stack::decide(std::span<const QueueOperation> operations
   if (!found) return std::nullopt;
   if (decision.valid) check_empties(*found, items, decision);
   if (!decision.valid) return decision;
+
   StackOrder order(found->values);
   for (const std::uint32_t row : order.contradiction()) {
     const QueueValue& value = order.values()[row];

@@ -29,9 +29,9 @@ inline std::uint64_t mixed_all(std::span<const Value> values) {
 
 /// Formats a value, for example as "3" or "nil".
 Sentence value_text(Value value);
-/// "[1 2 3]"; the middle of a long list is left out.
+/// Formats values as "[1 2 3]", omitting the middle of a long list.
 Sentence values_text(std::span<const Value> values);
-/// `text` in quotes; the middle of a long one is left out.
+/// Returns `text` in quotes, omitting the middle if it is long.
 std::string shortened(std::string_view text);
 
 }  // namespace faultline::linearizability

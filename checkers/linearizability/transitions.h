@@ -45,7 +45,8 @@ class Transitions final : public Stepper {
     return false;
   }
 
-  /// What is known of the operation's result; a null pointer if nothing is, or if it tells nothing.
+  /// Returns the operation's output, or nullptr if the output is unknown or reveals nothing about
+  /// the state.
   const typename M::Output* told(const Op& operation) const {
     if (!operation.ok()) return nullptr;
     if constexpr (KnowsBlind<M>) {
@@ -60,10 +61,12 @@ class Transitions final : public Stepper {
       return steps_[row].state == state && steps_[row].kind == kind;
     });
     if (known != checkers::no_row) return steps_[known].to;
+
     const Op& operation = operations_[kinds_[kind].example];
     std::optional<typename M::State> next =
         model_.apply(states_[state], operation.input, told(operation));
     const std::uint32_t to = next ? state_id(std::move(*next)) : no_state;
+
     const auto row = static_cast<std::uint32_t>(steps_.size());
     steps_.push_back({state, kind, to});
     step_index_.insert(hash, row, [&](std::uint32_t other) {
@@ -144,6 +147,7 @@ class Transitions final : public Stepper {
     return static_cast<std::uint32_t>(kinds_.size() - 1);
   }
 
+  /// Returns the index of the row that satisfies `same`. Appends `wanted` if there is no such row.
   template <class Same>
   static std::uint32_t named(std::vector<Named>& rows, FlatIndex& index, const Named& wanted,
                              Same same) {
@@ -157,7 +161,7 @@ class Transitions final : public Stepper {
 
   const M& model_;
   const std::span<const Op> operations_;
-  /// a deque, so that states do not move when a step adds new ones
+  /// This is a deque so that existing states do not move when a step adds a state.
   std::deque<typename M::State> states_;
   std::vector<std::uint64_t> state_hashes_;
   FlatIndex state_index_;

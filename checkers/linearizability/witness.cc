@@ -30,18 +30,20 @@ class Shrinker {
     localise();
     settle();
     sweep_all();
-    const bool tied = !apart_;
+
+    const bool tied = !separable_;
     if (tied) unlink();
-    if (settle() || (tied && apart_)) sweep_all();
-    best_.minimal = affordable_;
+    if (settle() || (tied && separable_)) sweep_all();
+    best_.minimal = within_budget_;
     return std::move(best_);
   }
 
  private:
+  // Removes units in chunks, halving the chunk size until it reaches a single unit.
   void sweep_all() {
     for (std::size_t chunk = std::max<std::size_t>(units().size() / 2, 1);; chunk /= 2) {
       bool removed = true;
-      while (removed && affordable_) removed = sweep(chunk);
+      while (removed && within_budget_) removed = sweep(chunk);
       if (chunk <= 1) break;
     }
   }
@@ -53,7 +55,7 @@ class Shrinker {
     for (const ShrinkItem& item : best_.items) {
       if (!item.links) kept.push_back(item);
     }
-    apart_ = kept.size() == best_.items.size() || try_instead(std::move(kept));
+    separable_ = kept.size() == best_.items.size() || try_instead(std::move(kept));
   }
 
   // In each component, tries to remove everything before the latest operation that makes the past
@@ -61,7 +63,7 @@ class Shrinker {
   bool settle() {
     std::set<std::uint32_t> settled;
     bool any = false;
-    for (std::size_t at = best_.items.size(); at-- > 0 && affordable_;) {
+    for (std::size_t at = best_.items.size(); at-- > 0 && within_budget_;) {
       if (at >= best_.items.size() || !best_.items[at].settles ||
           settled.contains(best_.items[at].component))
         continue;
@@ -92,7 +94,7 @@ class Shrinker {
     std::map<std::uint32_t, std::size_t> of_component;
     for (std::uint32_t i = 0; i < best_.items.size(); ++i) {
       const ShrinkItem& item = best_.items[i];
-      if ((item.component == no_component || !apart_) && !item.observes) continue;
+      if ((item.component == no_component || !separable_) && !item.observes) continue;
       std::size_t unit = units.size();
       // An observing operation may be removed on its own, whatever component it is in.
       if (!item.observes) unit = of_component.emplace(item.component, unit).first->second;
@@ -132,7 +134,7 @@ class Shrinker {
   // before units are removed one by one.
   void localise() {
     const std::vector<Unit> all = units();
-    for (std::size_t kept = 2; kept < all.size() && affordable_; kept *= 4) {
+    for (std::size_t kept = 2; kept < all.size() && within_budget_; kept *= 4) {
       if (try_instead(without(std::span(all).subspan(kept)))) return;
     }
   }
@@ -142,7 +144,7 @@ class Shrinker {
     bool removed = false;
     std::vector<Unit> all = units();
     std::size_t end = all.size();
-    while (end > 0 && affordable_) {
+    while (end > 0 && within_budget_) {
       const std::size_t begin = end - std::min(end, chunk);
       const std::size_t before = best_.items.size();
       if (try_instead(without(std::span(all).subspan(begin, end - begin)))) {
@@ -156,9 +158,10 @@ class Shrinker {
     return removed;
   }
 
+  // Adopts `items` as the new witness if they are still invalid. Returns whether they were adopted.
   bool try_instead(std::vector<ShrinkItem> items) {
     SearchOutcome result = checker_.check(items, budget_);
-    affordable_ = budget_.reason().empty();
+    within_budget_ = budget_.reason().empty();
     if (result.outcome != Outcome::invalid) return false;
     best_.items = std::move(items);
     best_.result = std::move(result);
@@ -168,8 +171,8 @@ class Shrinker {
   OrderChecker& checker_;
   Budget& budget_;
   Shrunk best_;
-  bool affordable_ = true;
-  bool apart_ = true;  // Whether components can be removed separately.
+  bool within_budget_ = true;
+  bool separable_ = true;  // Whether components can be removed separately.
 };
 
 }  // namespace
@@ -205,6 +208,7 @@ void assign_components(std::span<ShrinkItem> items,
     while (parent[i] != i) i = parent[i] = parent[parent[i]];
     return i;
   };
+
   std::sort(touched.begin(), touched.end());
   for (std::size_t i = 1; i < touched.size(); ++i) {
     if (touched[i].first == touched[i - 1].first)

@@ -1,13 +1,17 @@
 // Shrinks an invalid history to a small sub-history that is still invalid, and that proves the
 // whole history invalid.
 //
-// Not every part of an invalid history proves something: without the write, any read of its value
-// is "invalid". So only four things are removed: (1) everything after the operation that cannot be
-// placed; (2) operations that change nothing; (3) all operations of a *component*, if the model can
-// tell what depends on what (for a register, all operations on one value); (4) everything before an
-// operation that *settles* the state of its component, so that the past does not matter (a put for
-// a text, a create for a tree). After each removal the search checks the rest again. It has a
-// separate budget, because the witness only helps to explain the verdict.
+// Removing arbitrary operations is unsound: without a write, every read of its value looks invalid.
+// So only these operations are removed:
+// - Everything after the operation that cannot be ordered.
+// - Operations that change nothing.
+// - A whole *component*, which is a set of interdependent operations as defined by the model. For a
+//   register, these are all operations on one value.
+// - Everything before an operation that *settles* its component, which means that it makes the
+//   earlier state irrelevant. Examples are a put for a text and a create for a tree.
+//
+// After each removal the search checks the rest again. It has a separate budget, because the
+// witness only helps to explain the verdict.
 #pragma once
 
 #include <cstdint>
@@ -32,10 +36,10 @@ struct ShrinkItem {
   bool always_possible = false;  // See the concept Settling.
 };
 
-/// Returns `items` without the operations before `items[at]`, which settles the state of its
-/// component. These are the operations that ended before it began, and those that observed the
-/// component before it ended. Returns nothing if another operation may have changed the component
-/// at the same time.
+/// Returns `items` without the operations that the settling operation `items[at]` makes irrelevant.
+/// Within its component, this removes operations that ended before `items[at]` began, and observers
+/// that began before it ended. Returns nothing if another operation may have changed the component
+/// concurrently.
 ///
 /// If `items` can be ordered, so can the result. Requires: `items[at]` settles.
 std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> items,
@@ -53,7 +57,7 @@ class OrderChecker {
 struct Shrunk {
   std::vector<ShrinkItem> items;  // The items, sorted by invocation.
   SearchOutcome result;           // The search result for `items`, which is always invalid.
-  /// whether it was proven, within the budget, that nothing more can be removed
+  /// Whether shrinking finished within the budget, which proves that nothing more can be removed.
   bool minimal = false;
 };
 

@@ -159,6 +159,7 @@ Sentence Znodes::describe(const ZnodeInput& input, const ZnodeOutput* output) co
     text += say(" = {}", value_text(input.data));
   if (input.version != ZnodeInput::any_version)
     text += fmt::format(" at version {}", input.version);
+
   if (output == nullptr) return text + " -> ?";
   if (output->error != Error::none) return text + fmt::format(" -> {}", error_text(output->error));
   if (input.kind == ZnodeInput::Kind::get) text += say(" -> {}", value_text(output->data));
@@ -169,6 +170,8 @@ Sentence Znodes::describe(const ZnodeInput& input, const ZnodeOutput* output) co
   return text;
 }
 
+/// Adds the hash of the path's top-level node to `values`, so that each top-level subtree forms one
+/// component. Returns false if the operation involves all children of the root.
 bool Znodes::touched(const ZnodeOperation& operation, std::vector<std::int64_t>& values) const {
   const ZnodeInput& input = operation.input;
   const bool root = input.path == "/";
@@ -179,6 +182,7 @@ bool Znodes::touched(const ZnodeOperation& operation, std::vector<std::int64_t>&
   if (root && uses_children) return false;
   if (input.kind == ZnodeInput::Kind::create && input.sequential && parent_of(input.path) == "/")
     return false;
+
   const std::string_view top =
       std::string_view(input.path).substr(0, root ? 1 : input.path.find('/', 1));
   // Two names with the same hash are treated as one name, which only makes the witness shrink less.

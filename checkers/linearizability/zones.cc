@@ -21,7 +21,7 @@ struct Cluster {
   Value value = nil;
   std::int64_t first_completion = std::numeric_limits<std::int64_t>::max();
   std::int64_t last_invoke = -1;
-  std::uint32_t write = no_event;  // items
+  std::uint32_t write = no_event;  // This field and the next two are indices into the items.
   std::uint32_t first = no_event;
   std::uint32_t last = no_event;
 
@@ -110,6 +110,7 @@ class Zones {
     return true;
   }
 
+  // Returns true if no two forward zones overlap and no backward zone is inside a forward zone.
   bool zones_fit() {
     std::vector<const Cluster*> forward;
     for (const Cluster& cluster : clusters_) {

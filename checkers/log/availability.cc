@@ -6,8 +6,8 @@
 // progress then. An acknowledgement stops the clock. Nothing is required of a partition without
 // sends, and a send with no known end says nothing about how long it would have taken.
 //
-// Sends with acks=1 are timed separately, because a leader without followers acknowledges them
-// while it accepts no other write. Sends with acks=0 wait for nothing.
+// Sends with acks=1 are timed separately, because a leader without followers still acknowledges
+// them while it refuses acks=all. Sends with acks=0 are ignored, because they get no response.
 #include <vector>
 
 #include "checkers/log/log_rules.h"

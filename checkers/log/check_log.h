@@ -5,16 +5,17 @@
 // One function checks all log histories: those from simulated runs, from `faultline check`, and
 // from tests on real processes. It is a pure function of the history, and nearly linear in
 // practice. It builds on these definitions, per partition:
-//   committed   an operation that is ok, or indefinite with a value that an ok poll returned
-//   log         offset -> values, from the polls of any outcome and the sends of committed
-//               operations
-//   index       the rank of an offset among those the log knows: holes (control records, lost
-//               attempts) do not count
-//   delta       the difference of two indices; a record without an offset takes the first index of
-//               its value
-// Each anomaly is defined in docs/checkers/history-format.md; tests/unit/checkers/invariants and
-// tests/unit/checkers/log hold implementations that follow those definitions word by word, and are
-// compared with this one on random histories.
+// - An operation is *committed* if it is ok, or if it is indefinite and an ok poll returned one of
+//   its values.
+// - The *log* maps offsets to values. It is built from all polls and from committed sends.
+// - The *index* of an offset is its rank among the log's known offsets. Holes (control records,
+//   lost attempts) do not count.
+// - A *delta* is the difference between two indices. A record without an offset uses the first
+//   index of its value.
+//
+// Each anomaly is defined in docs/checkers/history-format.md. Literal implementations of those
+// definitions are in tests/unit/checkers/invariants and tests/unit/checkers/log. The tests compare
+// them with this checker on random histories.
 #pragma once
 
 #include <cstdint>
@@ -43,7 +44,7 @@ struct RetentionPolicy {
   /// Records below this offset were deleted on request.
   std::int64_t deleted_below = 0;
   std::optional<Duration> retention{};  // retention.ms
-  /// retention.bytes; checked only if all sizes are known
+  /// The size limit (retention.bytes). It is checked only if all record sizes are known.
   std::optional<std::int64_t> retention_bytes{};
   /// cleanup.policy=compact: records may be gone while later ones remain, so lost-write, unseen and
   /// skips are not checked.
@@ -52,7 +53,7 @@ struct RetentionPolicy {
   Duration delete_retention{};    // The time for which a tombstone is kept (delete.retention.ms).
 };
 
-/// Which dependencies between operations are followed in search of cycles.
+/// Selects the dependencies between operations that the cycle search follows.
 enum class Dependencies : std::uint8_t {
   none,
   /// A send precedes the polls that return its record. G1c (with -process and -realtime) is a
@@ -72,10 +73,9 @@ struct LinearizabilityRules {
   /// True: a send may have appended its value more than once (retries without idempotence). One
   /// copy must take effect before the send ends; the others at any time after it began.
   bool duplicates_allowed = false;
-  /// True: the records that one send appends to one partition form one batch. A batch is contiguous
-  /// and becomes visible at once, so no exact read ends strictly inside it. The verdict is
-  /// `unknown` if there are holes that only unseen batches of several records could fill, or if
-  /// only part of a batch was seen.
+  /// If true, a send's records for one partition form a single batch. A batch is contiguous and
+  /// becomes visible atomically, so no exact read ends inside it. The verdict is `unknown` if only
+  /// part of a batch was seen, or if a hole can be explained only by unseen multi-record batches.
   bool atomic_batches = false;
 };
 
@@ -102,12 +102,12 @@ struct LogPromises {
   /// lost record that was sent before those targets had recovered is then `lost-beyond-bound`,
   /// which is never a failure. A fault without a claim must be survived on any number of targets.
   std::vector<FaultClaim> claims{};
-  /// True: a partition with acknowledged records and no final read to a stated end makes the
-  /// verdict `unknown`, since `unseen` could not be checked there.
+  /// If true, each partition with acknowledged records needs a final read that reports its end
+  /// offset. Without such a read, `unseen` cannot be checked, and the verdict is `unknown`.
   bool require_final_reads = false;
-  /// True: final polls that state no end are assumed to read everything in the partitions that they
-  /// poll, as in Jepsen's Kafka workload. Unread records of a partition that the final polls left
-  /// out make the verdict `unknown`.
+  /// If true, a final poll without an end offset is assumed to read its partitions completely, as
+  /// in Jepsen's Kafka workload. If the final polls omit a partition with unread records, the
+  /// verdict is `unknown`.
   bool final_polls_are_whole = false;
   /// True: a committed indefinite operation must follow the ordering rules. Set it to false for
   /// producers that split a send into requests which time out one by one, or whose records may be
@@ -121,9 +121,9 @@ struct LogPromises {
   /// Whether records with the same key and producer must be stored in the order in which they were
   /// sent.
   bool key_order = false;
-  /// a consumer that polls gets the next record within this time
+  /// A polling consumer must receive the next record within this time.
   std::optional<Duration> recency_bound{};
-  /// a partition that clients write to accepts a write within this time
+  /// While clients send to a partition, it must accept a write within this time.
   std::optional<Duration> write_bound{};
   /// The time within which 99% of sends must be acknowledged.
   std::optional<Duration> produce_p99{};
@@ -140,10 +140,11 @@ struct LogPromises {
   /// epochs.
   std::vector<std::string> member_epoch_groups{};
   Dependencies dependencies = Dependencies::none;
-  /// if set, each partition must be linearizable
+  /// If set, each partition must be linearizable.
   std::optional<LinearizabilityRules> linearizable{};
 
-  /// How many findings of each anomaly are spelled out; the rest is only counted.
+  /// The number of findings per anomaly that are reported in full. Further findings are only
+  /// counted.
   std::uint32_t findings_per_anomaly = 8;
 
   bool has_member_epochs(const std::string& group) const;
@@ -159,9 +160,8 @@ std::vector<std::string> cycles_normal_with_writes();
 
 /// Checks `history` against all rules.
 ///
-/// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one
-/// partition), or if nothing is
-///          wrong but some rule could not be decided.
+/// Returns: `unknown`, with the reasons, in two cases. Either the history violates a precondition
+/// (a value was sent twice to one partition), or no rule failed but some rule could not be decided.
 Verdict check_run_log(const LogHistory& history, const LogPromises& promises = {});
 
 struct LogCheck;

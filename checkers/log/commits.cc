@@ -5,11 +5,10 @@
 // are known. They give the highest offset that the commit's generation has committed for the
 // partition, and the newest generation that any member has joined.
 //
-// A fetch that returns X shows a lost commit if a commit of a higher offset ended before the fetch,
-// and began after the end of every commit of X that could have overwritten it. So a completed
-// commit matters only if no other has both a higher offset and a later start. For the attempts to
-// commit X, it only matters how late in the history they may have taken effect. Each of these takes
-// one look-up.
+// Suppose that a fetch returns offset X, although a commit C of a higher offset ended before the
+// fetch began. C was lost unless a commit of X may have taken effect after C began. To decide this,
+// the checker needs only two facts: which higher commit began last, and how late a commit of X may
+// have taken effect. Each takes one lookup.
 #include <algorithm>
 #include <iterator>
 #include <limits>
@@ -105,6 +104,8 @@ class Commits {
     }
   }
 
+  // Records the newest generation: per partition if the group has member epochs, and otherwise per
+  // group. Here Commit::offset holds the generation.
   void end_rebalance(std::uint32_t index, const LogOperation& operation,
                      const OperationDetails& details) {
     const auto raise = [&](Commit& newest) {
@@ -125,6 +126,7 @@ class Commits {
     const std::int32_t process = history_.operations[index].process;
     const std::int32_t owner = history_.operations[given->second.operation].process;
     if (owner == process) return;
+
     check_.found.add(anomaly::zombie_commit, [&] {
       return Finding{
           .subject = history_.subject(record.partition),
@@ -144,6 +146,7 @@ class Commits {
   // member.
   static bool is_member(const OperationDetails& details) { return details.generation >= 0; }
 
+  // Checks a successful commit against the rebalances and commits that ended before it began.
   void begin_commit(std::uint32_t index, const LogOperation& operation,
                     const OperationDetails& details) {
     if (const auto newest = newest_.find(details.group);
@@ -161,6 +164,7 @@ class Commits {
             .also_about = {{"group", history_.groups[details.group]}}};
       });
     }
+
     for (const LogRecord& record : history_.records_of(operation))
       check_commit(index, record, details);
   }
@@ -171,6 +175,7 @@ class Commits {
     const auto before =
         highest_.find({record.partition.value(), details.group, details.generation});
     if (before == highest_.end() || before->second.offset <= record.offset) return;
+
     check_.found.add(anomaly::commit_went_back, [&] {
       return Finding{
           .subject = history_.subject(record.partition),
@@ -194,13 +199,15 @@ class Commits {
                            Commit{record.offset, index})
               .first->second;
       if (record.offset > highest.offset) highest = {record.offset, index};
-      stand(committed_[{details.group, record.partition.value()}].standing, record.offset, index);
+      add_standing_commit(committed_[{details.group, record.partition.value()}].standing,
+                          record.offset, index);
     }
   }
 
-  // Operations are sorted by invocation, so a later operation has a higher index.
-  void stand(std::map<std::int64_t, std::uint32_t>& standing, std::int64_t offset,
-             std::uint32_t operation) const {
+  // Adds a commit to `standing`, and drops the commits that it supersedes (see
+  // Committed::standing). An operation with a higher index began later.
+  void add_standing_commit(std::map<std::int64_t, std::uint32_t>& standing, std::int64_t offset,
+                           std::uint32_t operation) const {
     auto at = standing.lower_bound(offset);
     if (at != standing.end() && at->second >= operation) return;
     if (at != standing.end() && at->first == offset) at = standing.erase(at);
@@ -219,6 +226,7 @@ class Commits {
       const auto entry = committed_.find({group, record.partition.value()});
       if (entry == committed_.end()) continue;
       const auto& [attempts, standing] = entry->second;
+
       // Of the commits with higher offsets, this commit began last.
       const auto lost = standing.upper_bound(record.offset);
       if (lost == standing.end()) continue;

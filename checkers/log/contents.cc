@@ -25,8 +25,8 @@ class Contents {
         found_(check.found),
         excused_until_(last_excess(history_, promises_.claims)) {}
 
-  /// Returns the partitions that have acknowledged records, but that no final read has read up to a
-  /// stated end offset.
+  /// Runs all checks, and returns the partitions that could not be fully checked. These have
+  /// acknowledged records, but no final read with an end offset.
   std::vector<std::string> run() {
     find_lost_writes();
     find_inconsistent_offsets();
@@ -36,8 +36,8 @@ class Contents {
     return std::move(unchecked_);
   }
 
-  /// Returns the partitions that the final polls omitted and that have acknowledged but unread
-  /// records. Call run() first.
+  /// Returns the partitions with acknowledged but unread records that no final poll covered. Call
+  /// run() first.
   const std::set<std::string>& left_out() const { return left_out_; }
 
  private:
@@ -62,8 +62,8 @@ class Contents {
                part::Instant{writer.invoked}, position);
   }
 
-  // Returns, for each partition, the row of the value with the highest first index that any ok poll
-  // returned.
+  // Returns, for each partition, the row of the last value in log order that a successful poll
+  // returned. A duplicated value counts at its first index.
   std::vector<std::uint32_t> highest_reads() const {
     std::vector<std::uint32_t> highest(history_.partitions.size(), no_row);
     const auto consider = [&](std::uint32_t row) {
@@ -100,7 +100,8 @@ class Contents {
       const std::uint32_t bound = highest[value.partition];
       const std::uint32_t last = model_.overview.partitions[value.partition].final_read;
 
-      // A value that is blocked by an open transaction also blocks the values sent after it.
+      // An open transaction cannot explain a missing value if the final reader received a value
+      // that was sent later.
       const bool is_overtaken = latest_sends[value.partition] > writer.completion_index;
       if (value.first_ok_read != no_row) {
         if (last == no_row) continue;
@@ -115,7 +116,8 @@ class Contents {
         report_lost(value, model_.values[bound]);
       } else if (writer.outcome == Outcome::ok && last != no_row) {
         const bool precedes_read = writer.completion_index < history_.operations[last].invoke_index;
-        if (precedes_read && (is_overtaken || shows(last, value))) report_unseen(value, last);
+        if (precedes_read && (is_overtaken || should_have_seen(last, value)))
+          report_unseen(value, last);
       } else if (writer.outcome == Outcome::ok) {
         check_without_end(value, final_polls);
       }
@@ -128,8 +130,7 @@ class Contents {
     }
   }
 
-  // Checks an acknowledged value that was never read, if no final read states the end of its
-  // partition.
+  // Checks an acknowledged but unread value in a partition whose final reads report no end offset.
   void check_without_end(const LogModel::Value& value, const FinalPolls& polls) {
     const auto follows = [&](std::uint32_t poll) {
       return poll != no_row && history_.operations[value.writer].completion_index <
@@ -166,23 +167,25 @@ class Contents {
     return last;
   }
 
+  // Returns `name`, or lost_beyond_bound if the value was sent no later than the end of the last
+  // excessive fault.
   std::string_view loss_name(const LogModel::Value& value, std::string_view name) const {
     const bool excused =
         excused_until_ && history_.operations[value.writer].invoked <= *excused_until_;
     return excused ? anomaly::lost_beyond_bound : name;
   }
 
-  // Once any records have been deleted, a value with an unknown offset is no longer required
-  // either, because it may have been among them.
+  // Returns whether the value may have been legitimately deleted. Once a partition has deleted any
+  // records, this includes all values with unknown offsets.
   bool no_longer_required(const LogModel::Value& value) const {
     const std::int64_t bound = required_from_[value.partition];
     return bound > 0 && (value.last_index == no_row ||
                          model_.at_index(value.partition, value.last_index).offset < bound);
   }
 
-  // A read_committed read ends before the first open transaction. Records past that point are only
-  // required later.
-  bool shows(std::uint32_t read, const LogModel::Value& value) const {
+  // Returns whether the final read `read` should have seen `value`. A read_committed read stops at
+  // the first open transaction, so it need not see later records.
+  bool should_have_seen(std::uint32_t read, const LogModel::Value& value) const {
     const LogOperation& final_read = history_.operations[read];
     return !final_read.read_committed ||
            (value.first_index != no_row && lowest_offset(value) < final_read.end_offset);
@@ -205,8 +208,7 @@ class Contents {
     return processes;
   }
 
-  // Returns, for each value, whether the process that read the value's partition to the end
-  // received the value.
+  // Returns, for each value, whether the final reader of its partition received it.
   std::vector<bool> returned_to_final_readers() const {
     std::vector<bool> seen(model_.values.size(), false);
     for (const LogOperation& operation : history_.operations) {
@@ -243,9 +245,9 @@ class Contents {
     if (writer.outcome != Outcome::ok || writer.completion_index > final_read.invoke_index ||
         value.first_index == no_row)
       return false;
-    const bool lies_beyond = lowest_offset(value) >= final_read.end_offset;
-    return final_read.read_committed ? !seen && (!lies_beyond || is_overtaken)
-                                     : !seen || lies_beyond;
+    const bool is_past_end = lowest_offset(value) >= final_read.end_offset;
+    return final_read.read_committed ? !seen && (!is_past_end || is_overtaken)
+                                     : !seen || is_past_end;
   }
 
   void report_gone(const LogModel::Value& value, std::uint32_t read) {

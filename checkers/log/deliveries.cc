@@ -33,6 +33,7 @@ class Deliveries {
         for (const LogRecord& record : history_.records_of(operation))
           commits_[record.partition.value()].push_back({i, record.offset});
       }
+
       for (auto [r, end] = history_.polled_range(operation); r < end; ++r) {
         Sight& first = first_[check_.model.value_rows[r]];
         if (first.operation == no_row) {
@@ -44,7 +45,8 @@ class Deliveries {
     }
   }
 
-  /// Requires: run() has been called.
+  /// Reports and counts the records that the group committed past but never polled. Requires: run()
+  /// has been called.
   Loss count_lost() const {
     Loss loss;
     for (std::uint32_t p = 0; p < commits_.size(); ++p) {

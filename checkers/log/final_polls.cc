@@ -25,6 +25,7 @@ void follow_consumer(const LogHistory& history, const LogOperation& operation,
     }
     polled.swap(chosen);
   }
+
   for (const LogRecord& record : history.polled_by(operation)) polled.insert(record.partition);
   for (const PartitionIndex partition : history.details_of(operation).found_empty)
     polled.insert(partition);
@@ -40,6 +41,7 @@ FinalPolls find_final_polls(const LogHistory& history) {
   for (const LogOperation& operation : history.operations) {
     if (is_ok_final_poll(operation)) consumers.try_emplace(operation.process);
   }
+
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
     const auto consumer = consumers.find(operation.process);

@@ -1,9 +1,9 @@
-// Finds the partitions that the final polls of a history have polled, for polls that state no end
+// Determines which partitions each final poll covered. This is needed for polls that report no end
 // offset.
 //
-// A poll that returns nothing from a partition says something about that partition only if the
-// consumer asked for it. That is the case if the consumer was assigned or subscribed to the
-// partition, or if one of its polls since then has listed the partition.
+// An empty result for a partition is evidence only if the consumer polled that partition. The
+// checker knows this if the consumer was assigned or subscribed to the partition, or if one of its
+// later polls listed it.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace faultline::checkers {
 
-/// Indices of ok final polls; no_row where there is none.
+/// The operation indices of successful final polls, or no_row if there is no such poll.
 struct FinalPolls {
   std::uint32_t last = no_row;  // The last final poll, with or without an end offset.
   /// Each partition's last final poll without an end offset.

@@ -1,5 +1,5 @@
-// Checks order by key: the records that one process sent with one key to one partition must be in
-// the log in the order in which they were sent.
+// Checks order by key. Records with the same process, key and partition must appear in the log in
+// the order in which they were sent.
 //
 // Sends are ordered by invocation, even if they overlap, because a pipelining producer requested
 // them in that order. The check compares only neighbours among the records whose position is known.

@@ -1,22 +1,26 @@
 // Decides whether a log is linearizable. The check is exact and takes O(n log n), because offsets
 // fix the order.
 //
-// Each partition is checked separately (linearizability is local). An append whose record is at
-// offset o must be the o-th to take effect. A read that found the end at t lies between append t-1
-// and append t. So the order is known except for the positions of the reads and of appends that
-// were never seen. Sort by key (append 2o, exact read 2t-1), then by invocation, and sweep with cur
-// = max(cur, invocation). The history is linearizable if and only if cur never passes a completion.
-//   - A poll without an exact end is a lower bound only: having reached t it demands that append
-//     t-1 was possible before its completion. It never moves the sweep: append 0 at [0,1], append 1
-//     at [3,5] and a poll that saw offset 0 at [8,10] are fine.
-//   - Offsets that nothing is known of were taken by indefinite appends that were never seen: the
-//     lowest hole by the earliest.
-// Only data that is out of order gets sorted. The model has the offsets in order, and an exact read
-// is put before the first known offset at or beyond its end. Among the polls that returned a
-// record, only the first to end can be too early.
-// An inconsistency in the log itself (two values at an offset, a value that was never sent) is
-// reported before the sweep. The sweep replaces an exponential search;
-// tests/unit/checkers/invariants compares the two on some hundred thousand small random histories.
+// Each partition is checked separately, because linearizability is local. The append at offset o
+// must be the o-th to take effect. An *exact read* reports the log's end t, so it takes effect
+// between appends t-1 and t. The checker sweeps over the operations in this order, breaking ties by
+// invocation, and tracks the latest invocation so far. The history is linearizable if and only if
+// no operation completed before that invocation.
+//
+// There are two special cases:
+// - A poll without an exact end gives only a lower bound. If it reached t, append t-1 must have
+//   been possible before the poll completed. Such a poll never advances the sweep. For example,
+//   append 0 at [0,1], append 1 at [3,5] and a poll that saw offset 0 at [8,10] are valid. For each
+//   record, only the first poll to complete needs to be checked.
+// - A *hole* is an offset that no operation reported. It must belong to an indefinite append that
+//   was never seen. The lowest hole goes to the earliest such append.
+//
+// Little sorting is needed, because the model already has the offsets in order. Each exact read is
+// put before the first known offset at or beyond its end. Inconsistencies in the log itself, such
+// as two values at one offset or a value that was never sent, are reported separately.
+//
+// The sweep replaces an exponential search. tests/unit/checkers/invariants compares the two on some
+// hundred thousand small random histories.
 //
 // A violation gives one finding per partition. Its witness ends with the operation that cannot be
 // placed, preceded by the operation that blocks it. The check cannot decide histories with
@@ -129,6 +133,7 @@ class Sweep {
     find_main_copies();
     if (rules_.atomic_batches) find_batches();
     if (!obstacle_.empty()) return obstacle_;
+
     for (const LogModel::Conflict& conflict : model_.conflicts) check_conflict(conflict);
     const ReadTable reads(history_, model_);
     for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) check_partition(p, reads);
@@ -153,6 +158,7 @@ class Sweep {
           fmt::format("op {} read a record without saying its offset", model_.placeless_read);
     if (rules_.atomic_batches && rules_.duplicates_allowed && !model_.conflicts.empty())
       obstacle_ = "values are at two offsets, so it is unknown which of them form a batch";
+
     for (const LogModel::Value& value : model_.values) {
       if (value.offset_row != no_row || value.writer == no_row) continue;
       const LogOperation& writer = history_.operations[value.writer];
@@ -196,8 +202,8 @@ class Sweep {
     std::uint32_t known = 0;
     for (std::uint32_t r = begin; r < end; ++r) known += offset_row_of(r) != no_row ? 1 : 0;
     if (known == 0) {
-      // An unseen batch fills all its holes or none. So the holes are left to single-record
-      // appends, if there are enough of them.
+      // An unseen batch fills several holes at once or none, which the sweep does not model. Only
+      // single-record appends are therefore used to fill holes.
       std::erase(fillers_[p], operation);
       unseen_batch_[p] = true;
       return;
@@ -222,8 +228,8 @@ class Sweep {
     return model_.values[model_.value_rows[record]].offset_row;
   }
 
-  // For each value that appears at several offsets, finds the row of the copy that must take effect
-  // before the send ends.
+  // Finds the *main copy* of each duplicated value, which must take effect before its send
+  // completes. Also finds the earliest read of each offset.
   void find_main_copies() {
     if (model_.conflicts.empty()) return;
 
@@ -280,8 +286,8 @@ class Sweep {
     });
   }
 
-  // Returns the operation that wrote the value at an offset, unless no operation can have written
-  // that value.
+  // Returns the operation that wrote the value at `offset`. If the value was never sent or its send
+  // failed, reports a violation and returns no_row.
   std::uint32_t writer_of(const LogModel::Offset& offset) {
     const LogModel::Value& value = model_.values[offset.value_row];
     if (value.writer == no_row) {
@@ -332,6 +338,8 @@ class Sweep {
     return say("a read that found the end at {}", part::Offset{end});
   }
 
+  // Appends `operation` to the linearization, and advances `at.now` if the operation was invoked
+  // later.
   void place(Progress& at, std::uint32_t operation, std::int64_t position,
              Sentence (*role)(std::int64_t)) const {
     ++at.steps;
@@ -417,8 +425,8 @@ class Sweep {
     return true;
   }
 
-  // Unseen batches could fill holes in more ways than this checker tries, so they prevent a
-  // verdict.
+  // Returns whether the partition has unseen batches, and if so records that no verdict is
+  // possible. Such batches could fill holes in more ways than this checker tries.
   bool doubtful(std::uint32_t p) {
     if (!unseen_batch_[p]) return false;
     obstacle_ = fmt::format("holes of {} may have been taken by batches that no read returned",
@@ -459,7 +467,7 @@ class Sweep {
   FindingList& found_;
   // Each partition's indefinite appends that were never seen, in invocation order.
   std::vector<std::vector<std::uint32_t>> fillers_;
-  // For each partition, whether any of its `fillers_` is a batch of several records.
+  // For each partition, whether a batch of several records was sent but never seen.
   std::vector<bool> unseen_batch_;
   // The end of the batch for each offset row that begins a batch. The vector is empty if batches
   // are not atomic.

@@ -1,15 +1,15 @@
 // Finds dependency cycles (Adya's phenomena) among the operations of a log. The version order is
 // known, since the offsets give it.
 //
-//   wr  an operation polled what another sent
-//   ww  two operations sent neighbours of one partition (by index), the first the earlier
-//   rw  a read that states an exact end precedes the operation that sent the first record at or
-//       beyond it. A poll without an end says only how far it got, not that there was no more, and
-//       gives no such edge
+// There are three kinds of edges from operation A to operation B:
+// - wr: B polled a record that A sent.
+// - ww: B sent the record that follows a record of A in a partition.
+// - rw: A reported an exact end, and B sent the first record at or beyond that end. A poll without
+//   an end creates no such edge, because more records may have existed.
+//
 // Only committed operations take part. The search and the names come from the transactions checker:
-// G0, G1c, G-single, G-nonadjacent, G2-item, each with its -process and -realtime form. With
-// Dependencies::reads there are only wr edges, from every polled record. With ww edges, the last
-// record polled from each partition is enough.
+// G0, G1c, G-single, G-nonadjacent and G2-item, each with its -process and -realtime form. With
+// Dependencies::reads, the only data edges are wr edges.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -78,8 +78,8 @@ class Cycles {
     return has_values(history_.operations[operation].kind) && model_.committed[operation];
   }
 
-  // Converts each operation to a node for the search, with the events between which the operation
-  // happened.
+  // Converts each operation to a node with its invocation and completion events. Returns which
+  // operations take part in the search.
   transactions::Effective describe_operations() {
     transactions::Effective effective(operation_count());
     for (std::uint32_t i = 0; i < operation_count(); ++i) {
@@ -153,8 +153,8 @@ class Cycles {
     return no_row;
   }
 
-  // The reason why one operation precedes another, with the index of the record in each operation
-  // that proves the order. The index after a read's last record stands for the log end that the
+  // The reason why one operation precedes another. `from` and `to` index the records that prove
+  // this in the two operations. The index after a read's last record denotes the log end that the
   // read found.
   struct EdgeProof {
     Sentence sentence;
@@ -194,6 +194,7 @@ class Cycles {
         .dependency = std::string(to_string(static_cast<transactions::Dependency>(edge.edge))),
         .because = to_text(say("{} {}", part::Operation{edge.transaction}, leaving.sentence),
                            history_.names)};
+
     const std::span<const LogRecord> records = history_.records_of(operation);
     list_operations(
         node, records.size() + (operation.end_offset == no_offset ? 0 : 1), [&](std::size_t index) {
@@ -283,8 +284,8 @@ class Cycles {
 
 void find_cycles(const LogCheck& check) {
   if (check.promises.dependencies == Dependencies::none) return;
-  // Where no operation both sends and polls, a cycle of reads and real time needs a poll that ended
-  // before its record was sent.
+  // Without transactions, wr and real-time edges form a cycle only if a poll completed before its
+  // record was sent. The model lists such polls in `unexplained_reads`.
   const bool reads_can_cycle =
       check.model.overview.count(OperationKind::txn) != 0 || !check.model.unexplained_reads.empty();
   if (check.promises.dependencies == Dependencies::reads && !reads_can_cycle) return;

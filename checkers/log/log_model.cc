@@ -29,9 +29,9 @@ struct Dense {
   }
 };
 
-// Finds the row of a value. Sent values are stored in a table if they are dense in each partition,
-// or if they are dense overall and no value goes to two partitions. All other values are stored in
-// a hash index.
+// Maps a value to its row. Sent values use a lookup table if they are dense, either within each
+// partition or overall. A hash index holds all other values, and those whose table slot is already
+// used by another partition.
 class ValueIndex {
  public:
   ValueIndex(const std::vector<LogModel::Value>& rows,
@@ -45,6 +45,7 @@ class ValueIndex {
       dense = dense && (partition.sent_values.count == 0 || partition.sent_values.dense());
       if (dense) width += partition.sent_values.width();
     }
+
     std::uint32_t first = 0;
     for (const HistoryOverview::Partition& partition : partitions) {
       const Extent& extent = dense ? partition.sent_values : all;
@@ -52,6 +53,7 @@ class ValueIndex {
                             dense || all.dense() ? static_cast<std::uint32_t>(extent.width()) : 0});
       if (dense) first += positions_.back().width;
     }
+
     if (!dense) width = all.dense() ? all.width() : 0;
     table_.assign(width, no_row);
     if (table_.empty()) hashed_ = FlatIndex(all.count);
@@ -69,7 +71,7 @@ class ValueIndex {
                         });
   }
 
-  // Requires: find() does not know the value of `row`.
+  // Requires: the value of `row` is not in the index yet.
   void insert(std::uint32_t row) {
     const LogModel::Value& value = rows_[row];
     if (const auto iterator = positions_[value.partition].find(value.value)) {
@@ -109,6 +111,7 @@ class OffsetIndex {
                         static_cast<std::uint32_t>(width)});
       size += width;
     }
+
     rows_.reserve(size);
     for (std::uint32_t p = 0; p < dense_.size(); ++p) {
       for (std::uint32_t i = 0; i < dense_[p].width; ++i)
@@ -132,6 +135,7 @@ class OffsetIndex {
     std::vector<std::vector<std::uint32_t>> scattered(dense_.size());
     for (auto row = dense_rows_; row < rows_.size(); ++row)
       scattered[rows_[row].partition].push_back(row);
+
     for (std::uint32_t p = 0; p < dense_.size(); ++p) {
       begin();
       const std::uint32_t end = dense_[p].first + dense_[p].width;
@@ -153,6 +157,7 @@ class OffsetIndex {
       return rows_[at].offset == offset && rows_[at].partition == partition;
     });
     if (row != no_row) return row;
+
     row = static_cast<std::uint32_t>(rows_.size());
     rows_.push_back({.offset = offset, .partition = partition});
     hashed_.insert(hash, row, [&](std::uint32_t at) {
@@ -179,6 +184,7 @@ class Builder {
     model_.offset_rows.resize(history.records.size(), no_row);
     model_.committed.assign(history.operations.size(), false);
     model_.read_partitions.assign(history.partitions.size(), false);
+
     std::uint64_t values = 0;
     for (const HistoryOverview::Partition& partition : model_.overview.partitions)
       values += partition.sent_values.count;
@@ -192,7 +198,7 @@ class Builder {
       add_polled(i, operation);
     });
     collect_unsent();
-    place_late_sends();
+    position_indefinite_sends();
     rank_offsets();
     settle_conflicts();
     return std::move(model_);
@@ -238,7 +244,7 @@ class Builder {
       if (row == no_row) {
         row = add_value(record);
       } else {
-        meet_again(row, index);
+        note_send_of_known_value(row, index);
       }
       model_.values[row].writer = index;
       model_.value_rows[r] = row;
@@ -255,12 +261,12 @@ class Builder {
 
   // Handles a value that `operation` sends but that already has a row. Either an operation that
   // began earlier has polled the value, or the value is sent twice.
-  void meet_again(std::uint32_t row, std::uint32_t operation) {
+  void note_send_of_known_value(std::uint32_t row, std::uint32_t operation) {
     const LogModel::Value& value = model_.values[row];
     if (value.writer != no_row) return note_repetition(value, operation);
     if (value.first_ok_read == no_row) return;
     note_read_of(row, operation);
-    // A poll that begins after this send cannot have ended before the send.
+    // The read is impossible if it completed before the send began.
     if (read_at_[row] < history_.operations[operation].invoke_index)
       model_.unexplained_reads.push_back(row);
   }
@@ -278,7 +284,7 @@ class Builder {
     switch (history_.operations[writer].outcome) {
       case Outcome::ok: ++model_.acknowledged_read; break;
       case Outcome::fail: model_.unexplained_reads.push_back(row); break;
-      case Outcome::indefinite: late_.push_back(writer); break;
+      case Outcome::indefinite: committed_indefinite_.push_back(writer); break;
     }
   }
 
@@ -288,6 +294,7 @@ class Builder {
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
       const std::uint32_t row = row_of_polled(r, index);
       if (!ok || operation.completion_index >= read_at_[row]) continue;
+
       read_at_[row] = operation.completion_index;
       LogModel::Value& value = model_.values[row];
       const bool first = value.first_ok_read == no_row;
@@ -298,6 +305,7 @@ class Builder {
     }
   }
 
+  // Links the polled record `r` to its value and offset rows, and returns the value row.
   std::uint32_t row_of_polled(std::uint32_t r, std::uint32_t operation) {
     const LogRecord& record = history_.records[r];
     const std::uint32_t partition = record.partition.value();
@@ -334,10 +342,10 @@ class Builder {
       if (value.writer == no_row && value.first_ok_read != no_row)
         model_.unexplained_reads.push_back(row);
     }
-    sort_and_unite(model_.unexplained_reads);
+    sort_unique(model_.unexplained_reads);
   }
 
-  static void sort_and_unite(std::vector<std::uint32_t>& numbers) {
+  static void sort_unique(std::vector<std::uint32_t>& numbers) {
     std::sort(numbers.begin(), numbers.end());
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
   }
@@ -345,9 +353,9 @@ class Builder {
   // An indefinite send did take effect if any of its values was read, so the offsets that it
   // received are valid. This does not hold for acks=1, where the next leader may reuse the offsets
   // of the send's other records.
-  void place_late_sends() {
-    sort_and_unite(late_);
-    for (const std::uint32_t operation : late_) {
+  void position_indefinite_sends() {
+    sort_unique(committed_indefinite_);
+    for (const std::uint32_t operation : committed_indefinite_) {
       model_.committed[operation] = true;
       if (history_.operations[operation].acks != Acks::all) continue;
       const RecordRange sent = history_.sent_range(history_.operations[operation]);
@@ -371,6 +379,8 @@ class Builder {
     begin();
   }
 
+  // Removes duplicate conflicts, and widens each conflicting value's index range to include all its
+  // offsets.
   void settle_conflicts() {
     auto& conflicts = model_.conflicts;
     std::sort(conflicts.begin(), conflicts.end());
@@ -378,6 +388,7 @@ class Builder {
       return a.offset_row == b.offset_row && a.value_row == b.value_row;
     };
     conflicts.erase(std::unique(conflicts.begin(), conflicts.end(), same_pair), conflicts.end());
+
     for (const LogModel::Conflict& conflict : conflicts) {
       LogModel::Value& value = model_.values[conflict.value_row];
       const std::uint32_t index = model_.offsets[conflict.offset_row].index;
@@ -393,7 +404,7 @@ class Builder {
   std::vector<std::uint32_t> read_at_;  // The completion event of each value's first_ok_read.
   // The rows of values that were polled before this pass reached any send of them.
   std::vector<std::uint32_t> polled_first_;
-  std::vector<std::uint32_t> late_;  // The indefinite sends that are committed.
+  std::vector<std::uint32_t> committed_indefinite_;  // The indefinite sends that are committed.
 };
 
 }  // namespace

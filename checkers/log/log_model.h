@@ -66,8 +66,8 @@ struct LogModel {
   /// The start of each partition in by_index, with one extra entry at the end.
   std::vector<std::uint32_t> partition_base;
 
-  /// Returns the index of the history's record `record`: the index of its offset, or else the first
-  /// index of its value, or else no_row.
+  /// Returns the rank of `record` among the known offsets of its partition. If the record has no
+  /// offset, returns the `first_index` of its value, which may be no_row.
   std::uint32_t index_of(std::uint32_t record) const {
     const std::uint32_t row = offset_rows[record];
     return row != no_row ? offsets[row].index : values[value_rows[record]].first_index;
@@ -80,15 +80,15 @@ struct LogModel {
   }
 
   HistoryOverview overview;
-  /// The rows, ascending, of values that an ok poll returned although they were never sent, their
-  /// send failed, or they were sent only later.
+  /// The rows of values that an ok poll returned but should not have: the value was never sent, its
+  /// send failed, or it was sent after the poll. The rows are in ascending order.
   std::vector<std::uint32_t> unexplained_reads;
   /// For each partition, whether an ok poll returned any of its records.
   std::vector<bool> read_partitions;
   /// The number of acknowledged values that an ok poll returned.
   std::uint64_t acknowledged_read = 0;
 
-  /// An ok poll that returned a record without saying its offset, if there is one.
+  /// An ok poll that returned a record without an offset, or no_row.
   std::uint32_t placeless_read = no_row;
 
   /// Why the history cannot be checked at all: a value was sent twice to one partition.
@@ -97,7 +97,7 @@ struct LogModel {
 
 LogModel build_log_model(const LogHistory& history);
 
-/// How much `history` has tested.
+/// Measures how much `history` has actually tested.
 Vacuity measure_vacuity(const LogHistory& history, const LogModel& model);
 
 }  // namespace faultline::checkers

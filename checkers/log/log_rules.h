@@ -1,8 +1,8 @@
 // The rules that a log is checked against, and their common input.
 //
-// Each rule is a pure function of the history and its LogModel, in its own file. A rule returns
-// quickly without findings if the history lacks its subject (no groups, no sequences), or if its
-// promise was not made.
+// Each rule is a pure function of the history and its `LogModel`, and has its own file. A rule
+// returns early if the history has nothing for it to check (no groups, no sequence numbers), or if
+// its guarantee is not among the `LogPromises`.
 #pragma once
 
 #include <cstdint>
@@ -60,9 +60,9 @@ void find_compaction_errors(const LogCheck& check);
 void find_cycles(const LogCheck& check);
 void check_linearizability(const LogCheck& check);
 
-/// Counts the records that are gone, and reports those that had no promise: lost-acks-1,
+/// Counts the lost records. Also reports the losses that break no promise, as lost-acks-1 or
 /// lost-acks-0.
-/// Requires: the rules have run, and `check.lost` has what they found.
+/// Requires: the rules have run and filled in `check.lost`.
 Impact count_impact(const LogCheck& check);
 /// Reports lost-by-group and redelivered. Returns: the records that the groups skipped.
 Loss check_deliveries(const LogCheck& check);

@@ -53,7 +53,7 @@ class LossCount {
     bool compacted = false;
     std::uint32_t pass_from = 0;  // The first operation of the pass.
     bool unsure = false;          // Whether any poll of the pass has an unknown result.
-    // The invocation event of the latest send from which the pass returned a record.
+    // The invocation event of the latest send whose records appeared in the pass.
     std::uint32_t latest_send = 0;
     // The first event at which the log was known to extend past the offsets that may be deleted.
     std::uint32_t pending_since = no_event;
@@ -76,6 +76,7 @@ class LossCount {
       if (!history_.sent_by(operation).empty()) last_send_ = operation.invoke_index;
       if (!ok && (operation.kind == OperationKind::poll || operation.kind == OperationKind::txn))
         unanswered_[operation.process].push_back(i);
+
       const bool positions =
           operation.kind == OperationKind::assign || operation.kind == OperationKind::seek;
       if (!ok || !(positions || has_values(operation.kind))) continue;
@@ -97,6 +98,7 @@ class LossCount {
       const auto first = std::ranges::lower_bound(polls, endings_[p].pass_from);
       endings_[p].unsure = first != polls.end() && *first < final_read_of(p);
     }
+
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       for (auto [r, end] = history_.polled_range(history_.operations[i]); r < end; ++r) {
         const std::uint32_t p = history_.records[r].partition.value();
@@ -119,6 +121,7 @@ class LossCount {
       ++loss.gone;
       return;
     }
+
     if (returned_[row] || endings_[value.partition].compacted) return;
     std::uint32_t witness = missed_by(send, record);
     if (witness == no_row && send.unpromised_ok) witness = replaced_by(record);
@@ -138,18 +141,22 @@ class LossCount {
     const std::int64_t offset = value.last_index == no_row
                                     ? history_.records[record].offset
                                     : model_.at_index(value.partition, value.last_index).offset;
+
     const std::int64_t required_from = check_.required_from[value.partition];
     const bool required =
         required_from == 0 ||
         (offset == no_offset ? send.invoke_index > ending.pending_since : offset >= required_from);
+
     const bool was_read = value.first_ok_read != no_row;
     std::uint32_t index = final_read_of(value.partition);
     if (index == no_row && !was_read && check_.promises.final_polls_are_whole)
       index = final_polls_.last_of_partition[value.partition];
     if (!required || index == no_row) return no_row;
     if (was_read && ending.unsure) return no_row;
+
     const LogOperation& read = history_.operations[index];
     if (read.invoke_index < send.completion_index) return no_row;
+
     // A record may still be waiting past the end of a read. It may be blocked by an open
     // transaction, or be waiting for the followers while producers are active.
     const bool may_wait =
@@ -204,7 +211,7 @@ class LossCount {
   std::vector<bool> returned_;
   // Each process's polls that are not ok, in ascending order.
   std::map<std::int32_t, std::vector<std::uint32_t>> unanswered_;
-  FinalPolls final_polls_;       // The final polls that state no end offset.
+  FinalPolls final_polls_;       // The final polls that have no end offset.
   std::uint32_t last_send_ = 0;  // The event at which the last send began.
 };
 

@@ -1,5 +1,5 @@
-// An operation without a completion belongs to a process that was killed. It says nothing about how
-// long it would have taken, so it does not count.
+// The measurements ignore operations that never completed. Their process was killed, so their
+// duration is unknown.
 #include "checkers/log/measure_service.h"
 
 #include <algorithm>
@@ -11,10 +11,10 @@
 namespace faultline::checkers {
 namespace {
 
-// The response to acks=0 proves nothing. A partition also acknowledges the records of a transaction
-// that is aborted afterwards.
-bool was_taken(const LogHistory& history, const LogModel& model, const LogOperation& operation,
-               std::uint32_t record) {
+// Returns whether the partition accepted the record. With acks=0, only a read can prove this. A
+// transaction's record counts once it has an offset, even if the transaction later aborts.
+bool was_accepted(const LogHistory& history, const LogModel& model, const LogOperation& operation,
+                  std::uint32_t record) {
   if (operation.acks == Acks::none)
     return model.values[model.value_rows[record]].first_ok_read != no_row;
   return operation.told() == Outcome::ok ||
@@ -32,7 +32,7 @@ std::optional<Duration> measure_write_outage(const LogHistory& history, const Lo
       OutageTimer& timer = timers[history.records[record].partition.value()];
       if (event.completion) {
         last = std::min(operation.completed, work_end);
-        timer.response(*last, was_taken(history, model, operation, record));
+        timer.response(*last, was_accepted(history, model, operation, record));
       } else {
         timer.request(operation.invoked);
       }
@@ -75,11 +75,11 @@ std::uint64_t count_duplicated(const LogModel& model) {
 
 std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) {
   // For each value, the number of values that were sent before it.
-  std::vector<std::uint32_t> sent_as(model.values.size());
+  std::vector<std::uint32_t> send_rank(model.values.size());
   std::uint32_t sent = 0;
   for (const LogOperation& operation : history.operations) {
     for (auto [record, end] = history.sent_range(operation); record < end; ++record)
-      sent_as[model.value_rows[record]] = sent++;
+      send_rank[model.value_rows[record]] = sent++;
   }
 
   std::uint64_t reordered = 0;
@@ -90,8 +90,8 @@ std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) 
       const LogModel::Value& value = model.values[row];
       if (value.writer == no_row || value.first_index != index) continue;
       std::uint32_t& before = latest[history.operations[value.writer].process];
-      reordered += sent_as[row] < before ? 1 : 0;
-      before = std::max(before, sent_as[row]);
+      reordered += send_rank[row] < before ? 1 : 0;
+      before = std::max(before, send_rank[row]);
     }
   }
   return reordered;

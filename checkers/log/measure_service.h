@@ -1,4 +1,5 @@
-// Measures the Service of a log from its history. For definitions, see docs/testing/scenarios.md.
+// Computes a log's `Service` metrics, such as outages and latencies, from its history. For
+// definitions, see docs/testing/scenarios.md.
 #pragma once
 
 #include "checkers/history.h"

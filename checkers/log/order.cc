@@ -8,11 +8,12 @@
 // meaningless: a seek, a rebalance, an assignment that drops the partition or gives it an offset,
 // or a poll that returned records but did not succeed.
 //
-// An indefinite operation that is committed must continue the position and be in order itself. It
-// leaves no position: it may have taken effect after later operations of its process.
+// A committed indefinite operation is checked against the position, and its own records must be in
+// order. But it does not update the position, because it may have taken effect after later
+// operations of its process.
 //
-// Processes share nothing, so the events need not be visited in their global order. One pass visits
-// each operation after those operations of its process that had ended when it began.
+// Processes are independent, so the events need not be visited in their global order. Before the
+// pass checks an operation, it applies the earlier completions of the same process.
 #include <algorithm>
 #include <string_view>
 
@@ -37,6 +38,7 @@ struct Walk {
   Position last_walked{};  // The last record of the operation that began last.
 };
 
+/// The state of one process in one partition.
 struct Track {
   std::uint32_t process_row = 0;
   std::uint32_t partition = 0;
@@ -47,7 +49,7 @@ struct Track {
   std::uint32_t kept_at = 0;  // The event index of the last assignment that kept the partition.
 };
 
-// An operation that has begun and will end.
+// An operation in progress that completes later in the history.
 struct UnderWay {
   std::uint32_t completion_index = 0;
   std::uint32_t operation = 0;
@@ -132,6 +134,7 @@ class OrderCheck {
         std::pop_heap(under_way.begin(), under_way.end());
         under_way.pop_back();
       }
+
       const std::uint32_t only_track = begin(i, row);
       if (operation.completion_index == no_event) return;
       under_way.push_back({operation.completion_index, i, only_track});
@@ -144,6 +147,7 @@ class OrderCheck {
   std::uint32_t track_row(std::uint32_t process_row, std::uint32_t partition) {
     std::uint32_t& row = processes_[process_row].latest_track;
     if (row != no_row && tracks_[row].partition == partition) return row;
+
     const std::uint64_t hash = FlatIndex::hash(process_row, partition);
     row = index_.find(hash, [&](std::uint32_t at) {
       return tracks_[at].partition == partition && tracks_[at].process_row == process_row;
@@ -158,12 +162,13 @@ class OrderCheck {
     return row;
   }
 
-  // Returns the operation's track if the operation is a send or a poll of one partition, and
-  // otherwise no_row.
+  // Checks the order of an operation's records. Returns its track if it is an ok send or poll of a
+  // single partition, and otherwise no_row.
   std::uint32_t begin(std::uint32_t index, std::uint32_t process_row) {
     const LogOperation& operation = history_.operations[index];
     if (!has_values(operation.kind))
       return forget_for(operation, process_row, operation.invoke_index), no_row;
+
     const bool ok = operation.outcome == Outcome::ok;
     const bool happened = ok || (promises_.indefinite_in_order && model_.committed[index]);
     const bool polls = operation.kind != OperationKind::send && !operation.rebalanced &&
@@ -187,17 +192,20 @@ class OrderCheck {
                 });
   }
 
+  // Updates or clears the process's positions when one of its operations completes.
   void end(const UnderWay& ended, std::uint32_t process_row) {
     const LogOperation& operation = history_.operations[ended.operation];
     if (operation.rebalanced) {
       Process& whole = processes_[process_row];
       whole.forgotten_at = std::max(whole.forgotten_at, operation.invoke_index);
     }
+
     const auto side = operation.kind == OperationKind::send ? &Track::sent : &Track::polled;
     if (ended.only_track != no_row &&
         (tracks_[ended.only_track].*side).last_walked.operation == ended.operation)
       return remember((tracks_[ended.only_track].*side).last_walked,
                       tracks_[ended.only_track].*side);
+
     if (!has_values(operation.kind))
       return forget_for(operation, process_row, operation.completion_index);
     if (operation.outcome != Outcome::ok && promises_.rewinds_on_abort) return;
@@ -302,6 +310,7 @@ class OrderCheck {
     return record;
   }
 
+  // Returns the last record in [begin, end) that has a known index in the log, or no_row.
   std::uint32_t last_placed(std::uint32_t begin, std::uint32_t end) const {
     for (; end > begin; --end) {
       if (model_.index_of(end - 1) != no_row) return end - 1;

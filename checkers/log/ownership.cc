@@ -1,9 +1,9 @@
 // Checks partition ownership. A partition never has two owners in one generation of a group, and it
 // must have an owner some time after the last change.
 //
-// Ownership is checked at one moment between each two changes. The moments ascend, so one state per
-// group is advanced from each moment to the next. That state always knows which partitions are
-// wanted but not owned.
+// Ownership is checked once between each pair of consecutive changes. The checks run in time order,
+// so each group's state is updated incrementally. That state tracks which partitions have a
+// subscriber but no owner.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -27,7 +27,7 @@ struct Claim {
   auto key() const { return std::tie(group, generation, partition, operation); }
 };
 
-bool brings(const LogOperation& operation) {
+bool is_ok_rebalance(const LogOperation& operation) {
   return operation.kind == OperationKind::rebalance && operation.outcome == Outcome::ok;
 }
 
@@ -37,9 +37,9 @@ void find_split_ownership(const LogCheck& check) {
   const LogHistory& history = check.history;
   std::vector<Claim> claims;
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
-    if (!brings(history.operations[i])) continue;
+    if (!is_ok_rebalance(history.operations[i])) continue;
     const OperationDetails& details = history.details_of(history.operations[i]);
-    // without a reported generation, any two claims may be from different generations
+    // Without a reported generation, any two claims may be from different generations.
     if (details.generation < 0) continue;
     for (const LogRecord& owned : history.records_of(history.operations[i])) {
       claims.push_back({details.group, details.generation, owned.partition.value(),
@@ -164,9 +164,9 @@ class GroupState {
 // Returns the times at which a member joined or left, or a fault began or ended. The last element
 // is the end of the history.
 std::vector<Time> changes_of(const LogHistory& history,
-                             const std::vector<std::uint32_t>& members_did, Time end) {
+                             const std::vector<std::uint32_t>& member_operations, Time end) {
   std::vector<Time> changes;
-  for (const std::uint32_t index : members_did) {
+  for (const std::uint32_t index : member_operations) {
     const LogOperation& operation = history.operations[index];
     if (operation.kind != OperationKind::subscribe) continue;
     changes.push_back(operation.invoked);
@@ -202,20 +202,22 @@ std::vector<std::vector<std::uint32_t>> membership(const LogHistory& history) {
   return groups;
 }
 
-void check_group(const LogCheck& check, std::uint32_t group, std::vector<std::uint32_t> members_did,
-                 Time end, const std::vector<FaultInterval>& faults) {
+void check_group(const LogCheck& check, std::uint32_t group,
+                 std::vector<std::uint32_t> member_operations, Time end,
+                 const std::vector<FaultInterval>& faults) {
   const LogHistory& history = check.history;
   const Duration bound = *check.promises.ownership_bound;
-  const std::vector<Time> changes = changes_of(history, members_did, end);
-  std::erase_if(members_did, [&](std::uint32_t index) {
+  const std::vector<Time> changes = changes_of(history, member_operations, end);
+  std::erase_if(member_operations, [&](std::uint32_t index) {
     return history.operations[index].outcome != Outcome::ok;
   });
-  std::sort(members_did.begin(), members_did.end(), [&](std::uint32_t a, std::uint32_t b) {
-    return history.operations[a].completion_index < history.operations[b].completion_index;
-  });
+  std::sort(
+      member_operations.begin(), member_operations.end(), [&](std::uint32_t a, std::uint32_t b) {
+        return history.operations[a].completion_index < history.operations[b].completion_index;
+      });
 
   GroupState state(check, check.promises.has_member_epochs(history.groups[group]));
-  auto ended = members_did.begin();
+  auto ended = member_operations.begin();
   auto fault = faults.begin();
   Time faulty_until = Time::min();  // The latest end among the faults that have begun.
   for (std::size_t i = 0; i + 1 < changes.size(); ++i) {
@@ -225,7 +227,7 @@ void check_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
     const Time due = changes[i] + bound;
     if (due >= changes[i + 1] || faulty_until > changes[i]) continue;
 
-    for (; ended != members_did.end() && history.operations[*ended].completed <= due; ++ended)
+    for (; ended != member_operations.end() && history.operations[*ended].completed <= due; ++ended)
       state.end(*ended);
     for (const std::uint32_t partition : state.unowned()) {
       check.found.add(anomaly::unowned_partition, [&] {

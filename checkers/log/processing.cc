@@ -2,9 +2,9 @@
 // no record is left out.
 //
 // A transaction that polls on behalf of a group either processes the polled records and commits
-// them as processed, or does neither. An indefinite transaction may have done either, unless
-// readers have shown which. A record can count as left out only if it lies between the first record
-// that the group read and the last that it committed as processed.
+// them as processed, or does neither. An indefinite transaction may have done either, unless later
+// reads reveal its outcome. A record can count as left out only if it is between the group's first
+// polled record and its last committed record.
 #include <algorithm>
 #include <tuple>
 
@@ -27,6 +27,7 @@ class Processing {
       if (history_.details_of(operation).group == group_ && !was_passed_over(i))
         add(i, operation, reach);
     }
+
     for (const By& by : by_) {
       if (by.twice != no_row) report_twice(by);
     }
@@ -49,8 +50,8 @@ class Processing {
     std::uint32_t last_operation = no_row;
   };
 
-  // Returns whether no record of the transaction was ever read, although a final read of committed
-  // data went past one of its records.
+  // Returns whether the transaction evidently aborted: none of its records was ever read, and a
+  // final read_committed read went past one of them.
   bool was_passed_over(std::uint32_t index) const {
     if (check_.model.committed[index]) return false;
     return std::ranges::any_of(
@@ -75,6 +76,7 @@ class Processing {
         by.perhaps = true;
         continue;
       }
+
       if (by.once == no_row) {
         by.once = index;
       } else if (by.once != index && by.twice == no_row) {
@@ -108,6 +110,7 @@ class Processing {
         offset.offset < check_.required_from[partition])
       return;
     if (value.writer == no_row || !check_.model.committed[value.writer]) return;
+
     check_.found.add(anomaly::never_processed, [&] {
       return Finding{.subject = history_.subject(partition),
                      .witness = {value.writer, reach.last_operation},

@@ -1,11 +1,11 @@
 // Measures how long a reader got no record from a partition although records were waiting. A reader
 // is a group, or a consumer without a group.
 //
-// Each record waits from its send. Its wait ends
-//   - when the reader gets it;
-//   - if the reader skips it: when the reader has moved past its offset;
-//   - if it is in no log: with its send, or with the next send if the partition was not storing
-//     writes in between.
+// A record starts to wait when it is sent. The end of its wait depends on what happens to it:
+// - If the reader receives it, the wait ends then.
+// - If the reader skips it, the wait ends when the reader moves past its offset.
+// - If it is not in the log, the wait ends when its send completes. If the partition was not
+//   storing writes, the wait lasts until the next send instead.
 // Overlapping waits are merged, and the result is split at each delivery of any record. The longest
 // piece is the outage.
 #include <algorithm>
@@ -28,7 +28,7 @@ struct SentRecord {
 
 // The progress of one reader in one partition.
 struct Reading {
-  std::vector<Time> deliveries;  // ascending
+  std::vector<Time> deliveries;  // The delivery times, in ascending order.
   // Pairs of an offset and the time when the reader had passed all lower offsets. Both values
   // ascend.
   std::vector<std::pair<std::int64_t, Time>> passed;
@@ -85,9 +85,9 @@ class ReadOutage {
     }
   }
 
-  // A member's seeks name no group, so a process belongs to the group that it named last. A group
-  // continues to exist when its members die. A consumer without a group ends with its last
-  // operation.
+  // Returns the reader that `operation` belongs to. Seeks do not specify a group, so the process's
+  // most recent group is used. A group continues to exist when its members die. A consumer without
+  // a group ends with its last operation.
   Reader& reader_of(const LogOperation& operation) {
     std::uint32_t& group = groups_[operation.process];
     if (const std::uint32_t named = history_.details_of(operation).group; named != 0) group = named;

@@ -1,10 +1,11 @@
 // Checks recency: a consumer that keeps polling must get the next record within a time bound.
 //
-// A poll *misses* a record if the record is the next one after its process's position, was
-// acknowledged before the poll began, and the poll returned nothing from the partition. The clock
-// starts when the first of the consecutive polls that miss the record begins, because nothing is
-// promised to a consumer that does not poll. A read that states an exact end is checked directly:
-// every record acknowledged more than the bound before the read must lie below that end.
+// A poll *misses* a record if it returns nothing from a partition, although the consumer's next
+// record there was acknowledged before the poll began. The delay is measured from the start of the
+// first in a series of misses, because nothing is promised to a consumer that does not poll.
+//
+// A read that reports the partition's end offset is checked directly. Records at or beyond that
+// offset must not have been acknowledged longer ago than the bound.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -59,10 +60,12 @@ class Recency {
                   Position& position) {
     const std::uint32_t missed = next_acknowledged(position.next, poll, partition);
     if (missed == no_row) return;
+
     if (position.first_miss == no_row) position.first_miss = index;
     const LogOperation& first = check_.history.operations[position.first_miss];
     if (position.reported || poll.completed - first.invoked <= bound_) return;
     position.reported = true;
+
     const LogModel::Offset& offset = check_.model.at_index(partition, missed);
     check_.found.add(anomaly::stale_read, [&] {
       const std::uint32_t writer = check_.model.values[offset.value_row].writer;
@@ -78,8 +81,8 @@ class Recency {
     });
   }
 
-  // Returns the next record that the partition must deliver, if that record was acknowledged before
-  // `poll` began.
+  // Returns `next` if the record at that index must be delivered and was acknowledged before `poll`
+  // began. Otherwise returns `no_row`.
   std::uint32_t next_acknowledged(std::uint32_t next, const LogOperation& poll,
                                   std::uint32_t partition) const {
     if (next >= check_.model.index_count(partition)) return no_row;
@@ -104,6 +107,7 @@ class Recency {
     }
   }
 
+  // Keeps a position only if its partition stays assigned and gets no explicit offset.
   void assign(const LogOperation& operation) {
     if (operation.outcome == Outcome::fail) return;
     auto& positions = positions_[operation.process];

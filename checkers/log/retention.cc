@@ -1,9 +1,9 @@
 // Checks that a log discards only what its policy allows, and that it keeps the last value of each
 // key.
 //
-// Ages are taken at the invocation of the last final read, which is the moment at which the log is
-// known to lack something. A record's time is its timestamp, or else the moment at which its send
-// ended.
+// A record's age is measured at the invocation of the partition's last final read, because that
+// read reveals which records are missing. The age counts from the record's timestamp or, without a
+// timestamp, from the completion of its send.
 #include <algorithm>
 #include <map>
 
@@ -13,7 +13,7 @@ namespace faultline::checkers {
 
 namespace {
 
-// The facts that all operations reveal about one value. A partition's values are kept in log order.
+// The attributes of one value, merged from all operations that mention it.
 struct Held {
   std::uint32_t value_row = 0;
   std::int64_t offset = 0;
@@ -141,18 +141,22 @@ void add(const LogCheck& check, std::string_view name, std::uint32_t partition, 
   });
 }
 
+/// Reports records below the log start whose deletion was not justified by age, log size or an
+/// explicit request.
 void check_deletions(const LogCheck& check, const RetentionPolicy& policy) {
   const std::uint32_t p = policy.partition.value();
   const PartitionLog log(check, p);
   if (log.final_read() == no_row) return;
-  std::int64_t bytes_behind = 0;
+
+  std::int64_t later_bytes = 0;
   bool sizes_known = true;
   for (auto held = log.held().rbegin(); held != log.held().rend(); ++held) {
     const bool by_size =
-        policy.retention_bytes && (!sizes_known || bytes_behind >= *policy.retention_bytes);
+        policy.retention_bytes && (!sizes_known || later_bytes >= *policy.retention_bytes);
     const bool by_time = policy.retention && log.now() - held->written > *policy.retention;
     sizes_known = sizes_known && held->bytes > 0;
-    bytes_behind += held->bytes;
+    later_bytes += held->bytes;
+
     if (held->offset >= policy.log_start || held->offset < policy.deleted_below || by_size ||
         by_time)
       continue;
@@ -169,8 +173,8 @@ void check_compaction(const LogCheck& check, const RetentionPolicy& policy) {
   if (log.final_read() == no_row) return;
 
   const std::vector<bool> returned = log.returned();
-  // For each key seen so far, going backwards: whether its last record was a tombstone that is now
-  // gone.
+  // The loop walks the log backwards. This map holds each key seen so far, and whether its newest
+  // record is a tombstone that has been removed.
   std::map<std::int64_t, bool> later;
   for (const std::int64_t key : log.unplaced_keys()) later.try_emplace(key, false);
 

@@ -1,12 +1,11 @@
 // Checks idempotence. The records that a producer sent to a partition must be stored once and in
 // order, despite retries and leader changes.
 //
-// The check uses the log itself, as ok polls reported it: the epoch and sequence of the record at
-// each offset. A producer's sequence numbers within one epoch count up by one (after 2^31-1 comes
-// 0). A missing number is an error only if each offset between its neighbours was polled. Otherwise
-// the record may exist or have been deleted, and was merely not polled. A poll that reports the
-// producer of one record reports the producers of all its records, so a record without a producer
-// was sent without idempotence.
+// The check uses the epoch and sequence number that successful polls reported for each offset.
+// Within an epoch, a producer's sequence numbers increase by one, and wrap to 0 after 2^31-1. A
+// missing number is an error only if every offset between its neighbours was polled. Otherwise its
+// record may be at an unpolled offset. A poll reports producers for all of its records or for none.
+// If it does report them, a record without a producer was sent without idempotence.
 #include <algorithm>
 #include <limits>
 #include <tuple>
@@ -32,7 +31,7 @@ struct Numbered {
   auto number() const { return std::tie(partition, producer, epoch, sequence); }
 };
 
-// For each offset row, counts the partition's offsets up to that row that an ok poll returned.
+// Returns each offset row's rank: the running count of offsets that successful polls returned.
 std::vector<std::uint32_t> ranks_among_polled(const LogCheck& check) {
   const LogModel& model = check.model;
   std::vector<bool> polled(model.offsets.size(), false);
@@ -43,6 +42,7 @@ std::vector<std::uint32_t> ranks_among_polled(const LogCheck& check) {
       if (model.offset_rows[r] != no_row) polled[model.offset_rows[r]] = true;
     }
   }
+
   std::vector<std::uint32_t> ranks(model.offsets.size(), 0);
   std::uint32_t rank = 0;
   for (const std::uint32_t row : model.by_index) ranks[row] = polled[row] ? ++rank : rank;

@@ -7,9 +7,10 @@ namespace faultline::checkers {
 
 namespace {
 
-// Operations are in order of invocation, so the latest end among those that began by a moment is a
-// prefix maximum. An operation that never ended counts at its beginning only: one client that hangs
-// must not make every later fault look useful.
+// Counts the faults that overlap at least one operation. Operations are sorted by invocation, so a
+// prefix maximum gives the latest end among those begun by a given time. An operation that never
+// completed counts only at its invocation. Otherwise one hung client would overlap every later
+// fault.
 std::uint64_t overlapping_faults(const LogHistory& history) {
   std::vector<Time> latest_end;
   latest_end.reserve(history.operations.size());
@@ -18,6 +19,7 @@ std::uint64_t overlapping_faults(const LogHistory& history) {
         operation.completion_index == no_event ? operation.invoked : operation.completed;
     latest_end.push_back(latest_end.empty() ? end : std::max(end, latest_end.back()));
   }
+
   std::uint64_t count = 0;
   for (const FaultInterval& fault : history.faults) {
     const auto after = std::partition_point(
@@ -35,6 +37,7 @@ void count_operations(const HistoryOverview& overview, Vacuity& vacuity) {
     vacuity.failed += tallies[static_cast<std::size_t>(Outcome::fail)].operations;
     vacuity.indefinite += tallies[static_cast<std::size_t>(Outcome::indefinite)].operations;
   }
+
   for (const OperationKind kind : {OperationKind::send, OperationKind::poll, OperationKind::txn}) {
     const HistoryOverview::Tally& ok = overview.tally(kind, Outcome::ok);
     vacuity.acknowledged += ok.sent;
@@ -45,8 +48,8 @@ void count_operations(const HistoryOverview& overview, Vacuity& vacuity) {
   }
 }
 
-// Corrects the counts, because the history summary, like the rules, treats unpromised sends as
-// indefinite.
+// Moves successful sends without a durability promise from the indefinite count to the ok count.
+// `HistoryOverview` treats them as indefinite, as the checker's rules do.
 void count_unpromised_sends(const LogHistory& history, const LogModel& model, Vacuity& vacuity) {
   for (const LogOperation& operation : history.operations) {
     if (!operation.unpromised_ok) continue;
@@ -69,9 +72,11 @@ Vacuity measure_vacuity(const LogHistory& history, const LogModel& model) {
   vacuity.partitions = history.partitions.size();
   vacuity.faults = history.faults.size();
   if (!history.faults.empty()) vacuity.faults_overlapping = overlapping_faults(history);
+
   count_operations(model.overview, vacuity);
   vacuity.acknowledged_read = model.acknowledged_read;
   if (vacuity.indefinite > 0) count_unpromised_sends(history, model, vacuity);
+
   for (std::size_t p = 0; p < history.partitions.size(); ++p) {
     if (!model.read_partitions[p]) vacuity.never_polled.push_back(history.partitions[p]);
     if (model.overview.partitions[p].final_read == no_row)

@@ -1,5 +1,5 @@
-// Checks the visibility of transactions: readers see all of a transaction or none of it, and see no
-// record that comes after a still open transaction.
+// Checks the visibility of transactions. Readers must see all of a transaction or none of it, and
+// must not read past the start of an open transaction.
 #include <algorithm>
 #include <utility>
 
@@ -13,8 +13,8 @@ namespace faultline::checkers {
 void find_torn_transactions(const LogCheck& check) {
   const LogHistory& history = check.history;
   const LogModel& model = check.model;
-  // Each partition learns of the commit at a different time. Until then, a read of committed
-  // records ends below the transaction.
+  // Each partition learns of the commit at a different time. So a read_committed final read proves
+  // a record missing only if it ended beyond that record.
   const auto lies_below = [&](const LogModel::Value& value, std::int64_t end) {
     return value.first_index != no_row &&
            model.at_index(value.partition, value.first_index).offset < end;
@@ -46,6 +46,7 @@ void find_torn_transactions(const LogCheck& check) {
       if (history.operations[final_read].read_committed &&
           !lies_below(value, history.operations[final_read].end_offset))
         continue;
+      // The commit must have been observed before the final read began.
       if (history.operations[reader].completion_index > history.operations[final_read].invoke_index)
         continue;
 
@@ -80,8 +81,8 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
   std::vector<std::vector<OpenUntil>> open(history.partitions.size());
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
-    // A transaction that did not end as its client wanted may have been aborted earlier by the
-    // broker, because it took too long.
+    // Only successful transactions count. The broker may have aborted any other transaction on a
+    // timeout, earlier than its client knew.
     if (operation.kind != OperationKind::txn || operation.outcome != Outcome::ok) continue;
 
     const std::uint32_t known = history.details_of(operation).decided_at;
@@ -96,8 +97,8 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
     }
   }
 
-  // Sort from the last decided transaction to the first. Each entry gets the lowest offset among
-  // the transactions not decided before it.
+  // Sort by decision, latest first, and compute a running minimum of the offsets. Each entry then
+  // holds the lowest offset that was still open just before its decision.
   for (std::vector<OpenUntil>& partition : open) {
     std::sort(partition.begin(), partition.end(),
               [](const OpenUntil& a, const OpenUntil& b) { return a.decided > b.decided; });
@@ -112,6 +113,7 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
 
 }  // namespace
 
+/// Reports read_committed reads that went past the last stable offset (LSO).
 void find_reads_beyond_lso(const LogCheck& check) {
   const LogHistory& history = check.history;
   const std::vector<std::vector<OpenUntil>> open = open_transactions(history, check.model);

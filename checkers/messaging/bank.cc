@@ -1,8 +1,8 @@
 // Jepsen's bank: transfers move money between accounts, so every read of all accounts finds the
 // same total.
 //
-// Jepsen has the total among the options of the test, not in the history. If it is not stated, the
-// reads are compared with the total that most of them found.
+// Jepsen stores the total in the test's options, not in the history. If no total is given, the most
+// common total among the reads is expected.
 #include <algorithm>
 #include <limits>
 #include <optional>

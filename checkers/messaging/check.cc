@@ -84,7 +84,8 @@ void check_each_object(const Definition& definition, const History& history, Res
   }
 }
 
-// Computes the rank of a quantile as Jepsen does, so that both tools print the same numbers.
+// Adds the quantiles of `samples` to the report. Ranks are computed as in Jepsen, so that both
+// tools print the same numbers.
 void add_latencies(std::string_view name, std::vector<Duration>& samples, Report& report) {
   if (samples.empty()) return;
   std::ranges::sort(samples);

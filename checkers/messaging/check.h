@@ -1,8 +1,8 @@
 // The checkers of Jepsen's and Maelstrom's workloads for messaging (docs/checkers/messaging.md).
 //
-// They count instead of searching for an order, so they take time in proportion to the history, and
-// they accept systems that reorder, repeat or lag. Each object of a history is checked separately.
-// A history that cannot show a loss is `unknown`.
+// These checkers count values instead of searching for a valid order. So their running time is
+// proportional to the history, and they accept systems that reorder, repeat or lag. Each object is
+// checked separately. The verdict is `unknown` if the history could not have revealed a loss.
 #pragma once
 
 #include <array>

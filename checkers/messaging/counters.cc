@@ -1,8 +1,8 @@
 // Checks counters that start at zero. Applies Jepsen's bounds to every read, and Maelstrom's exact
 // sums to the final reads.
 //
-// Jepsen's counter only grows. Its bounds are extended here to negative adds, which lower the least
-// count as soon as they begin.
+// Jepsen's counter only grows, but this checker also allows negative adds. A negative add reduces
+// the lower bound as soon as it is invoked.
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -49,6 +49,7 @@ std::vector<Range> with_or_without(const std::vector<Range>& sums, std::int64_t 
   for (const Range& range : sums) moved.push_back({range.least + amount, range.most + amount});
   std::vector<Range> both;
   std::ranges::merge(sums, moved, std::back_inserter(both), {}, &Range::least, &Range::least);
+
   std::vector<Range> joined;
   for (const Range& range : both) {
     if (joined.empty() || range.least - 1 > joined.back().most) joined.push_back(range);
@@ -57,14 +58,15 @@ std::vector<Range> with_or_without(const std::vector<Range>& sums, std::int64_t 
   return joined;
 }
 
-// Returns all sums of `certain` and any subset of the possible adds. `possible` maps each amount to
-// its number of adds. This is the subset sum problem, so large amounts can produce too many ranges.
-// In that case there is no result.
+// Returns every total that `certain` plus a subset of the possible adds can produce. `possible`
+// maps each amount to its number of adds. This is the subset sum problem, so the work is counted in
+// `tried`, and the result is nullopt if it exceeds a limit.
 std::optional<std::vector<Range>> possible_sums(
     std::int64_t certain, const std::map<std::int64_t, std::int64_t>& possible,
     std::size_t& tried) {
   constexpr std::size_t tried_max = 1u << 22;
   constexpr std::size_t ranges_for_free = 16;
+
   std::vector<std::int64_t> steps;
   for (auto [amount, count] : possible) {
     // Split the adds into groups of 1, 2, 4, ... and a remainder. These groups can combine to any
@@ -72,6 +74,7 @@ std::optional<std::vector<Range>> possible_sums(
     for (std::int64_t group = 1; count > 0; count -= group, group *= 2)
       steps.push_back(std::min(group, count) * amount);
   }
+
   // Small steps come first, because they fill gaps that later steps would multiply.
   std::ranges::sort(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
   std::vector<Range> sums{{certain, certain}};
@@ -110,14 +113,17 @@ void check_counter(const Object& counter) {
   const RunningSums acknowledged(std::move(acknowledgements));
 
   const std::vector<std::uint32_t> reads = counter.ok_reads();
-  bool looked = false;
+  bool read_after_add = false;
   for (const std::uint32_t index : reads) {
     const Range certain = acknowledged.before(counter.at(index).begin);
     const Range possible = begun.before(counter.at(index).end);
+    // The lowest count includes all certain increments and all possible decrements. The highest
+    // count is the reverse.
     const Range bounds{certain.most + possible.least, certain.least + possible.most};
     const std::int64_t count = counter.values(index).front();
-    looked |= counter.at(index).end > first_add;
+    read_after_add |= counter.at(index).end > first_add;
     if (bounds.least <= count && count <= bounds.most) continue;
+
     counter.found(anomaly::count_out_of_bounds, [&] {
       return Finding{.witness = {index},
                      .sentence = say("{} read {}, but the adds until then allow only {} to {}",
@@ -127,8 +133,8 @@ void check_counter(const Object& counter) {
   }
 
   counter.count("reads", reads.size());
-  counter.results.tested |= looked;
-  if (!looked && acknowledged_any)
+  counter.results.tested |= read_after_add;
+  if (!read_after_add && acknowledged_any)
     counter.doubt("no read has looked at the counter since its first add");
 }
 

@@ -1,7 +1,8 @@
 // A History records the client operations on a queue, a set, a counter, an id generator or a bank.
 // All values are numbers.
 //
-// The order of events decides what happened before what. Times only serve to measure latencies.
+// The order of events, not their times, determines precedence. Times are used only to measure
+// latencies.
 #pragma once
 
 #include <cstddef>
@@ -58,12 +59,12 @@ struct Operation {
 
 struct History {
   std::vector<Operation> operations;  // The operations in invocation order.
-  /// for a counter, the sum of the magnitudes of all adds fits in 63 bits
+  /// The values of all operations. For a counter, the magnitudes of all adds sum to less than 2^63.
   std::vector<std::int64_t> values;
   checkers::Names names;
   checkers::Vacuity vacuity;          // The vacuity counts that can be computed without a checker.
   std::optional<std::int64_t> total;  // The sum of a bank's balances, if the test states it.
-  /// a bank's accounts, sorted; empty if the test does not state them
+  /// A bank's accounts in sorted order. The list is empty if the test does not specify them.
   std::vector<std::int64_t> accounts;
 
   std::span<const std::int64_t> values_of(const Operation& operation) const {

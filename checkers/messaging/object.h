@@ -27,7 +27,7 @@ struct Results {
   Report report{};
   std::vector<Duration> stable_latencies{};
   std::vector<Duration> lost_latencies{};
-  /// number of undecided objects; the verdict has the reason for the first
+  /// The number of undecided objects. The verdict holds the reason for the first of them.
   std::uint64_t doubts = 0;
   /// Counts the sums tried for final counts, to bound the work on all counters together.
   std::size_t sums_tried = 0;
@@ -45,10 +45,10 @@ struct Object {
   std::span<const std::int64_t> values(std::uint32_t index) const {
     return history.values_of(at(index));
   }
-  /// Its reads that succeeded, in the order of their invocations.
+  /// Returns the object's successful reads in invocation order.
   std::vector<std::uint32_t> ok_reads() const;
-  /// Returns the last final read of each process among `reads`. A process that makes several final
-  /// reads is waiting for its node to catch up.
+  /// Returns the last final read of each process among `reads`. Earlier final reads do not count,
+  /// because a process repeats them while its node catches up.
   std::vector<std::uint32_t> final_among(std::span<const std::uint32_t> reads) const;
 
   /// Counts an instance of the anomaly `name`. `make()` returns its witness and sentence.
@@ -59,13 +59,14 @@ struct Object {
   /// Makes the verdict `unknown`, unless there is a failure.
   void doubt(const std::string& reason) const;
   void count(std::string_view name, std::uint64_t more) const;
-  /// Adds to the impact and to the vacuity. `read` is the number of acknowledged messages that a
-  /// client has received.
+  /// Adds this object's message counts to the verdict's `impact` and `vacuity`. `read` is the
+  /// number of acknowledged messages that a client has received.
   void count_messages(const checkers::Loss& loss, std::uint64_t read) const;
   /// Returns a value as it is written in the file.
   Sentence named(std::int64_t value) const;
 
  private:
+  /// Adds this object's name, if it has one, to the finding.
   Finding about_it(Finding finding) const;
 };
 

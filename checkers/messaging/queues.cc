@@ -1,9 +1,9 @@
 // Checks queues as unordered multisets of messages, like Jepsen's checkers total-queue and queue
 // (with its unordered model).
 //
-// Jepsen assumes that the test has drained the queue. Here the history has to show it: a message is
-// lost only if a consumer that began after its acknowledgement reached the end of the queue. Any
-// other missing message may still be in the queue.
+// Jepsen assumes that the test has drained the queue, but this checker requires evidence. A missing
+// message counts as lost only if a read began after its acknowledgement and reached the end of the
+// queue. Otherwise the message may still be in the queue.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,8 +22,8 @@ struct Message {
   std::uint32_t attempts = 0;
   std::uint32_t failed = 0;
   std::uint32_t acknowledged = 0;
-  // The number of enqueues that were acknowledged before the start of the read that reached the end
-  // of the queue.
+  // The number of copies that must be delivered, because they were acknowledged before the last
+  // draining read began.
   std::uint32_t due = 0;
   std::uint32_t delivered = 0;
   std::uint32_t enqueue = no_row;  // The enqueue that a finding cites. A due enqueue is preferred.
@@ -35,13 +35,14 @@ std::uint32_t excess(std::uint32_t count, std::uint32_t bound) {
   return count - std::min(count, bound);
 }
 
-// Returns: whether the queue had acknowledged a message before `empty_read` began, and first
-// delivered it to a later read.
+// Returns whether the queue provably held a message during `empty_read`. Such a message was
+// acknowledged before that read and first delivered after it.
 bool is_refuted(const Object& queue, const Operation& empty_read) {
   struct Seen {
     std::int64_t value = 0;
     bool is_waiting = false;
   };
+
   ValueTable<Seen> messages;
   for (const std::uint32_t index : queue.operations) {
     const Operation& operation = queue.at(index);
@@ -57,9 +58,9 @@ bool is_refuted(const Object& queue, const Operation& empty_read) {
   return false;
 }
 
-// Returns the last read that reached the end of the queue, or no_row. Jepsen's test of NATS has no
-// drain. Instead, after the last write, each consumer fetches until it has caught up. So a consumer
-// that then stops after a successful fetch has finished.
+// Returns the last read that reached the end of the queue, or no_row. A consumer's last fetch
+// counts too, if it succeeded and followed all writes. This rule is for Jepsen's NATS test, which
+// has no drain: each consumer just fetches until it has caught up.
 std::uint32_t last_read_to_end(const Object& queue) {
   std::vector<std::uint32_t> ends;
   std::uint32_t last_empty = no_row;
@@ -92,7 +93,8 @@ std::string_view how_it_ended(const Operation& read) {
                    : "was the last fetch of its consumer, which counts as a drain";
 }
 
-// A message is due if it was acknowledged before the event `due_before`.
+// Counts the enqueues and deliveries of each value. A message is due for delivery if it was
+// acknowledged before the event `due_before`.
 ValueTable<Message> messages_of(const Object& queue, std::uint32_t due_before) {
   ValueTable<Message> messages;
   for (const std::uint32_t index : queue.operations) {
@@ -160,6 +162,7 @@ void report_surplus(const Object& queue, const Message& message, std::uint32_t d
     });
     return;
   }
+
   queue.found(anomaly::duplicated_message, [&] {
     return Finding{
         .witness = {message.enqueue, message.first_delivery, message.last_delivery},

@@ -1,11 +1,10 @@
 // Jepsen's checkers for sets that only grow. `set` looks at the last read, and `set-full` follows
 // each element through all reads.
 //
-// An element is known from the moment when its add is acknowledged or a read has returned it. Only
-// a read that begins after that has to return it. The reads are visited in the order of their
-// invocations, and only their elements are touched. A gap among the reads that returned an element
-// shows that some read lacked it. So the cost is proportional to the size of the history, not to
-// reads times elements.
+// An element becomes *known* when its add is acknowledged or a read returns it. Every read that
+// begins later must return it. The checker numbers the reads in invocation order, and visits only
+// the elements that each read returned. A gap in an element's read numbers reveals a read that
+// missed it. So the cost is proportional to the size of the history, not to reads times elements.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -51,6 +50,7 @@ class SetChecker {
     for (const std::uint32_t index : set.operations) {
       if (set.at(index).function == Function::write) note_add(index);
     }
+
     std::uint32_t finals = 0;
     for (std::uint32_t number = 1; number <= reads_.size(); ++number) {
       const bool is_final =
@@ -64,6 +64,7 @@ class SetChecker {
     for (const Element& element : elements_.rows()) {
       if (element.add != no_row) check_element(element, over_time);
     }
+
     set_.count("attempted", attempted_);
     set_.count("acknowledged", loss_.records);
     set_.count(over_time ? "stable" : "present", stable_);
@@ -105,10 +106,12 @@ class SetChecker {
           report_read(anomaly::unexpected_element, index, value, ", which no client had added");
         continue;
       }
+
       if (element.in_reads.last_present == number && !std::exchange(element.repeated, true))
         report_read(anomaly::duplicate_elements, index, value, " more than once");
       if (element.in_reads.last_present == 0 && element.all_failed)
         report_read(anomaly::aborted_read, index, value, ", although its add had failed");
+
       make_known(element, index);
       element.in_reads.note(number);
       if (final_number != 0) element.in_final_reads.note(final_number);
@@ -156,6 +159,7 @@ class SetChecker {
     const std::uint32_t present = element.in_reads.last_present;
     const bool in_last_read = present != 0 && present == reads_.size();
     const std::uint32_t miss = last_miss(element, element.in_reads, reads_);
+    // The element is lost if the last read missed it, or if any final read did.
     const std::uint32_t loss = in_last_read || miss == no_row
                                    ? last_miss(element, element.in_final_reads, final_reads_)
                                    : miss;
@@ -217,9 +221,8 @@ void check_set(const Object& set) {
 void check_set_full(const Object& set) {
   SetChecker checker(set, set.ok_reads());
   checker.check(true);
-  // This checker accepts unread last adds, because a test that reads all the time need not read
-  // again at its end. If the test has made final reads, the checker demands that a read has
-  // followed every acknowledged add.
+  // A test that reads continuously need not read again at its end, so its last adds may stay
+  // unread. But if the test has final reads, every acknowledged add must be followed by a read.
   const auto is_final_read = [&](std::uint32_t index) { return set.at(index).is_final; };
   if (!checker.decided_any() || std::ranges::any_of(set.operations, is_final_read))
     doubt_unread(set, checker.loss());

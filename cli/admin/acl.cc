@@ -56,12 +56,14 @@ Result<std::set<acl::Operation>> acl_operations(const AclOptions& options, acl::
   std::set<acl::Operation> operations;
   for (const std::string& text : options.operations)
     operations.insert(TRY(parse_acl_operation(text)));
+
   const bool is_topic = type == acl::ResourceType::topic;
   if (options.producer && is_topic) operations.insert({write, describe, create});
   if (options.producer && type == acl::ResourceType::transactional_id)
     operations.insert({write, describe});
   if (options.consumer && is_topic) operations.insert({read, describe});
   if (options.consumer && type == acl::ResourceType::group) operations.insert(read);
+
   if (!operations.empty()) return operations;
   return Error(
       Errc::invalid_argument,
@@ -103,9 +105,11 @@ client::ClientResult<std::vector<acl::Binding>> list_acls(const Administration& 
   for (const auto& [type, name] : acl_resources(options))
     filters.push_back({type, name, acl_pattern_type(options, type)});
   if (filters.empty()) filters.emplace_back();
+
   std::set<std::string> principals;
   for (const std::string& principal : options.principals)
     principals.insert(full_principal(principal));
+
   std::set<acl::Binding> found;
   for (const acl::Filter& filter : filters) {
     const std::vector<acl::Binding> bindings =
@@ -124,6 +128,7 @@ client::ClientResult<std::vector<acl::Binding>> change_acls(const Administration
     TRY(cluster.admin.create_acls(bindings, cluster.deadline()));
     return bindings;
   }
+
   std::vector<acl::Filter> filters;
   for (const auto& [type, name, pattern_type, principal, host, operation, permission] : bindings)
     filters.push_back({type, name, pattern_type, principal, host, operation, permission});
@@ -138,12 +143,14 @@ ExitCode acl_command(const AclOptions& options) {
         const bool lists = options.action == AclOptions::Action::list;
         const std::vector<acl::Binding> bindings =
             TRY(lists ? list_acls(cluster, options) : change_acls(cluster, options));
+
         Listing listing(
             {"resource", "name", "pattern", "principal", "host", "operation", "permission"});
         for (const auto& [type, name, pattern_type, principal, host, operation, permission] :
              bindings)
           listing.add({to_string(type), name, to_string(pattern_type), principal, host,
                        to_string(operation), to_string(permission)});
+
         if (!lists && !options.json) {
           fmt::print("{} {} ACL{}\n",
                      options.action == AclOptions::Action::add ? "added" : "removed",

@@ -35,6 +35,7 @@ ExitCode administer(
     const client::ClientResult<ExitCode> done =
         body({admin, [&] { return session.deadline(env); }, env.clock, env.secrets});
     if (done) return *done;
+
     const ClientError& error = done.error();
     if (error.is_transport() && error.transport == Errc::invalid_argument)
       return session.usage(error.transport.detail);
@@ -80,6 +81,8 @@ client::ClientResult<std::set<TopicPartition>> named_partitions(
 client::ClientResult<std::set<TopicPartition>> existing_partitions(
     const Administration& cluster, const std::vector<std::string>& names) {
   std::set<TopicPartition> partitions = TRY(named_partitions(cluster, names));
+
+  // The set is sorted, so this finds each topic's highest index. Only that index needs checking.
   std::map<std::string, std::int32_t> highest;
   for (const TopicPartition& partition : partitions) highest[partition.topic] = partition.partition;
   for (const auto& [name, index] : highest) {
@@ -117,6 +120,7 @@ ExitCode print_outcomes(const client::PartitionOutcomes& outcomes, std::string_v
                     {"ok", !is_failure(outcome)},
                     {"outcome", word}});
   }
+
   if (json) fmt::print("{}\n", reports::json_text(list, 2));
   if (!json && !outcomes.empty()) table.print();
   return failed ? ExitCode::failed : ExitCode::ok;

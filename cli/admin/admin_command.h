@@ -35,7 +35,7 @@ client::ClientResult<std::set<TopicPartition>> existing_partitions(
     const Administration& cluster, const std::vector<std::string>& names);
 /// Parses a list of broker ids such as "1,2,3". Errors: invalid_argument.
 Result<std::vector<std::int32_t>> parse_brokers(std::string_view text);
-/// Errors: invalid_argument, with a message that says that `what` was expected.
+/// Errors: invalid_argument. `what` describes the expected value in the error message.
 Result<std::int32_t> parse_number(std::string_view what, std::string_view text);
 
 /// Prints the outcome for each partition as a table, or as an array if `json` is set. `well` is the

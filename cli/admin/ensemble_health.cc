@@ -11,7 +11,8 @@
 namespace faultline::cli {
 namespace {
 
-/// Returns at most the first 4 KiB of the response. A normal response has a few hundred bytes.
+/// Sends `srvr`, and returns at most the first 4 KiB of the response. A normal response has a few
+/// hundred bytes.
 Result<std::string> ask_for_summary(Env& env, const Endpoint& server, Time deadline) {
   const std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
   TRY(write_all(*stream, as_bytes("srvr"), deadline));
@@ -62,6 +63,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
           "start it, or read its log"));
       continue;
     }
+
     ++seen.reached;
     const std::optional<std::string> mode = line_of(*summaries[i], "Mode: ");
     const std::optional<std::string> conflict = line_of(*summaries[i], "Other history: ");
@@ -92,6 +94,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
                              {},
                              {}});
   }
+
   if (seen.serving == 0) {
     seen.problems.push_back(
         {"no_server_serves",

@@ -40,8 +40,8 @@ Listing member_listing(const GroupDescription& group) {
   return listing;
 }
 
-/// Skips partitions without a leader, because waiting for a leader would leave no time for the
-/// other partitions.
+/// Returns the end offsets of `partitions`. Skips those without a leader, because waiting for a
+/// leader would leave no time for the others.
 ClientResult<Offsets> reachable_ends(const Administration& cluster,
                                      const PartitionSet& partitions) {
   std::map<TopicPartition, std::int64_t> wanted;
@@ -51,6 +51,7 @@ ClientResult<Offsets> reachable_ends(const Administration& cluster,
         wanted[{name, index}] = latest_offset;
     }
   }
+
   Offsets ends;
   for (const auto& [partition, end] : TRY(cluster.admin.offsets(wanted, cluster.deadline()))) {
     if (end) ends[partition] = end->offset;
@@ -102,6 +103,7 @@ ClientResult<ExitCode> describe_group(const Administration& cluster, const Group
   const GroupDescription group = TRY(groups.describe(options.group, cluster.deadline()));
   const Offsets committed = TRY(groups.offsets(options.group, cluster.deadline()));
   const Listing offsets = TRY(lag_listing(cluster, group, committed));
+
   const GroupSummary& summary = group.summary;
   Listing head({"group", "type", "protocol", "state", "coordinator", "assignor", "epoch", "lag"});
   head.add({options.group, summary.type, summary.protocol_type, summary.state, summary.coordinator,
@@ -118,6 +120,7 @@ ClientResult<ExitCode> delete_group(const Administration& cluster, const GroupOp
         TRY(groups.remove_offsets(options.group, partitions, cluster.deadline()));
     return print_outcomes(outcomes, "offset deleted", options.json);
   }
+
   TRY(groups.remove(options.group, cluster.deadline()));
   Listing done({"group", "outcome"});
   done.add({options.group, "deleted"});

@@ -21,6 +21,7 @@ std::optional<std::int64_t> parse_datetime(const std::string& text) {
   std::tm parts{};
   const char* rest = strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
   if (rest == nullptr) return std::nullopt;
+
   std::int64_t fraction_ms = 0;
   if (*rest == '.') {
     std::int64_t unit = 100;
@@ -29,6 +30,7 @@ std::optional<std::int64_t> parse_datetime(const std::string& text) {
   }
   if (*rest != '\0') rest = strptime(rest, "%z", &parts);
   if (rest == nullptr || *rest != '\0') return std::nullopt;
+
   std::tm normalised = parts;
   const std::int64_t seconds = timegm(&normalised) - parts.tm_gmtoff;
   // Reject a date that does not exist, such as 30 February.
@@ -96,7 +98,8 @@ ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptio
   return planned;
 }
 
-/// The coordinator would refuse as well, but only with UNKNOWN_MEMBER_ID, and not in a dry run.
+/// Fails if the group has members. The coordinator would also refuse the reset, but only with
+/// UNKNOWN_MEMBER_ID, and not in a dry run.
 ClientResult<> require_no_members(GroupAdmin& groups, const std::string& id, Time deadline) {
   const ClientResult<GroupDescription> group = groups.describe(id, deadline);
   if (!group && group.error().code != protocol::ErrorCode::group_id_not_found) return group.error();
@@ -115,6 +118,7 @@ ClientResult<ExitCode> reset_offsets(const Administration& cluster, const GroupO
   const Offsets committed = TRY(groups.offsets(options.group, cluster.deadline()));
   const Offsets planned = TRY(plan_reset(cluster, options, timestamp, committed));
   if (options.execute) TRY(groups.set_offsets(options.group, planned, cluster.deadline()));
+
   Listing listing({"topic", "partition", "old", "new"});
   for (const auto& [partition, offset] : planned)
     listing.add({partition.topic, partition.partition, cell_of(committed, partition), offset});

@@ -7,8 +7,8 @@
 
 namespace faultline::cli {
 
-/// Prints old and new offsets, and commits the new ones if `options.execute`. They always lie
-/// within their logs.
+/// Prints the old and new offsets, and commits the new offsets if `options.execute` is set. Each
+/// new offset is clamped to the range of its log.
 client::ClientResult<ExitCode> reset_offsets(const Administration& cluster,
                                              const GroupOptions& options);
 

@@ -79,6 +79,7 @@ void print_health(const HealthReport& report) {
 void print_health_json(const HealthReport& report) {
   nlohmann::ordered_json json{{"status", status_word(report.problems)}};
   for (const auto& [name, count] : report.counts) json[std::string(name)] = count;
+
   json["problems"] = nlohmann::ordered_json::array();
   for (const health::Problem& problem : report.problems) {
     json["problems"].push_back({{"id", problem.id},
@@ -88,6 +89,7 @@ void print_health_json(const HealthReport& report) {
                                 {"nodes", problem.nodes},
                                 {"partitions", partition_names(problem)}});
   }
+
   json["advice"] = nlohmann::ordered_json::array();
   for (const health::Advice& advice : report.advice)
     json["advice"].push_back({{"id", advice.id},
@@ -107,12 +109,12 @@ std::vector<reports::TestCase> health_cases(const HealthOptions& options,
                      problem.what, problem.remedy});
   if (cases.empty()) cases.push_back({.name = "problems"});
 
-  const Status of_advice = options.is_strict ? Status::failure : Status::affected;
+  const Status advice_status = options.is_strict ? Status::failure : Status::affected;
   for (const health::Advice& advice : report.advice) {
     const std::string details =
         fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.remedy);
     cases.push_back(
-        {std::string(advice.id), "", of_advice, std::string(advice.id), advice.what, details});
+        {std::string(advice.id), "", advice_status, std::string(advice.id), advice.what, details});
   }
   return cases;
 }

@@ -44,6 +44,7 @@ void Listing::print(bool json) const {
       letter =
           letter == '_' ? '-' : static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
   }
+
   Table table(std::move(heads));
   for (const ordered_json& row : rows_) {
     std::vector<std::string> cells;
@@ -61,6 +62,7 @@ void Listing::print_with(const std::vector<std::pair<std::string, Listing>>& det
     for (const auto& [name, listing] : details) whole[name] = listing.rows_;
     return fmt::print("{}\n", reports::json_text(whole, 2));
   }
+
   print(false);
   for (const auto& [name, listing] : details) {
     if (listing.rows_.empty()) continue;

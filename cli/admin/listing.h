@@ -1,9 +1,9 @@
 // Listing: rows that are put together once, and printed as a table for people or as JSON for
 // programs.
 //
-// Group ids, client ids and the like are chosen by clients. A table shows their control characters
-// escaped, so that they cannot steer the operator's terminal, and both forms replace bytes that are
-// not UTF-8.
+// Clients choose strings such as group ids and client ids. A table escapes their control
+// characters, so that they cannot control the operator's terminal. Both tables and JSON replace
+// invalid UTF-8.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -40,7 +40,7 @@ nlohmann::ordered_json cell_of(const std::optional<T>& value) {
   return value.has_value() ? nlohmann::ordered_json(*value) : nlohmann::ordered_json();
 }
 
-/// What `map` has for `key`, or null.
+/// Returns the value of `key` in `map`, or null.
 template <class Map>
 nlohmann::ordered_json cell_of(const Map& map, const typename Map::key_type& key) {
   return map.contains(key) ? nlohmann::ordered_json(map.at(key)) : nlohmann::ordered_json();

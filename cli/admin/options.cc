@@ -52,10 +52,12 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
   using Action = UserOptions::Action;
   CLI::App* sub = add_noun(
       app, "user", "List the users who log in with SCRAM, set their passwords, or delete them");
+
   CLI::App* list =
       add_verb(*sub, "list", "Print each user's mechanisms", options, command, Action::list, &user);
   list->add_option("NAME", options.name, "Default: all");
   add_json(*list, options.json);
+
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add_verb(*sub, name, what, options, command, action, &user);
     verb->add_option("NAME", options.name)->required();
@@ -63,6 +65,7 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
         ->check(CLI::IsMember({"SCRAM-SHA-256", "SCRAM-SHA-512"}));
     return verb;
   };
+
   CLI::App* set = add(
       "set", "Create a user, or change the password; it is read from the terminal or from stdin",
       Action::set);
@@ -154,6 +157,7 @@ void add_reset_options(CLI::App& reset, GroupOptions& options) {
                  "Default: all partitions for which the group has offsets");
   CLI::Option* execute = reset.add_flag("--execute", options.execute, "Commit the new offsets");
   reset.add_flag("--dry-run")->description("Only print them (default)")->excludes(execute);
+
   CLI::App* where = reset.add_option_group("Where to")->require_option(1)->footer("");
   ResetTarget& target = options.target;
   where->add_flag("--to-earliest", target.earliest, "The start of each log");
@@ -177,6 +181,7 @@ void add_group(CLI::App& app, GroupOptions& options, Command& command) {
     add_json(*verb, options.json);
     return verb;
   };
+
   add_state(
       *add("list", "Print type, state and coordinator of each group", Action::list), options.state,
       {"Empty", "Stable", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"});
@@ -241,6 +246,7 @@ void add_config(CLI::App& app, ConfigOptions& options, Command& command) {
     if (action != Action::get) rest->required();
     return verb;
   };
+
   add_json(*add("get", "Print settings; * marks those that differ from the default", Action::get,
                 "SETTING"),
            options.json);
@@ -417,6 +423,7 @@ void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
   add_json(*add_verb(*sub, "describe", "Print leader, voters and observers", options, command,
                      Action::describe, &quorum),
            options.json);
+
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add_verb(*sub, name, what, options, command, action, &quorum);
     verb->add_option("NODE", options.node, "Its node.id")
@@ -426,6 +433,7 @@ void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
                      "The id of its data directory; default: as the quorum knows it");
     return verb;
   };
+
   CLI::App* adding = add("add", "Make an observer a voter", Action::add);
   adding->add_option("--listener", options.listener, "Its controller.listeners")
       ->required()

@@ -22,6 +22,7 @@ std::string number_or_dash(std::int64_t number) {
 void print_table(const QuorumDescription& quorum) {
   fmt::print("leader {} epoch {} high watermark {}\n", number_or_dash(quorum.leader),
              quorum.leader_epoch, quorum.high_watermark);
+
   Table table({"NODE", "ROLE", "LOG END", "LAG", "DIRECTORY", "LISTENER"});
   const auto end_of_leader = [&]() -> std::int64_t {
     const auto found = std::ranges::find(quorum.voters, quorum.leader, &QuorumReplica::id);
@@ -36,6 +37,7 @@ void print_table(const QuorumDescription& quorum) {
                to_string(replica.directory),
                endpoint == quorum.endpoints.end() ? "-" : to_string(endpoint->second)});
   };
+
   for (const QuorumReplica& voter : quorum.voters)
     add(voter, voter.id == quorum.leader ? "leader" : "voter");
   for (const QuorumReplica& observer : quorum.observers) add(observer, "observer");
@@ -68,9 +70,9 @@ void print_json(const QuorumDescription& quorum) {
   fmt::print("{}\n", reports::json_text(json, 2));
 }
 
-/// Returns the directory id that the user gave, or else the node's directory id in `replicas`. If
-/// the node has several, the most recently active directory is chosen, because the lost directory
-/// of a voter that was just removed is still listed as an observer.
+/// Returns the directory id that the user gave, or else the node's directory id in `replicas`. A
+/// node may be listed more than once: after a voter is removed, its lost directory still appears as
+/// an observer. The most recently active directory is then chosen.
 ClientResult<Uuid> directory_of(const QuorumOptions& options,
                                 const std::vector<QuorumReplica>& replicas, std::string_view role) {
   if (!options.directory.empty()) {
@@ -78,6 +80,7 @@ ClientResult<Uuid> directory_of(const QuorumOptions& options,
     if (!given) return Error(Errc::invalid_argument, "--directory: " + given.error().detail);
     return *given;
   }
+
   const auto found = std::ranges::max_element(replicas, {}, [&](const QuorumReplica& replica) {
     return std::pair(replica.id == options.node, replica.last_fetch_ms);
   });

@@ -31,6 +31,7 @@ Result<protocol::AlterClientQuotasRequest::Entry> parse_quota_changes(const Quot
   if (changes.entity.empty())
     return Error(Errc::invalid_argument,
                  "say whose quota it is, with --user, --client-id, --ip or one of their defaults");
+
   for (const std::string& text : options.quotas) {
     if (options.action == QuotaOptions::Action::remove) {
       changes.ops.push_back({text, 0, true});

@@ -48,7 +48,7 @@ Result<Targets> read_plan(const std::string& path) {
   return targets;
 }
 
-/// "orders:3=1,2"
+/// Parses a reassignment such as "orders:3=1,2".
 Result<std::pair<TopicPartition, std::vector<std::int32_t>>> parse_move(const std::string& text) {
   const std::size_t equals = text.rfind('=');
   if (equals == std::string::npos)

@@ -39,6 +39,7 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options,
     }
     return controller::plan_balance(layout);
   }
+
   for (const std::int32_t id : options.brokers) {
     if (!holders.contains(id) && !layout.racks.contains(id))
       return Error(Errc::invalid_argument, fmt::format("there is no broker {}", id));
@@ -50,8 +51,8 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options,
                targets.error().detail + ": add a broker, or accept fewer replicas with --shrink");
 }
 
-/// Fails if a partition in `targets` has no leader. Its move would never end, because a new replica
-/// copies from the leader.
+/// Fails if a partition in `targets` has no leader. Its reassignment would never end, because a new
+/// replica copies from the leader.
 ClientResult<> check_leaders(const Administration& cluster, const controller::Assignment& targets) {
   for (const auto& [topic, description] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
     for (const auto& [index, partition] : description.partitions) {
@@ -165,11 +166,13 @@ ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options,
   if (!moves && moves.error().is_transport() && moves.error().transport == Errc::closed)
     return plan_failed(moves.error(), "");
   if (!moves) return moves.error();
+
   options.json ? print_moves_as_json(*moves) : print_moves(*moves);
   if (moves->targets.empty()) return ExitCode::ok;
   if (!options.json)
     fmt::print("\n{}", options.execute ? "" : "Nothing was changed: --execute carries this out.\n");
   if (!options.execute) return ExitCode::ok;
+
   std::fflush(stdout);
   const ClientResult<> done = carry_out(cluster, *moves, options.throttle_bytes_per_second);
   if (done) return ExitCode::ok;

@@ -1,5 +1,5 @@
-// `faultline reassign balance | drain` plans moves, shows them, and with --execute carries them
-// out.
+// `faultline reassign balance | drain` plans partition reassignments and prints them. With
+// --execute, it also carries them out.
 #pragma once
 
 #include "cli/admin/admin_command.h"

@@ -21,8 +21,8 @@ constexpr ThrottleKeys throttle_rates{"leader.replication.throttled.rate",
 constexpr ThrottleKeys throttle_lists{"leader.replication.throttled.replicas",
                                       "follower.replication.throttled.replicas"};
 
-// A moving partition takes space on both its old and its new broker, and the lists of throttled
-// replicas have a limit.
+// Partitions are reassigned in batches, because each takes space on both its old and its new
+// broker, and the lists of throttled replicas have a limited length.
 constexpr std::size_t moves_at_once = 200;
 constexpr Duration move_poll_pause = 250ms;
 constexpr Duration move_progress_pause = 2s;
@@ -38,6 +38,7 @@ ClientResult<> set_throttle(const Administration& cluster, const client::ConfigR
     if (values && !(*values)[i].empty())
       changes.back() = {ConfigChange::Operation::set, std::string(keys[i]), (*values)[i]};
   }
+
   ClientResult<> done = cluster.admin.change_configs(resource, changes, cluster.deadline());
   const bool was_deleted =
       !done && done.error().code == protocol::ErrorCode::unknown_topic_or_partition;
@@ -67,6 +68,7 @@ ClientResult<std::set<std::string>> throttle_replicas(const Administration& clus
         list += fmt::format("{}{}:{}", list.empty() ? "" : ",", name.partition, id);
     }
   }
+
   std::set<std::string> topics;
   for (const auto& [topic, values] : lists) {
     TRY(set_throttle(cluster, {client::ResourceType::topic, topic}, values));
@@ -82,7 +84,7 @@ class MoveProgress {
     for (const auto& [name, replicas] : moves.targets) bytes_ += moves.bytes_to_copy(name);
   }
 
-  /// Returns when no partition of `batch` is being moved.
+  /// Prints the progress until all reassignments of `batch` have ended.
   ClientResult<> follow(const Assignment& batch) {
     for (Time next_line = after(cluster_.clock.now(), move_progress_pause);;) {
       auto running = TRY(cluster_.admin.list_reassignments(cluster_.deadline()));
@@ -90,12 +92,14 @@ class MoveProgress {
       std::int64_t bytes = 0;
       for (const auto& [name, replicas] : batch)
         bytes += running.contains(name) ? 0 : moves_.bytes_to_copy(name);
+
       if (running.empty()) {
         moved_ += batch.size();
         copied_ += bytes;
         print(moved_, copied_);
         return {};
       }
+
       if (cluster_.clock.now() >= next_line) {
         print(moved_ + batch.size() - running.size(), copied_ + bytes + bytes_arrived(running));
         next_line = after(cluster_.clock.now(), move_progress_pause);
@@ -105,6 +109,7 @@ class MoveProgress {
   }
 
  private:
+  // Returns how many bytes the new replicas of the running reassignments have copied so far.
   std::int64_t bytes_arrived(const std::map<TopicPartition, client::Reassignment>& running) const {
     std::map<std::int32_t, std::vector<TopicPartition>> arriving;
     for (const auto& [name, move] : running) {
@@ -126,12 +131,13 @@ class MoveProgress {
   const Administration& cluster_;
   const PlannedMoves& moves_;
   std::int64_t bytes_ = 0;
-  std::size_t moved_ = 0;  // The number of moves in the finished batches.
+  std::size_t moved_ = 0;  // The number of partitions in the finished batches.
   std::int64_t copied_ = 0;
 };
 
-/// Checks that the partitions have their target replicas, because a move also ends when it is
-/// cancelled. The check is retried, because a broker's metadata can lag behind the controller's.
+/// Checks that the partitions have their target replicas, because a reassignment may have ended by
+/// being cancelled. The check is retried, because a broker's metadata can lag behind the
+/// controller's.
 ClientResult<> confirm_moved(const Administration& cluster, const Assignment& batch) {
   for (const Time deadline = cluster.deadline();;) {
     const Assignment now = TRY(describe_layout(cluster)).partitions;
@@ -154,6 +160,7 @@ ClientResult<> move_batch(const Administration& cluster, const Assignment& batch
     TRY(begun);
   TRY(progress.follow(batch));
   TRY(confirm_moved(cluster, batch));
+
   std::vector<TopicPartition> names;
   for (const auto& [name, replicas] : batch) names.push_back(name);
   for (const auto& [name, elected] : TRY(cluster.admin.elect_leaders(
@@ -215,6 +222,7 @@ ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& move
   for (auto next = moves.targets.begin(); next != moves.targets.end();) {
     Assignment batch;
     while (next != moves.targets.end() && batch.size() < moves_at_once) batch.insert(*next++);
+
     std::set<std::string> topics;
     if (throttles) topics = TRY(throttle_replicas(cluster, moves, batch));
     TRY(move_batch(cluster, batch, progress));
@@ -232,6 +240,7 @@ ClientResult<> finish_moves(const Administration& cluster) {
       fmt::print(stderr, "partitions that are being moved: {}\n", running);
     TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
   }
+
   for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline())))
     TRY(set_throttle(cluster, {client::ResourceType::topic, name}, std::nullopt));
   return set_rates(cluster, TRY(describe_layout(cluster)).serving, 0);

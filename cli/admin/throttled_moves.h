@@ -15,27 +15,27 @@ namespace faultline::cli {
 using PartitionSizes = std::map<TopicPartition, std::int64_t>;
 
 struct PlannedMoves {
-  controller::ClusterLayout layout;  // The layout before the moves.
+  controller::ClusterLayout layout;  // The layout before the reassignments.
   controller::Assignment targets;
   PartitionSizes sizes;
 
-  /// The brokers that have to copy the partition.
+  /// Returns the brokers that get a new replica of the partition.
   std::vector<std::int32_t> added(const TopicPartition& partition) const;
   std::int64_t bytes_to_copy(const TopicPartition& partition) const;
 };
 
-/// Brokers, racks and replicas as they are now.
+/// Returns the cluster's current brokers, racks and replicas.
 client::ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster);
 /// Asks each broker for its partition sizes. A broker that does not respond is skipped.
 PartitionSizes describe_sizes(const Administration& cluster, const std::set<std::int32_t>& brokers);
 
-/// Throttles each broker to `bytes_per_second` (0: no limit), moves the partitions in batches,
-/// elects their preferred leaders, and removes the throttles. Tells the progress on stderr. If it
-/// fails, the moves that have begun go on, and stay throttled.
+/// Throttles each broker to `bytes_per_second` (0: no limit), reassigns the partitions in batches,
+/// elects their preferred leaders, and removes the throttles. Prints the progress on stderr. After
+/// an error, running reassignments continue and stay throttled.
 client::ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& moves,
                                  std::int64_t bytes_per_second);
 
-/// Waits until no move is in progress, and removes the throttles of all brokers and topics.
+/// Waits until no reassignment is in progress, and removes the throttles of all brokers and topics.
 client::ClientResult<> finish_moves(const Administration& cluster);
 
 /// Formats a size, for example as "1.5 GB".

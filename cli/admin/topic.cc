@@ -81,6 +81,7 @@ class TopicCommand {
                      ? "?..?"
                      : fmt::format("{}..{}", offsets->second.start, offsets->second.end));
     }
+
     for (const client::ConfigEntry& entry : configs) {
       fmt::print("  {}={}{}\n", entry.name,
                  entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
@@ -132,6 +133,7 @@ class TopicCommand {
       return Error(Errc::invalid_argument,
                    "nothing to change: give --set, --unset or --partitions");
     }
+
     if (!changes.empty())
       TRY(admin_.change_configs({ResourceType::topic, options_.topic}, changes, deadline()));
     if (options_.partitions >= 0)

@@ -19,7 +19,7 @@ struct TopicOptions {
   /// The partition count for `create`, `alter` and `grow`. The value -1 selects the broker's
   /// default, or keeps the current count.
   std::int32_t partitions = -1;
-  std::int16_t replication_factor = -1;  // create
+  std::int16_t replication_factor = -1;  // Only `create` uses this field.
   std::vector<std::string> configs;      // NAME=VALUE
   std::vector<std::string> removed;      // The settings that `alter` resets to their defaults.
   bool json = false;                     // If true, `list`, `describe` and `compaction` print JSON.

@@ -19,6 +19,8 @@ namespace {
 using ReplicaReports =
     std::map<std::pair<std::int32_t, std::int32_t>, std::optional<client::ReplicaSize>>;
 
+/// Returns an entry for every replica of the topic. The entry is empty if the replica is offline or
+/// its broker does not respond.
 client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster,
                                                   const std::string& topic) {
   const client::TopicMetadata metadata =
@@ -55,6 +57,7 @@ nlohmann::ordered_json compaction_row(std::int32_t partition, std::int32_t broke
     row[key] = nullptr;
   if (report) row["bytes"] = report->bytes;
   if (!report || report->compaction.clean_end < 0) return row;
+
   const protocol::ReplicaCompaction& compaction = report->compaction;
   const char* resting_state = compaction.failure.empty() ? "idle" : "failed";
   row["state"] = compaction.percent >= 0 ? "compacting" : resting_state;
@@ -84,6 +87,7 @@ client::ClientResult<> print_compaction(const Administration& cluster, const std
     fmt::print("{}\n", reports::json_text(rows, 2));
     return {};
   }
+
   Table table({"PARTITION", "BROKER", "STATE", "BYTES", "DIRTY-BYTES", "CLEAN-END", "LOG-END",
                "PASSES", "PERCENT", "FAILURE"});
   for (const nlohmann::ordered_json& row : rows) {

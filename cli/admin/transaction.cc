@@ -44,10 +44,12 @@ class TransactionCommand {
     nlohmann::ordered_json open_ms;
     if (summary.is_open())
       open_ms = to_unix_ms(cluster_.clock.wall_now()) - transaction.start_time_ms;
+
     Listing head({"transactional_id", "state", "producer_id", "producer_epoch", "coordinator",
                   "timeout_ms", "open_ms"});
     head.add({options_.id, summary.state, summary.producer_id, transaction.producer_epoch,
               summary.coordinator, transaction.timeout_ms, open_ms});
+
     Listing partitions({"topic", "partition"});
     for (const TopicPartition& partition : transaction.partitions)
       partitions.add({partition.topic, partition.partition});
@@ -65,6 +67,7 @@ class TransactionCommand {
                          fmt::format("{} has nothing to abort: its state is {}", options_.id,
                                      transaction.summary.state));
     }
+
     TRY(transactions_.fence(options_.id, transaction.timeout_ms, deadline()));
     Listing done({"transactional_id", "outcome"});
     done.add({options_.id, "producer fenced, uncommitted records aborted"});

@@ -50,14 +50,16 @@ ExitCode unregister_command(const UnregisterOptions& options) {
           fmt::print(stderr, "faultline unregister: node {} {}\n", id, why);
           return ExitCode::failed;
         };
+
         const client::ClusterDescription members =
             TRY(cluster.admin.describe_cluster(cluster.deadline()));
         if (members.brokers.contains(id) && !members.brokers.at(id).is_fenced)
           return refuse("is alive: stop it first");
         if (!options.force && !TRY(check_drained(cluster, "unregister", id)))
           return ExitCode::failed;
-        // The node may be a running dedicated controller, which this command must not remove from
-        // the voters.
+
+        // Stop if the node is not a broker. It may be a running dedicated controller, which must
+        // remain a voter.
         if (!TRY(forget_broker(cluster, id)))
           return refuse("is not a registered broker; `faultline quorum remove` removes a voter");
         fmt::print("broker {} is unregistered\n", id);

@@ -16,13 +16,13 @@ struct UnregisterOptions {
 
 ExitCode unregister_command(const UnregisterOptions& options);
 
-/// Returns whether the node holds no replica. If it holds any, prints a message on stderr under the
-/// name of `command`.
+/// Returns true if the node holds no replicas. Otherwise prints a message on stderr, prefixed with
+/// `command`.
 client::ClientResult<bool> check_drained(const Administration& cluster, std::string_view command,
                                          std::int32_t node);
 /// Removes the node from the quorum's voters. Returns: whether it was a voter.
 client::ClientResult<bool> take_vote(const Administration& cluster, std::int32_t node);
-/// Requires: the broker is fenced. Returns: whether it was registered.
+/// Unregisters the broker. Requires: the broker is fenced. Returns: whether it was registered.
 client::ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t broker);
 
 }  // namespace faultline::cli

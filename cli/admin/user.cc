@@ -56,8 +56,8 @@ client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin
 
 client::ClientResult<> delete_user(const Administration& cluster, client::UserAdmin& users,
                                    const UserOptions& options) {
-  // If no mechanism is given, the user does not need to have a password for both. Both deletions
-  // are tried, because the brokers' description of the user may be stale.
+  // If no mechanism is given, it is enough that one of the two passwords exists. Both deletions are
+  // tried without a lookup, because the brokers' description of the user may be stale.
   client::ClientResult<> outcome = client::ClientError(protocol::ErrorCode::resource_not_found,
                                                        options.name + " has no such password");
   for (const sasl::Mechanism mechanism :

@@ -31,6 +31,8 @@ namespace {
 
 constexpr Duration app_shrinking_time = 10s;
 
+/// Returns the fault kinds that --faults selects, or all kinds if `names` is empty. Combinations
+/// are left out.
 Result<std::vector<harness::Aim>> chosen_aims(const std::vector<std::string>& names) {
   std::vector<std::string_view> known;
   std::vector<harness::Aim> aims;
@@ -47,7 +49,7 @@ Result<std::vector<harness::Aim>> chosen_aims(const std::vector<std::string>& na
   return aims;
 }
 
-/// Adds rows for the conditions, other than the options, on which the verdict depends.
+/// Adds rows that qualify the verdict, such as how outputs were compared and what was not tested.
 void add_conditions(const harness::Program& program, const harness::Observation& baseline,
                     std::vector<reports::Row>& rows) {
   const auto add = [&](const std::string& label, const std::string& text) {
@@ -107,12 +109,14 @@ class AppTest {
     std::vector<harness::Aim> aims = TRY(chosen_aims(options_.faults));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
     if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
+
     result_.program = spec_of(fault_free).programs.front();
     for (const harness::Program* application : applications_of(fault_free))
       result_.applications.push_back(*application);
     if (!has_servers(fault_free) && options_.faults.empty())
       std::erase(aims, harness::Aim::server_down);
     result_.conditions = fault_free.system->conditions(fault_free);
+
     if (options_.tested.real_time)
       fmt::print(stderr,
                  "In real time the program has your own network and files, each run takes its full "
@@ -145,8 +149,9 @@ class AppTest {
     return {};
   }
 
-  /// Returns nullptr if irregular input is not tested. In real time, compacting that input would
-  /// take too long.
+  /// Runs the program without faults on irregular input, which has aborted transactions and
+  /// compaction gaps. Returns nullptr if such input is not tested. In real time it is skipped,
+  /// because compacting it would take too long.
   Result<const harness::Observation*> baseline_of_irregular_input(
       const harness::Scenario& fault_free) {
     if (!takes_irregular_input(fault_free) || options_.tested.real_time) return nullptr;
@@ -166,6 +171,8 @@ class AppTest {
     return &irregular->front();
   }
 
+  // Reports an error that prevented the search. Errc::closed means that the program crashed without
+  // faults, and Errc::truncated means that nothing was tested.
   ExitCode give_up(const Error& error) const {
     const bool fails_by_crash =
         error == Errc::closed && is_failure(result_.program, harness::Warning::crash);
@@ -198,6 +205,8 @@ class AppTest {
     return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), ExitCode::safety_violated);
   }
 
+  // Shrinks the failed run and writes its report page. Runs in real time are not reproducible, so
+  // they get no page.
   void explain(const FailedRun& failed) {
     result_.finding = first_finding(failed.report);
     if (options_.tested.real_time) return;
@@ -219,8 +228,8 @@ class AppTest {
     Result<harness::Failure> known = investigate_in_terminal(found, how);
     if (!known && known.error() == Errc::cancelled)
       known = investigate_in_terminal(found, {.out = options_.out});
-    // The same seed has given another verdict, or the simulator has crashed while it recorded the
-    // run.
+    // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed
+    // while recording the run.
     if (!known && known.error() == Errc::not_found) result_.search.repeats = false;
     if (!known) return fmt::print(stderr, "no page: {}\n", known.error().detail);
     result_.failure = *std::move(known);

@@ -25,7 +25,7 @@ struct AppOptions {
   std::vector<std::string> with;         // Each is a preset, a URL or a file.
   std::vector<std::string> responses;    // All HTTP peers give these responses.
   std::string login;                     // USER:PASSWORD
-  /// topics that the program needs besides those that it reads and writes
+  /// Additional topics that must exist, besides the program's inputs and outputs.
   std::vector<std::string> topics;
   std::vector<std::string> faults;  // The fault kinds to inject. An empty list selects all kinds.
   bool fatal_faults = false;

@@ -32,7 +32,7 @@ std::vector<std::string> untried_kinds(const AppSearch& search) {
   return names;
 }
 
-/// Returns nullptr if `rule` does not belong to a warning.
+/// Returns the warning that `rule` reports, or nullptr if there is none.
 const harness::WarningInfo* warning_of_rule(std::string_view rule) {
   const std::span<const harness::WarningInfo> infos = harness::warning_infos();
   const auto found = std::ranges::find(infos, rule, &harness::WarningInfo::rule);
@@ -55,6 +55,8 @@ std::size_t records_without_faults(const AppResult& result) {
   return records;
 }
 
+/// Returns the messages of the required assertions that no run has satisfied, with or without
+/// faults.
 std::vector<std::string> unmet_assertions(const AppResult& result) {
   std::map<std::string, bool> is_met = result.search.assertions;
   for (const harness::Observation& seen : *result.baseline) {
@@ -93,10 +95,10 @@ std::string verdict_of(const AppResult& result) {
   if (result.finding.rule == harness::program_rules::stalled) return "stalled";
   if (result.finding.rule == harness::program_rules::assertion_failed) return "failed";
   const harness::WarningInfo* warning = warning_of_rule(result.finding.rule);
-  const bool is_of_guarantee =
+  const bool breaks_guarantee =
       warning == nullptr ||
       (warning->warning == harness::Warning::aborted_input && guarantee != "at-least-once");
-  return is_of_guarantee ? guarantee + " is broken" : "failed";
+  return breaks_guarantee ? guarantee + " is broken" : "failed";
 }
 
 std::string summary_of(const AppResult& result) {
@@ -219,6 +221,8 @@ void print_warnings(std::FILE* to, const AppResult& result) {
     fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
 }
 
+/// Prints caveats about the search, such as runs that were not reproducible and faults that were
+/// not tried.
 void print_limits(std::FILE* to, const AppResult& result) {
   const AppSearch& search = result.search;
   if (search.repeats == false)
@@ -338,6 +342,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                               {"untried", untried_kinds(search)},
                               {"unmet_assertions", unmet_assertions(result)},
                               {"wall_seconds", result.seconds}};
+
   for (const reports::Row& row : result.conditions) json["conditions"][row.label] = row.text;
   if (search.repeats) json["repeats"] = *search.repeats;
   if (search.without_faults.runs > 0) json["faults"]["none"] = row_json(search.without_faults);

@@ -20,7 +20,7 @@ struct RunFinding {
   std::string text;
   std::string mistake{};
 
-  /// Returns an empty string if the run does not meet the conditions of any remedy.
+  /// Returns advice on how to fix `mistake`, or an empty string if no advice applies.
   std::string remedy() const;
 };
 RunFinding first_finding(const harness::SeedReport& report);
@@ -32,7 +32,7 @@ struct AppResult {
   std::vector<harness::Program> applications{};
   const harness::Baseline* baseline = nullptr;
   std::uint64_t baseline_runs = 0;
-  /// The reason why no run with faults had transactions and gaps in its input. The note may be
+  /// Explains why the runs with faults did not use input with transactions and gaps. It may be
   /// empty.
   std::string irregular_input_note{};
   std::vector<reports::Row> conditions{};

@@ -49,8 +49,8 @@ Result<std::vector<std::string>> export_variables(const std::vector<std::string>
   return names;
 }
 
-/// Splits each argument into topics at the commas. The first item with a colon extends to the end
-/// of the argument, because any later commas belong to its statement.
+/// Splits each argument at its commas. An item with a colon, such as "postgres:select a, b",
+/// extends to the end of the argument, because its commas belong to the statement.
 std::vector<std::string> channels_in(const std::vector<std::string>& arguments) {
   std::vector<std::string> channels;
   for (std::string_view rest : arguments) {
@@ -85,6 +85,8 @@ Result<harness::Program> tested_program(const AppOptions& options) {
   return program;
 }
 
+/// Returns the programs for one --with argument, which is a TOML file or a list of presets and
+/// URLs.
 Result<std::vector<harness::Program>> programs_named(const std::string& argument) {
   std::vector<harness::Program> programs;
   if (!argument.ends_with(".toml")) {
@@ -167,6 +169,7 @@ Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
   // With a longer delay, all input would arrive before the program has joined its group, and the
   // program would read everything at once.
   if (is_like_kafka(scenario)) spec.cluster.config["group.initial.rebalance.delay.ms"] = {"100"};
+
   spec.programs.push_back(TRY(tested_program(options)));
   TRY(add_other_programs(options, spec.programs));
   TRY(add_topics(options, spec));

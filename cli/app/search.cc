@@ -91,7 +91,9 @@ class Search {
             },
         .on_tick = [this] { show_progress(); },
         .enough =
-            [this] { return interruption_.requested() || has_all_before(wanted_) || is_late(); }};
+            [this] {
+              return interruption_.requested() || has_all_before(wanted_) || is_out_of_time();
+            }};
     harness::run_in_workers(
         {0, wanted_ - 1}, options_.tested.real_time ? 1 : options_.jobs,
         [this](std::uint64_t number) { return work(number); }, events);
@@ -103,6 +105,7 @@ class Search {
                      .worst = {},
                      .repeats = {},
                      .interrupted = interruption_.requested()};
+
     std::map<harness::Aim, KindResult> rows;
     for (const harness::AimedKind& kind : harness::aimed_kinds()) {
       const bool is_chosen = std::ranges::count(aims, kind.aim) > 0;
@@ -121,6 +124,7 @@ class Search {
       if (number < plan_.required) --search.required_runs_left;
       if (number == 0 && !options_.tested.real_time) search.repeats = report.divergence.empty();
       add_assertions(search.assertions, report);
+
       if (has_missed(planned, report)) {
         if (number < plan_.required && planned.aim != harness::Aim::pairs)
           ++search.required_runs_missed;
@@ -150,8 +154,8 @@ class Search {
     return harness::to_json(report);
   }
 
-  // A run does not count if its number is higher than both a failed run and all required runs. This
-  // makes the result independent of which worker was faster.
+  // Records a run's report. After a failure, runs with higher numbers are ignored unless they are
+  // required. This makes the result independent of which worker finishes first.
   void take(std::uint64_t number, harness::SeedReport report) {
     if (exit_code_of_run(report) != ExitCode::ok) {
       if (failures_++ == 0) failed_after_seconds_ = progress_.seconds();
@@ -161,12 +165,13 @@ class Search {
     reports_.emplace(number, std::move(report));
   }
 
-  std::uint64_t made_before(std::uint64_t number) const {
+  std::uint64_t finished_runs_below(std::uint64_t number) const {
     return static_cast<std::uint64_t>(
         std::distance(reports_.begin(), reports_.lower_bound(number)));
   }
-  bool has_all_before(std::uint64_t number) const { return made_before(number) == number; }
-  /// Returns the number of runs that must be made however long they take.
+  bool has_all_before(std::uint64_t number) const { return finished_runs_below(number) == number; }
+
+  /// Returns the number of runs that must finish even if they exceed the time budget.
   std::uint64_t required() const {
     return options_.budget_ns || failures_ > 0 ? 0
                                                : std::min<std::uint64_t>(plan_.required, wanted_);
@@ -177,7 +182,8 @@ class Search {
                           : std::min(budget_seconds_,
                                      failed_after_seconds_ + budget_seconds_ * share_after_failure);
   }
-  bool is_late() const {
+
+  bool is_out_of_time() const {
     return !reports_.empty() && has_all_before(required()) &&
            progress_.seconds() >= seconds_allowed();
   }
@@ -186,7 +192,7 @@ class Search {
     if (reports_.empty()) return progress_.show(0, "");
     const double seconds_per_run = progress_.seconds() / static_cast<double>(reports_.size());
     const auto seconds_for = [&](std::uint64_t end) {
-      return seconds_per_run * static_cast<double>(end - made_before(end));
+      return seconds_per_run * static_cast<double>(end - finished_runs_below(end));
     };
     const double left =
         std::max(seconds_for(required()),

@@ -37,13 +37,13 @@ struct FailedRun {
 };
 
 struct AppSearch {
-  /// This row counts only the runs that reproduce a finding of a baseline.
+  /// The runs without faults. They exist only to reproduce a finding from a baseline run.
   KindResult without_faults;
   std::vector<KindResult> kinds;
   std::optional<FailedRun> worst;
   std::uint64_t runs = 0;
   std::uint64_t required_runs_left = 0;
-  /// runs in which the program never made the request that the fault waited for
+  /// The number of required runs whose fault was never triggered by a request of the program.
   std::uint64_t required_runs_missed = 0;
   std::optional<bool> repeats;  // True if a run that was made twice gave the same hash.
   bool interrupted = false;

@@ -24,7 +24,7 @@ namespace {
 using harness::assess::StandardFault;
 using AssessColumn = harness::assess::Column;
 
-// Cells of one column that have the same remedy have the same cause, so one of them gets a page.
+// These constants limit the time spent on shrinking the runs of bad table cells.
 constexpr Duration cell_shrinking_time = 2s;
 constexpr std::size_t shrunk_cells_max = 5;
 constexpr std::uint64_t seeds_of_fault_max = 10'000;
@@ -51,6 +51,7 @@ Result<> add_requirement(Assessment& assessment, const std::string& name) {
   if (!name.starts_with(outage))
     return Error(Errc::invalid_argument,
                  "--guarantee: " + harness::unknown_word("guarantee", name, known));
+
   assessment.standard.outage_max = harness::parse_duration(name.substr(outage.size()));
   if (assessment.standard.outage_max < 1ms)
     return Error(Errc::invalid_argument, "--guarantee " + name + ": expected a time such as 15s");
@@ -95,13 +96,16 @@ class AssessCommand {
     if (const Result<> ready = prepare(std::move(read)); !ready)
       return give_up(ready.error(), ExitCode::usage);
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
+
     interruption_.emplace();
     if (const Result<> measured = measure(); !measured)
       return give_up(measured.error(), ExitCode::internal);
+
     const auto [verdict, sentence] = assessment_.verdict();
     fmt::print(to_, "{} {}\n\n{}", coloured(to_, colour(), verdict), sentence,
                table_text(assessment_));
     std::fflush(to_);
+
     if (const Result<> finished = finish(); !finished)
       return give_up(finished.error(), ExitCode::internal);
     fmt::print(to_, "\nPage: {}/index.html\n", options_.out);
@@ -149,9 +153,11 @@ class AssessCommand {
       return Error(Errc::invalid_argument, "--seeds: expected at most 10000");
     for (const std::string& name : options_.guarantees) TRY(add_requirement(assessment_, name));
     faults_ = TRY(chosen_faults(options_.faults));
+
     const harness::Scenario model = TRY(harness::assess::model_of(assessment_.setup));
     assessment_.model = model.system->conditions(model);
     std::ranges::move(model_rows(assessment_.setup, model), std::back_inserter(assessment_.model));
+
     std::vector<std::string> impossible;
     for (const StandardFault* fault : faults_) {
       if (!with_fault(model, *fault, 1)) impossible.emplace_back(fault->title);
@@ -259,6 +265,7 @@ class AssessCommand {
     return {};
   }
 
+  // Selects one bad cell per cause. Cells in the same column with the same remedy share a cause.
   std::vector<Assessment::BadCell*> cells_to_shrink() {
     std::vector<Assessment::BadCell*> cells;
     std::set<std::pair<AssessColumn, std::string>> causes;
@@ -293,7 +300,8 @@ class AssessCommand {
                 return interruption_->requested() || std::chrono::steady_clock::now() > deadline;
               }};
 
-      // Without a rule the shrinker would follow another finding of the run.
+      // Shrink only if the failure has a rule. Otherwise the shrinker would pursue a different
+      // finding.
       Result<harness::Failure> known =
           failure.rule.empty() ? Error(Errc::not_found) : investigate(failure, how);
       if (!known && !interruption_->requested())

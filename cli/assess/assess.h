@@ -15,8 +15,8 @@ namespace faultline::cli {
 
 struct AssessOptions {
   std::string program;  // The name by which Faultline itself was invoked.
-  // Each of the next four has files, "-" for the standard input, and KEY=VALUE. `topic` may also
-  // have the topic's name.
+  // Each entry of the next four lists is a file name, "-" for standard input, or KEY=VALUE. An
+  // entry of `topic` may also be the topic's name.
   std::vector<std::string> broker;
   std::vector<std::string> topic;
   std::vector<std::string> producer;
@@ -25,7 +25,7 @@ struct AssessOptions {
   std::vector<std::string> settings;  // The KEY=VALUE settings for any role.
   ClientOptions cluster;              // The cluster to read the settings from.
   std::string topic_name;  // The value of --topic-name, the earlier spelling of --topic NAME.
-  // Each of the next five is 0 or empty if the files or the cluster decide.
+  // If one of the next five fields is 0 or empty, its value comes from the files or the cluster.
   std::int64_t brokers = 0;
   std::int64_t racks = 0;
   std::int64_t replication_factor = 0;

@@ -44,7 +44,8 @@ std::string worst_outage_text(const Assessment& assessment) {
   return text;
 }
 
-// The title of a row from the hunt is too long for the table.
+// Returns whether the row comes from the search over fault combinations. The titles of such rows
+// are too long for the table.
 bool is_from_hunt(const Assessment::FaultRow& row) { return row.fault->name.starts_with("hunt-"); }
 
 std::string source_text(const harness::assess::Source& source) {
@@ -100,6 +101,7 @@ std::pair<std::string, std::string> Assessment::verdict() const {
   const std::string warnings =
       risks.empty() ? "" : "; " + harness::counted(std::ssize(risks), "warning");
   const std::string ending = worst_outage_text(*this) + warnings;
+
   if (!losing.empty()) {
     const std::string titles =
         losing.size() > named_max ? "" : fmt::format(" ({})", fmt::join(losing, "; "));
@@ -135,6 +137,7 @@ std::string Assessment::result_of(const Requirement& requirement) const {
   if (!faults.empty()) return fmt::format("NOT met: {}", fmt::join(faults, "; "));
   if (std::ranges::any_of(rows, &FaultRow::first_aborted))
     return "not known: some runs gave no result";
+
   std::vector<std::string_view> exempt;
   for (const FaultRow& row : rows) {
     if (is_outage(requirement.columns.front()) && !row.fault->allows_failover())

@@ -1,5 +1,5 @@
-// Assessment: all that `faultline assess` has found out, and the words for it. The terminal, the
-// page and JSON show this value.
+// Assessment holds the results of `faultline assess`. It is rendered as terminal text, HTML and
+// JSON.
 #pragma once
 
 #include <optional>
@@ -44,7 +44,7 @@ struct Assessment {
   std::vector<BadCell> bad_cells;  // The cells with losses come first.
   std::optional<harness::assess::Recommendation> recommendation;
 
-  /// nullptr if the cell is not bad.
+  /// Returns nullptr if the cell is not bad.
   const BadCell* bad_cell(const FaultRow& row, Column column) const;
   /// Returns the titles of the faults that have a bad cell in one of `columns`.
   std::vector<std::string> faults_with(const std::vector<Column>& columns) const;
@@ -53,8 +53,8 @@ struct Assessment {
 
   /// Returns a short verdict such as "records can be lost", and the sentence that explains it.
   std::pair<std::string, std::string> verdict() const;
-  /// Returns the note that explains the mark on rows that were not compared. Empty if there is no
-  /// such row.
+  /// Returns the footnote for rows that were not compared with real Apache Kafka, or an empty
+  /// string if all rows were.
   std::string comparison_note() const;
   /// Returns "met", "not known", or "NOT met: " followed by the faults.
   std::string result_of(const Requirement& requirement) const;

@@ -16,17 +16,17 @@ class ClusterReader {
   client::ClientResult<harness::assess::SettingsFile> read(std::string topic) && {
     TRY(read_brokers());
     const auto topics = TRY(cluster_.admin.list_topics(cluster_.deadline()));
-    std::vector<std::string> of_users;
+    std::vector<std::string> user_topics;
     for (const auto& [name, metadata] : topics) {
-      if (!name.starts_with("__")) of_users.push_back(name);
+      if (!name.starts_with("__")) user_topics.push_back(name);
     }
 
-    if (topic.empty() && of_users.size() == 1) topic = of_users.front();
-    if (topic.empty() && of_users.size() > 1)
+    if (topic.empty() && user_topics.size() == 1) topic = user_topics.front();
+    if (topic.empty() && user_topics.size() > 1)
       return Error(Errc::invalid_argument,
                    fmt::format("the cluster has {} topics. Choose one with --topic NAME; "
                                "`faultline health` names the risky ones",
-                               of_users.size()));
+                               user_topics.size()));
     if (!topic.empty() && !topics.contains(topic))
       return Error(Errc::invalid_argument,
                    fmt::format("--topic {}: the cluster has no such topic", topic));
@@ -58,9 +58,9 @@ class ClusterReader {
     return read_settings(Scope::broker, {client::ResourceType::broker, std::to_string(living)});
   }
 
-  // Skips the values that the topic inherits, so that a broker settings file can override them.
-  // Also skips the broker defaults, except for simulated settings, because Faultline's own defaults
-  // differ from Kafka's.
+  // Skips inherited topic values, so that a broker settings file can override them. Broker defaults
+  // are skipped too. The exception is simulated settings, whose defaults differ between Faultline
+  // and Kafka.
   client::ClientResult<> read_settings(Scope scope, const client::ConfigResource& resource) {
     for (const client::ConfigEntry& entry :
          TRY(cluster_.admin.describe_configs(resource, cluster_.deadline()))) {

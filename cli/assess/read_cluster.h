@@ -8,9 +8,9 @@
 
 namespace faultline::cli {
 
-/// Reads the brokers, the topic, and the real replicas of the internal topics. `topic` may be empty
-/// if there is at most one. Suspends. Errors: those of the requests; invalid_argument if the topic
-/// is not chosen or does not exist.
+/// Reads the settings of the brokers and of `topic`, and the actual replica counts of the internal
+/// topics. `topic` may be empty if the cluster has at most one user topic. Suspends.
+/// Errors: any request error; invalid_argument if the topic is ambiguous or does not exist.
 client::ClientResult<harness::assess::SettingsFile> read_cluster(const Administration& cluster,
                                                                  std::string topic);
 

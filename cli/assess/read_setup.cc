@@ -22,6 +22,7 @@ class SetupArguments {
     const auto has_topic = [&](const File& file) {
       return std::ranges::count(file.settings.statements, topic_, &Statement::topic) > 0;
     };
+    // If no file defines the topic and no broker settings were given, read the running cluster.
     const bool names_topic_of_cluster = !topic_.empty() && std::ranges::none_of(files_, has_topic);
     const bool implies_cluster =
         names_topic_of_cluster && options_.broker.empty() && options_.config.empty();
@@ -89,6 +90,7 @@ class SetupArguments {
     return {};
   }
 
+  // Interprets `argument` as KEY=VALUE, a file name or, for --topic, a topic name.
   Result<> add_argument(Scope role, const std::string& argument) {
     if (!is_file(argument) && argument.find('=') != std::string::npos) {
       assignments_.push_back({fmt::format("--{}", to_string(role)), role, argument});
@@ -107,7 +109,8 @@ class SetupArguments {
     return {};
   }
 
-  // A pipe can be read only once, but two options may name it.
+  // File contents are cached, because two options may refer to the same pipe, which can be read
+  // only once.
   Result<> load_file(const std::string& path, std::optional<Scope> role) {
     const std::string name = path == "-" ? "stdin" : path;
     if (!texts_.contains(path)) {

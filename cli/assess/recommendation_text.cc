@@ -49,6 +49,7 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
       recommendation.rows.empty() ? assessment.rows : recommendation.rows;
   std::vector<std::string> removed;
   std::vector<reports::Row> rows;
+
   for (const Assessment::Column column : harness::assess::all_columns) {
     std::vector<std::string> gone;
     std::vector<std::string> left;
@@ -57,8 +58,9 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
           std::ranges::find(assessment.rows, row.fault, &Assessment::FaultRow::fault);
       const Assessment::BadCell* cell =
           before == assessment.rows.end() ? nullptr : assessment.bad_cell(*before, column);
-      // The table was computed again with fewer seeds. A cell that has no remedy may be good with
-      // those seeds by chance.
+
+      // The table was recomputed with fewer seeds, so a cell without a remedy may look good by
+      // chance.
       const bool has_no_remedy = cell != nullptr && cell->remedy && cell->remedy->empty();
       const bool is_inconclusive = cell != nullptr && row.first_aborted() != nullptr;
       if (assessment.standard.is_bad(row, column) || has_no_remedy || is_inconclusive) {
@@ -71,6 +73,7 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
     if (!left.empty())
       rows.push_back({"what stays", cells_text(column, left) + way_out_of(column, assessment)});
   }
+
   if (!removed.empty()) rows.insert(rows.begin(), {"they remove", harness::listed(removed)});
   if (recommendation.costs.empty()) return rows;
 

@@ -8,8 +8,8 @@
 
 namespace faultline::cli {
 
-/// Returns the changes as lines of properties files, under a comment for each role. Requires: there
-/// is a recommendation.
+/// Returns the changes in properties-file syntax, with a comment line introducing each role.
+/// Requires: there is a recommendation.
 std::string recommended_properties(const Assessment& assessment);
 
 /// Returns rows that say which bad cells the changes remove, which bad cells remain, and what the

@@ -31,11 +31,13 @@ Result<client::Properties> read_client_properties(Env& env, const std::string& p
 Result<> ClientSession::configure(Env& env) {
   if (options_.timeout_ms <= 0)
     return Error(Errc::invalid_argument, "--timeout must be greater than zero");
+
   client::Properties properties = TRY(read_client_properties(env, options_.command_config));
   if (!options_.bootstrap.empty()) properties["bootstrap.servers"] = options_.bootstrap;
   for (const std::string_view broker :
        list_items(properties.try_emplace("bootstrap.servers", "localhost:9092").first->second))
     cluster_.bootstrap.push_back(TRY(parse_endpoint(broker)));
+
   if (properties.contains("client.id")) cluster_.connection.client_id = properties["client.id"];
   cluster_.connection.security =
       std::make_shared<client::ClientSecurity>(TRY(client::security_of(properties)));

@@ -1,5 +1,5 @@
-// What topic, produce and consume have in common: the brokers to contact, the timeout, and a
-// RealWorld to run in.
+// The state shared by the `topic`, `produce` and `consume` commands: the brokers to contact, the
+// timeout, and a RealWorld to run in.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,8 @@
 namespace faultline::cli {
 
 struct ClientOptions {
-  /// HOST:PORT,HOST:PORT; if empty, taken from the properties, or localhost:9092
+  /// The brokers, as HOST:PORT,HOST:PORT. Defaults to the value in the properties file, or else to
+  /// localhost:9092.
   std::string bootstrap;
   std::int64_t timeout_ms = 10'000;  // The timeout of each operation.
   std::string command_config;        // The path of a file with Kafka client properties.
@@ -51,7 +52,7 @@ class ClientSession {
   std::unique_ptr<RealWorld> world_;
 };
 
-/// `no_verdict` if no broker has responded, and `failed` if one has refused.
+/// Returns `no_verdict` if no broker responded, and `failed` for any other error.
 ExitCode exit_code_of(const client::ClientError& error);
 
 /// Parses "name=value". Errors: invalid_argument.

@@ -104,11 +104,12 @@ class Printer {
 };
 
 /// Prints the error that causes a retry, unless it is the same as the previous error.
-void tell_retry(ClientSession& session, const ClientError& error, std::string& told) {
+void report_retry(ClientSession& session, const ClientError& error, std::string& told) {
   const std::string text = to_string(error);
   if (text != std::exchange(told, text)) static_cast<void>(session.fail(text + "; trying again"));
 }
 
+/// Prints at most `left` records. A negative value means no limit.
 ExitCode print_records(ClientSession& session, RecordSource& source, const Printer& printer,
                        std::int64_t left) {
   const auto give_up = [&](const ClientError& error) {
@@ -137,7 +138,7 @@ ExitCode print_records(ClientSession& session, RecordSource& source, const Print
       return session.fail(fmt::format("{}, at offset {}; the broker's log says what is damaged",
                                       to_string(failed.error), failed.position));
     }
-    if (polled->retrying.has_value()) tell_retry(session, *polled->retrying, told);
+    if (polled->retrying.has_value()) report_retry(session, *polled->retrying, told);
   }
   return ExitCode::ok;
 }
@@ -168,6 +169,7 @@ Result<RecordSource::Config> configure_source(const ConsumeOptions& options,
   config.consumer.offset_reset =
       config.from.kind == Position::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
   if (!options.group.has_value()) return config;
+
   GroupConfig& group = config.group.emplace();
   group.group_id = *options.group;
   group.instance_id = options.instance_id;
@@ -186,6 +188,7 @@ ExitCode consume(const ConsumeOptions& options) {
     if (!config) return session.usage(config.error().detail);
     const Result<Printer> printer = Printer::of(options.format);
     if (!printer) return session.usage(printer.error().detail);
+
     RecordSource source(session, env, options, *config);
     // An interrupt ends the command as the end of the input would.
     const ExitCode code = run_interruptibly(

@@ -1,5 +1,5 @@
-// Lets SIGINT and SIGTERM end one part of a client command, so that the command can still abort or
-// commit after it.
+// Lets SIGINT and SIGTERM cancel one part of a client command, so that the command can still abort
+// or commit afterwards.
 #pragma once
 
 #include <functional>
@@ -9,7 +9,7 @@
 
 namespace faultline::cli {
 
-/// Runs `body` as a fiber, which a signal cancels. Suspends. Returns: what it returned.
+/// Runs `body` in a fiber and cancels it on a signal. Suspends. Returns: the result of `body`.
 inline ExitCode run_interruptibly(ClientSession& session, Env& env,
                                   const std::function<ExitCode()>& body) {
   ExitCode code = ExitCode::ok;

@@ -47,7 +47,8 @@ Result<ProducerConfig> configure(const ProduceOptions& options, const ClusterCon
   return config;
 }
 
-/// `AnyProducer` is a Producer or a TransactionalProducer.
+/// Sends the lines of stdin as records, and reports their outcomes. `AnyProducer` is a Producer or
+/// a TransactionalProducer.
 template <class AnyProducer>
 class Production {
  public:
@@ -120,7 +121,7 @@ class Production {
   std::deque<Delivery> deliveries_;
   std::int64_t line_ = 0;
   std::int64_t settled_ = 0;
-  ExitCode code_ = ExitCode::ok;  // A refusal counts before a missing response.
+  ExitCode code_ = ExitCode::ok;  // A refusal takes precedence over a missing response.
 };
 
 ExitCode produce_transaction(ClientSession& session, Env& env, const ProduceOptions& options,
@@ -129,12 +130,15 @@ ExitCode produce_transaction(ClientSession& session, Env& env, const ProduceOpti
       *options.transactional_id, std::chrono::milliseconds(options.transaction_timeout_ms), {}};
   if (const Result<> valid = transaction.validate(config); !valid)
     return session.usage(valid.error().detail);
+
   TransactionalProducer producer(env, config, transaction);
   ClientResult<> begun = producer.init(session.deadline(env));
   if (begun) begun = producer.begin(session.deadline(env));
   if (!begun) return session.fail(begun.error());
+
   const ExitCode code = run_interruptibly(
       session, env, [&] { return Production(session, env, options, producer).run(); });
+
   const bool commits = code == ExitCode::ok && !options.abort;
   const ClientResult<> ended =
       commits ? producer.commit(session.deadline(env)) : producer.abort(session.deadline(env));

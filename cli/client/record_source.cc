@@ -56,6 +56,7 @@ ClientResult<Polled> RecordSource::poll(std::size_t records_max) {
   Polled polled = TRY(member_.has_value() ? member_->poll(source_poll_wait, records_max)
                                           : consumer_.poll(source_poll_wait, records_max));
   if (!saved) polled.retrying = saved.error();
+
   if (!options_.exit_at_end) return polled;
   std::erase_if(polled.records, [this](const ConsumerRecord& record) {
     const bool is_past = record.offset >= ends_[record.partition];

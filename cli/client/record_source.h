@@ -1,8 +1,8 @@
 // RecordSource supplies the records for `faultline consume`, either from the given partitions or
 // from those assigned to a group member.
 //
-// A member commits what the command has printed, and nothing beyond: once a second, before it gives
-// partitions up, and at the end.
+// A group member commits only the records that the command has printed. It commits once a second,
+// before it gives up partitions, and on exit.
 #pragma once
 
 #include <optional>
@@ -30,7 +30,8 @@ class RecordSource {
         config_(config),
         consumer_(env, config.consumer) {}
 
-  /// Suspends, as poll() and finish() do.
+  /// Starts joining the group, or seeks to the start positions. Suspends, as poll() and finish()
+  /// do.
   client::ClientResult<> begin();
   /// Polls for more records, and marks the records of the previous poll as printed.
   client::ClientResult<client::Polled> poll(std::size_t records_max);
@@ -56,7 +57,8 @@ class RecordSource {
   client::Consumer consumer_;
   std::optional<client::GroupConsumer> member_;
   client::Offsets ends_;
-  client::Offsets unprinted_;  // The offset of the first record past the end of each partition.
+  /// With --exit-at-end, the offset of each partition's first record that was fetched but dropped.
+  client::Offsets unprinted_;
   client::Offsets committed_;
   Time next_commit_{};
 };

@@ -66,10 +66,11 @@ Result<std::unique_ptr<LocalCluster>> create_or_open(const ClusterOptions& optio
                                 {brokers, options.controllers, options.zookeeper, options.port,
                                  options.settings, options.secure});
   }
-  const bool asks_for_more = options.brokers > 0 || options.controllers > 0 ||
-                             options.zookeeper > 0 || options.port > 0 ||
-                             !options.settings.empty() || options.secure;
-  if (present && asks_for_more)
+
+  const bool has_creation_options = options.brokers > 0 || options.controllers > 0 ||
+                                    options.zookeeper > 0 || options.port > 0 ||
+                                    !options.settings.empty() || options.secure;
+  if (present && has_creation_options)
     return Error(Errc::already_exists, "there is a cluster in " + options.directory +
                                            " already; `up --dir` alone starts it again, or remove "
                                            "that directory to create a new one");
@@ -99,8 +100,8 @@ Result<> up(const ClusterOptions& options) {
   Result<> ready = cluster->start(started);
   if (ready) ready = cluster->wait_ready(all_nodes(*cluster), options.timeout_ms);
   if (!ready) {
-    // A new cluster that has started only partly is useless, so it is stopped. A cluster that holds
-    // records can serve with a majority, and the user can remove the broken node.
+    // A partly started new cluster is useless, so it is stopped. An existing cluster keeps running:
+    // it can serve with a majority, and the user can remove the broken node.
     if (is_new) static_cast<void>(stop(*cluster, started, options.timeout_ms));
     return ready.error();
   }
@@ -196,6 +197,7 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
                known ? std::to_string(share->second.replicas) : "-", mode.empty() ? "-" : mode,
                has_metrics(node) ? to_string(node.metrics_listener) : "-"});
   }
+
   table.print();
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
   if (!view.failure_reason.empty())
@@ -218,6 +220,8 @@ Result<> status(const ClusterOptions& options) {
 
 // ---- one node ----
 
+/// Prefixes the error with the node id. not_found becomes closed, so that a stopped node is not
+/// reported as a usage error.
 Error of_node(const Error& error, std::int32_t id) {
   return Error(error == Errc::not_found ? Errc::closed : error.code,
                fmt::format("node {}: {}", id, error.detail));
@@ -253,7 +257,7 @@ ExitCode ask(const LocalCluster& cluster, std::int64_t timeout_ms,
                     {bootstrap_of(cluster.addresses()), timeout_ms, cluster.client_file()}, body);
 }
 
-ClientResult<ExitCode> let_vote(const Administration& brokers, const ClusterNode& node) {
+ClientResult<ExitCode> promote_to_voter(const Administration& brokers, const ClusterNode& node) {
   // The quorum may not yet know a node that has just started. This command assigned the node's
   // directory id, so it does not need to ask the quorum.
   const Result<Uuid> directory = parse_uuid(node.directory_id);
@@ -280,7 +284,7 @@ ExitCode add(const ClusterOptions& options) {
     const ClusterNode& node = *TRY(cluster->node(id));
     if (options.votes) {
       const ExitCode voting = ask(*cluster, options.timeout_ms, [&](const Administration& brokers) {
-        return let_vote(brokers, node);
+        return promote_to_voter(brokers, node);
       });
       if (voting != ExitCode::ok) return voting;
     }
@@ -293,7 +297,8 @@ ExitCode add(const ClusterOptions& options) {
 }
 
 /// Removes the node from the voters, if it is a voter. Refuses if partitions would lose a replica.
-ClientResult<ExitCode> take_leave(const Administration& brokers, const ClusterOptions& options) {
+ClientResult<ExitCode> prepare_removal(const Administration& brokers,
+                                       const ClusterOptions& options) {
   if (!options.force && !TRY(check_drained(brokers, "cluster", options.node)))
     return ExitCode::failed;
   TRY(take_vote(brokers, options.node));
@@ -321,7 +326,7 @@ ExitCode remove(const ClusterOptions& options) {
       return Error(Errc::closed, "no broker is running to receive the request");
 
     const ExitCode left = ask(*cluster, options.timeout_ms, [&](const Administration& brokers) {
-      return take_leave(brokers, options);
+      return prepare_removal(brokers, options);
     });
     if (left != ExitCode::ok) return left;
 
@@ -347,11 +352,13 @@ ExitCode remove(const ClusterOptions& options) {
 ExitCode down(const ClusterOptions& options) {
   Result<std::unique_ptr<LocalCluster>> cluster = LocalCluster::open(options.directory);
   if (!cluster) return fail(cluster.error());
+
   // The brokers stop first, because they ask the controllers for permission to shut down.
   std::vector<std::int32_t> brokers;
   std::vector<std::int32_t> others;
   for (const auto& [id, node] : (*cluster)->state().nodes)
     (node.is_broker ? brokers : others).push_back(id);
+
   ExitCode code = ExitCode::ok;
   for (const std::vector<std::int32_t>& nodes : {brokers, others}) {
     const Result<bool> stopped = stop(**cluster, nodes, options.timeout_ms);

@@ -16,7 +16,8 @@ struct ClusterOptions {
   Action action = Action::status;
   std::string directory;
   std::int32_t node = 0;  // The target of `kill`, `pause`, `resume`, `restart` and `remove`.
-  /// up; 0: keep the cluster's count, or for a new cluster 3 unless `zookeeper` is set
+  /// The number of brokers that `up` starts. If 0, an existing cluster keeps its count, and a new
+  /// cluster gets 3 unless it has only ZooKeeper servers.
   std::int32_t brokers = 0;
   /// The number of dedicated controllers that `up` starts. If 0, the brokers are controllers too.
   std::int32_t controllers = 0;
@@ -26,7 +27,7 @@ struct ClusterOptions {
   bool secure = false;                // If true, `up` enables TLS, SCRAM and ACLs.
   bool votes = false;                 // If true, `add` makes the new node a controller and a voter.
   bool force = false;                 // If true, `remove` proceeds even if the node holds replicas.
-  bool json = false;                  // status
+  bool json = false;                  // If true, `status` prints JSON.
   std::int64_t timeout_ms = 30'000;   // The time to wait until nodes are ready or stopped.
 };
 

@@ -46,9 +46,11 @@ Result<> create_cluster_security(const std::string& directory, const std::string
   const std::string trusted = absolute_path(directory, "ca.pem");
   TRY(write_private_file(directory + "/ca.key", authority.key));
   TRY(write_private_file(trusted, authority.certificate));
+
   std::array<std::uint8_t, 16> random{};
   secrets.fill(random);
   const std::string password = fmt::format("{:02x}", fmt::join(random, ""));
+
   const std::string common = fmt::format(
       "bootstrap.servers={}\nsecurity.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-256\n",
       bootstrap);

@@ -13,7 +13,7 @@
 
 namespace faultline::cli {
 
-/// Makes the authority and the administrator's files. Errors: io_error.
+/// Creates the certificate authority and the administrator's client files. Errors: io_error.
 Result<> create_cluster_security(const std::string& directory, const std::string& bootstrap);
 
 /// Makes the node's key store, unless it has one. Errors: io_error; invalid_argument (the
@@ -21,7 +21,7 @@ Result<> create_cluster_security(const std::string& directory, const std::string
 Result<> issue_node_certificate(const std::string& directory, const std::string& node_directory,
                                 const std::string& name);
 
-/// Lines of server.properties.
+/// Returns the security settings for a node's server.properties.
 std::string security_properties(const std::string& directory, const std::string& node_directory);
 
 /// Returns the administrator in the form that `format --add-scram` takes. Errors: those of reading

@@ -1,12 +1,12 @@
-// The file DIR/cluster.json, in which `faultline cluster` keeps which processes it has started, and
-// how to start them again.
+// The state of a local cluster. It records the processes that `faultline cluster` has started, and
+// how to restart them.
 //
-//   DIR/cluster.json                this
-//   DIR/lock                        held by the command that works on the cluster
-//   DIR/node-N/server.properties    what node N is started with (or zoo.cfg), written anew before
-//                                   each start
-//   DIR/node-N/data/                its data directory
-//   DIR/node-N/log                  what it printed
+// The cluster's directory contains:
+// - cluster.json: this state;
+// - lock: held by the command that is changing the cluster;
+// - node-N/server.properties or zoo.cfg: the settings of node N, rewritten before each start;
+// - node-N/data/: the node's data directory;
+// - node-N/log: the node's output.
 #pragma once
 
 #include <cstdint>
@@ -42,10 +42,10 @@ struct ClusterNode {
 struct ClusterState {
   std::string cluster_id;
   std::int32_t next_id = 1;  // Node ids are never reused.
-  /// the port of node 1, from which the others count up; 0: any free ports
+  /// The port of node 1. Later nodes use consecutive ports. If 0, any free ports are used.
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
-  bool is_secure = false;  // cluster_security.h
+  bool is_secure = false;  // Whether TLS, SCRAM and ACLs are on (cluster_security.h).
   std::map<std::int32_t, ClusterNode> nodes;
 
   /// Errors: not_found; corrupt; io_error.

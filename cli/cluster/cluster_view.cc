@@ -15,6 +15,7 @@ using namespace client;
 ClientResult<> look(Admin& admin, Time deadline, ClusterView& view) {
   for (const auto& [id, broker] : TRY(admin.describe_cluster(deadline)).brokers)
     view.brokers[id].is_fenced = broker.is_fenced;
+
   for (const auto& [name, topic] : TRY(admin.list_topics(deadline))) {
     for (const auto& [index, partition] : topic.partitions) {
       if (partition.leader < 0) ++view.leaderless;
@@ -27,6 +28,7 @@ ClientResult<> look(Admin& admin, Time deadline, ClusterView& view) {
       }
     }
   }
+
   const ClientResult<QuorumDescription> quorum = admin.describe_quorum(deadline);
   if (quorum && quorum->leader >= 0) view.quorum_leader = quorum->leader;
   return {};

@@ -37,7 +37,7 @@ struct ClusterView {
 ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms,
                             const std::string& client_file);
 
-/// "127.0.0.1:9092,127.0.0.1:9093"
+/// Returns a list such as "127.0.0.1:9092,127.0.0.1:9093".
 std::string bootstrap_of(const std::vector<Endpoint>& addresses);
 
 }  // namespace faultline::cli

@@ -1,4 +1,4 @@
-// Ports of loopback on which nothing listens.
+// Finds unused ports on the loopback interface.
 #pragma once
 
 #include <cstdint>

@@ -73,12 +73,15 @@ Result<> make_directory(const std::string& path) {
 /// is never even, because the extra voter would add cost but no fault tolerance.
 std::int32_t voting_brokers(std::int32_t brokers) { return brokers >= voters_max ? voters_max : 1; }
 
+/// Returns whether a KEY=VALUE setting goes to the ZooKeeper servers. In a cluster without brokers,
+/// all settings do.
 bool is_for_zookeeper(const ClusterState& state, const std::string& setting) {
   const auto any = [&](bool ClusterNode::* role) {
     return std::ranges::any_of(state.nodes, [&](const auto& entry) { return entry.second.*role; });
   };
-  const bool is_its_key = zookeeper::ServerConfig::has_key(setting.substr(0, setting.find('=')));
-  return any(&ClusterNode::is_zookeeper) && (is_its_key || !any(&ClusterNode::is_broker));
+  const bool is_zookeeper_key =
+      zookeeper::ServerConfig::has_key(setting.substr(0, setting.find('=')));
+  return any(&ClusterNode::is_zookeeper) && (is_zookeeper_key || !any(&ClusterNode::is_broker));
 }
 
 }  // namespace
@@ -174,7 +177,7 @@ std::vector<Endpoint> LocalCluster::zookeeper_addresses() const {
   return addresses;
 }
 
-// ---- nodes and what they are started with ----
+// ---- nodes and their settings ----
 
 Result<std::int32_t> LocalCluster::add_node(bool is_controller) {
   const std::int32_t id = TRY(make_node(is_controller));
@@ -188,6 +191,7 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   node.is_controller = is_controller;
   node.votes_first = false;
   node.directory_id = to_string(sample_uuid());
+
   FreePorts free;
   for (const auto& [id, other] : state_.nodes)
     free.leave_out(
@@ -200,6 +204,7 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   node.controller_listener = {std::string(host),
                               is_controller ? TRY(free.next()) : std::uint16_t{0}};
   node.metrics_listener = {std::string(host), TRY(free.next())};
+
   const std::int32_t id = node.id;
   state_.nodes.emplace(id, std::move(node));
   return id;
@@ -259,6 +264,7 @@ Result<std::string> LocalCluster::zoo_cfg_of(const ClusterNode& node) const {
                         node.metrics_listener.port);
   for (const std::string& setting : state_.settings)
     text += is_for_zookeeper(state_, setting) ? setting + "\n" : "";
+
   zookeeper::ServerConfig config;
   config.id = node.id;
   TRY(parse_properties("zoo.cfg", text, [&](std::string_view key, std::string_view value) {
@@ -285,10 +291,13 @@ Result<> LocalCluster::check_settings() const {
     if (equals == std::string::npos)
       return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
     const std::string key = setting.substr(0, equals);
-    const bool is_of_metrics = key == "metrics.listener" || key.starts_with("metricsProvider.http");
+    const bool is_metrics_address =
+        key == "metrics.listener" || key.starts_with("metricsProvider.http");
     const bool is_zookeeper_address = key.starts_with("clientPort") || key.starts_with("server.");
-    if (std::ranges::find(own_keys, key) != own_keys.end() || is_of_metrics || is_zookeeper_address)
+    if (std::ranges::find(own_keys, key) != own_keys.end() || is_metrics_address ||
+        is_zookeeper_address)
       return Error(Errc::invalid_argument, "--set: " + key + " is set automatically for each node");
+
     if (is_for_zookeeper(state_, setting)) continue;
     const std::string value = setting.substr(equals + 1);
     TRY(find_security_key(key) != nullptr ? set_property(config, key, value)
@@ -334,10 +343,12 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   std::vector<std::string> command =
       TRY(node.is_zookeeper ? prepare_zookeeper(node) : prepare_broker(node));
   command.insert(command.begin(), TRY(own_program()));
+
   keep_room_in_log(log_of(node.id));
   std::error_code no_log_yet;
   const std::uintmax_t log_bytes = std::filesystem::file_size(log_of(node.id), no_log_yet);
   log_begins_[node.id] = no_log_yet ? 0 : log_bytes;
+
   node.process = TRY(start_process(command, path + "/log"));
   node.is_meant_to_run = true;
   return save();
@@ -356,7 +367,8 @@ bool LocalCluster::has_said_ready(std::int32_t id) const {
   return false;
 }
 
-// A directory is also new if it was emptied since the node last ran.
+// Copies the cluster key into a new data directory. A directory also counts as new if it was
+// emptied since the node last ran.
 Result<> LocalCluster::give_key_if_new(const std::string& data) const {
   const auto has = [&](std::string_view file) {
     return std::filesystem::exists(std::filesystem::path(data) / file);
@@ -377,6 +389,7 @@ Result<> LocalCluster::format_once(ClusterNode& node) {
   storage.cluster_id = state_.cluster_id;
   storage.directory_id = TRY(parse_uuid(node.directory_id));
   if (node.votes_first) storage.voters = TRY(first_voters());
+
   std::vector<std::string> users;
   if (state_.is_secure && node.votes_first) users.push_back(TRY(administrator_of(directory_)));
   const Result<> formatted = format_directory(path_of(node.id) + "/data", storage, users);

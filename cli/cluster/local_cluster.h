@@ -1,9 +1,8 @@
 // LocalCluster manages the nodes of a cluster on this machine, and their directory. Each node is a
 // separate process.
 //
-// The settings of a node are written down before it is started, and its process is written down
-// before anything else happens. So `down` finds every process that an earlier command has left
-// running, however that command ended.
+// A node's settings are saved before it starts, and its process id is saved immediately afterwards.
+// So `down` finds the processes that an earlier command left running, even if that command failed.
 #pragma once
 
 #include <cstdint>
@@ -66,16 +65,16 @@ class LocalCluster {
   /// Starts the nodes of `ids` that are not running, and continues if one fails to start. Errors:
   /// io_error; invalid_argument.
   Result<> start(const std::vector<std::int32_t>& ids);
-  /// Waits until the nodes of `ids` that this object started have reported that they are ready, and
-  /// the brokers among them serve.
+  /// Waits until the nodes in `ids` are serving. A node that this object started must also have
+  /// logged that it is ready.
   /// Errors: timed_out; closed if a node has exited, with its last output.
   Result<> wait_ready(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms);
-  /// Waits until all replicas on this node are in sync: only then can another one stop without
-  /// taking partitions below min.insync.replicas. Requires: wait_ready(). Errors: timed_out, with
-  /// what is missing; closed, as above.
+  /// Waits until all replicas on this node are in sync. Only then can another node stop without
+  /// taking partitions below min.insync.replicas. Requires: wait_ready() has succeeded.
+  /// Errors: timed_out, with the lagging partitions; closed, as above.
   Result<> wait_in_sync(std::int32_t id, std::int64_t timeout_ms) const;
-  /// Waits until the controller has fenced a broker that was stopped: the session of a killed
-  /// broker goes on for a while.
+  /// Waits until the controller has fenced a stopped broker. The session of a killed broker takes a
+  /// while to expire.
   /// Errors: timed_out.
   Result<> wait_fenced(std::int32_t id, std::int64_t timeout_ms) const;
   /// Asks all nodes of `ids` to shut down at the same time. Calls `progress` for each node that has
@@ -105,9 +104,8 @@ class LocalCluster {
   Result<> check_settings() const;
   Result<> start_one(ClusterNode& node);
   bool has_said_ready(std::int32_t id) const;
-  /// Asks one of `addresses` again and again until `missing(view)` is empty, as long as the nodes
-  /// `ids` run.
-  /// Errors: timed_out, with what is missing; closed.
+  /// Polls the cluster at `addresses` until `missing(view)` returns an empty string.
+  /// Errors: timed_out, with the text from `missing`; closed if a node in `ids` has exited.
   Result<> wait_until(const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses,
                       std::int64_t timeout_ms,
                       const std::function<std::string(const ClusterView&)>& missing) const;

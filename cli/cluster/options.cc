@@ -34,12 +34,14 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
           ->transform(as_milliseconds())
           ->type_name("TIME")
           ->capture_default_str();
+
     verb->callback([&options, &command, action] {
       options.action = action;
       command = [&options] { return cluster(options); };
     });
     return verb;
   };
+
   const auto add_for_node = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add(name, what, action);
     verb->add_option("NODE", options.node, "Its number")->required()->check(CLI::PositiveNumber);

@@ -75,6 +75,7 @@ class SpawnPlan {
                                      O_WRONLY | O_CREAT | O_APPEND, 0644);
     posix_spawn_file_actions_adddup2(&files_, STDOUT_FILENO, STDERR_FILENO);
     posix_spawn_file_actions_addclosefrom_np(&files_, STDERR_FILENO + 1);
+
     posix_spawnattr_init(&attributes_);
     sigset_t none;
     sigset_t all;
@@ -108,6 +109,7 @@ Result<Process> start_process(const std::vector<std::string>& command, const std
   std::vector<char*> arguments;
   for (std::string& word : words) arguments.push_back(word.data());
   arguments.push_back(nullptr);
+
   pid_t pid = 0;
   if (const int error = SpawnPlan(log).spawn(pid, arguments.data()); error != 0)
     return failed(command.front(), error);

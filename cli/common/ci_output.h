@@ -1,4 +1,4 @@
-// --junit and --github, for every subcommand that has them. Guide: docs/testing/ci.md.
+// Implements the --junit and --github options. See docs/testing/ci.md.
 #pragma once
 
 #include <span>
@@ -16,11 +16,12 @@ struct CiOptions {
   bool github = false;
 };
 
-/// Empties the JUnit file before the work, so that a job that is killed leaves no old verdict.
-/// Returns: whether that was possible.
+/// Empties the JUnit file before the command runs, so that a killed job leaves no stale verdict.
+/// Returns false if the file cannot be written.
 bool prepare_ci(const CiOptions& options);
 
-/// Returns `verdict`, or `internal` if the file could not be written.
+/// Writes the requested GitHub annotations and JUnit file. Returns `verdict`, or `internal` if the
+/// file could not be written.
 ExitCode tell_ci(const CiOptions& options, const std::string& suite,
                  std::span<const reports::TestCase> cases, double seconds, ExitCode verdict);
 

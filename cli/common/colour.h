@@ -1,4 +1,4 @@
-// Colours for a terminal. A pipe or a file gets none, nor does a user who has set NO_COLOR
+// Colours text for a terminal. Colours are disabled for pipes and files, and if NO_COLOR is set
 // (https://no-color.org).
 #pragma once
 
@@ -12,7 +12,7 @@
 
 namespace faultline::cli {
 
-/// All are bold. The values are those of ANSI's escape sequences.
+/// The values are ANSI colour codes. All colours are printed in bold.
 enum class Colour : std::uint8_t { red = 31, green = 32, yellow = 33, plain = 39 };
 
 /// Returns `text`, with colour codes if the stream `to` should get them.

@@ -27,8 +27,10 @@ std::string whole_name(const CLI::App& command) {
              : whole_name(*command.get_parent()) + " " + command.get_name();
 }
 
-ExitCode refuse_word(const CLI::App& command, const char* kind, const std::string& word,
-                     const std::vector<std::string>& names) {
+/// Reports that `word` is an unknown option or subcommand, and suggests the closest match in
+/// `names`.
+ExitCode report_unknown_word(const CLI::App& command, const char* kind, const std::string& word,
+                             const std::vector<std::string>& names) {
   const std::vector<std::string_view> known(names.begin(), names.end());
   const std::string_view closest = closest_word(word, known);
   const std::string hint = closest.empty() ? "" : "; did you mean '" + std::string(closest) + "'?";
@@ -67,7 +69,8 @@ bool explain_unknown_option(const CLI::App& app, std::span<char*> arguments) {
 
     std::vector<std::string> names;
     add_option_names(innermost_command(app), names);
-    refuse_word(innermost_command(app), "option", argument.substr(0, argument.find('=')), names);
+    report_unknown_word(innermost_command(app), "option", argument.substr(0, argument.find('=')),
+                        names);
     return true;
   }
   return false;
@@ -84,7 +87,7 @@ bool explain_unknown_subcommand(const CLI::App& app) {
   if (&asked == &app && unknown.front() == "museum") {
     std::fputs("faultline: the subcommand 'museum' is now called 'known-bugs'\n", stderr);
   } else {
-    refuse_word(asked, "subcommand", unknown.front(), names);
+    report_unknown_word(asked, "subcommand", unknown.front(), names);
   }
   return true;
 }
@@ -93,7 +96,8 @@ ExitCode print_help(const CLI::App& app, const std::vector<std::string>& words) 
   const CLI::App* asked = &app;
   for (const std::string& word : words) {
     const std::vector<std::string> names = subcommand_names(*asked);
-    if (std::ranges::count(names, word) == 0) return refuse_word(*asked, "subcommand", word, names);
+    if (std::ranges::count(names, word) == 0)
+      return report_unknown_word(*asked, "subcommand", word, names);
     asked = asked->get_subcommand(word);
   }
 

@@ -27,7 +27,8 @@ class Interruption {
   bool requested() const { return requested_ != 0; }
 
  private:
-  // timeout(1) and job schedulers signal the process and then its group: that is one request.
+  // Signals within the first second count as one request, because timeout(1) and job schedulers
+  // signal both the process and its group.
   static void on_signal(int number) {
     const auto now = std::chrono::steady_clock::now();
     if (requested_ == 0) requested_at_ = now;

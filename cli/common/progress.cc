@@ -48,6 +48,7 @@ void Progress::show(std::uint64_t done, std::string_view note) {
   if (now < next_) return;
   next_ =
       now + (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
+
   const std::string of_all = total_ == 0 ? "" : fmt::format(" of {}", total_);
   const std::string metrics = fmt::format("{}{} {}, {:.1f}/s{}", done, of_all, unit_,
                                           static_cast<double>(done) / seconds(), note);
@@ -55,6 +56,7 @@ void Progress::show(std::uint64_t done, std::string_view note) {
     std::fprintf(stderr, "%s\n", metrics.c_str());
     return;
   }
+
   std::string bar;
   if (total_ > 0) {
     const std::uint64_t filled = std::min(done, total_) * bar_width / total_;

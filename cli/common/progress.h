@@ -12,11 +12,11 @@ namespace faultline::cli {
 
 class Progress {
  public:
-  /// `unit`: what is counted.
+  /// `unit` is the plural name of the items being counted.
   explicit Progress(std::uint64_t total, std::string unit = "seeds");
   /// Shows the progress of work whose total size is unknown.
   explicit Progress(std::string unit) : Progress(0, std::move(unit)) {}
-  /// Takes the bar away again.
+  /// Erases the progress bar.
   ~Progress();
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;

@@ -27,7 +27,8 @@ unsigned usable_cores() {
              : 1;
 }
 
-/// A single number is a count of seeds if `is_count` is true. Otherwise it is one seed.
+/// Parses "A..B" or a single number N. N means the seeds 1..N if `is_count` is true, and otherwise
+/// only seed N.
 std::optional<harness::SeedRange> parse_seeds(std::string_view text, bool is_count) {
   const std::size_t dots = text.find("..");
   const bool is_range = dots != std::string_view::npos;

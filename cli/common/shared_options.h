@@ -1,5 +1,5 @@
-// The options that several commands have. Each is defined here once, so that one idea has one
-// spelling and one unit.
+// Defines the options that several commands share, so that each has the same spelling and unit
+// everywhere.
 #pragma once
 
 #include <functional>
@@ -23,10 +23,10 @@ CLI::Validator as_nanoseconds();
 /// Turns a time into milliseconds. A bare number is accepted too, as in Kafka's settings.
 CLI::Validator as_milliseconds();
 
-/// Keeps an earlier spelling of an option with a value. No help shows it.
+/// Adds `old_name` as a hidden alias of `option`, which must take a value.
 void add_alias(CLI::App& sub, const std::string& old_name, CLI::Option* option);
 
-/// Moves options under a heading of --help. The headings stand in the order of their first options.
+/// Moves options under a heading of --help. Headings appear in the order of their first options.
 void set_heading(CLI::App& sub, const std::string& heading,
                  std::initializer_list<const char*> names);
 

@@ -11,7 +11,7 @@ class Table {
  public:
   explicit Table(std::vector<std::string> heads) : rows_{std::move(heads)} {}
 
-  /// Requires: as many cells as there are heads.
+  /// Adds a row. Requires: there is one cell per column.
   void add(std::vector<std::string> cells);
   /// Prints the table to stdout.
   void print() const;

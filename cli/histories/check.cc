@@ -42,6 +42,7 @@ Result<std::optional<formats::Workload>> chosen_workload(const CheckOptions& opt
   if (choices > 1)
     return Error(Errc::invalid_argument,
                  "--model, --log, --elle-list-append and --elle-register exclude each other");
+
   using formats::Workload;
   using formats::WorkloadKind;
   if (options.log) return std::optional(Workload{WorkloadKind::log});
@@ -168,6 +169,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
       paths.push_back(file);
       continue;
     }
+
     std::vector<std::string> inside;
     for (const auto& entry : std::filesystem::directory_iterator(file, ignored)) {
       if (entry.is_regular_file(ignored)) inside.push_back(entry.path().string());
@@ -228,12 +230,15 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
   return jobs;
 }
 
+/// Returns whether the result differs from the manifest's expectation. Without a manifest entry,
+/// the history is expected to be valid.
 bool is_wrong(const Job& job) {
   if (job.expected) return !mismatch(*job.expected, job.report).empty();
   return job.report.outcome != Outcome::valid;
 }
 
-// Each file is checked in a separate process, because the check may crash.
+// Checks each file in a separate process, because a check may crash. Returns whether every job got
+// a report.
 bool check_all(std::vector<Job>& jobs, unsigned processes) {
   jobs.front().task.show_progress = jobs.size() == 1;
   std::size_t done = 0;
@@ -331,6 +336,7 @@ bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
     std::fprintf(stderr, "%s: not written, there is no finding to draw\n", path.c_str());
     return true;
   }
+
   std::FILE* file = std::fopen(path.c_str(), "w");
   if (file == nullptr) return false;
   const bool written = std::fputs(sampled->report.dot.c_str(), file) >= 0;
@@ -339,7 +345,7 @@ bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
 
 // The page of a single history goes directly into the output folder. Several histories get one
 // subfolder each, and an index.
-Result<> place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
+Result<> assign_page_folders(const CheckOptions& options, std::vector<Job>& jobs) {
   if (jobs.size() > 1) TRY(harness::check_output(options.out + "/index.html"));
   std::map<std::string, int> taken;
   for (Job& job : jobs) {
@@ -399,7 +405,8 @@ ExitCode check(const CheckOptions& options) {
   }
 
   if (!prepare_ci(options.ci)) return ExitCode::usage;
-  if (const Result<> placed = options.out.empty() ? Result<>() : place_pages(options, *jobs);
+  if (const Result<> placed =
+          options.out.empty() ? Result<>() : assign_page_folders(options, *jobs);
       !placed) {
     std::fprintf(stderr, "--out %s\n", placed.error().detail.c_str());
     return ExitCode::usage;
@@ -416,6 +423,7 @@ ExitCode check(const CheckOptions& options) {
   } else {
     print_text(*jobs);
   }
+
   if (!options.dot.empty() && !write_picture(options.dot, *jobs)) {
     std::fprintf(stderr, "%s: cannot be written\n", options.dot.c_str());
     return ExitCode::usage;

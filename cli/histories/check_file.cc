@@ -36,7 +36,7 @@ using formats::WorkloadKind;
 // The search may use 1/search_share of the memory. The rest is for the history.
 constexpr std::uint64_t search_share = 2;
 // The number of events between two readings of the clock.
-constexpr std::uint32_t events_per_look = 4096;
+constexpr std::uint32_t events_per_clock_check = 4096;
 constexpr std::uint64_t mebibyte = std::uint64_t{1} << 20;
 
 // Makes allocations beyond `bytes` fail. Does nothing under a sanitizer, whose shadow memory is
@@ -70,6 +70,7 @@ class FileChecker {
       return out_of_reach(name_,
                           fmt::format("the time limit of {} s expired while the file was read",
                                       task_.timeout_ns / 1'000'000'000));
+
     outcome_.unmet = unmet(task_.required, outcome_.verdict.vacuity);
     if (!anything_succeeded())
       doubt_ = "no read and no write succeeded, so the history proves nothing";
@@ -78,6 +79,7 @@ class FileChecker {
       outcome_.verdict.outcome = checkers::Verdict::Outcome::unknown;
       outcome_.verdict.reason = doubt_;
     }
+
     FileReport report = report_of(name_, outcome_, seconds());
     if (!task_.out.empty()) TRY(write_check_page(task_, outcome_, report, std::move(transcript_)));
     return report;
@@ -118,7 +120,10 @@ class FileChecker {
     return initial;
   }
 
-  Result<> tell_initial(const formats::InitialValues& initial, std::span<const std::string> keys) {
+  // Adds the initial values to the report. Fails if --initial refers to a key that is not in the
+  // history.
+  Result<> report_initial_values(const formats::InitialValues& initial,
+                                 std::span<const std::string> keys) {
     if (task_.initial && initial.misses(keys))
       return Error(
           Errc::invalid_argument,
@@ -161,13 +166,14 @@ class FileChecker {
     std::optional<Progress> progress;
     if (task_.show_progress && input.size_bytes() > 0)
       progress.emplace(input.size_bytes() / mebibyte, "MiB read");
+
     formats::EventReader& reader = input.reader();
     formats::Event event;
     for (std::uint32_t count = 1; TRY(reader.next(event)); ++count) {
       TRY(converter.add(event, reader));
       if (!task_.out.empty() && !std::is_same_v<Converter, formats::LogConverter>)
         TRY(transcript_.add(event, reader));
-      if (count % events_per_look != 0) continue;
+      if (count % events_per_clock_check != 0) continue;
       if (progress) progress->show(input.bytes_read() / mebibyte, "");
       timed_out_ = time_is_over();
       if (timed_out_) return {};
@@ -213,7 +219,7 @@ class FileChecker {
     TRY(feed(converter, input));
     if (timed_out_) return {};
     const formats::ReadOperations read = std::move(converter).take();
-    TRY(tell_initial(read.initial, read.keys));
+    TRY(report_initial_values(read.initial, read.keys));
 
     linearizability::Options options;
     options.memory_bytes = static_cast<std::size_t>(task_.memory_bytes / search_share);
@@ -266,7 +272,7 @@ class FileChecker {
     if (read.cut_short)
       return Error(Errc::too_large,
                    name_ + ": more than 4 billion events, keys or values are too many");
-    TRY(tell_initial(read.initial, read.history.keys));
+    TRY(report_initial_values(read.initial, read.history.keys));
 
     transactions::TransactionOptions options;
     options.tolerated = task_.tolerated;
@@ -309,7 +315,7 @@ class FileChecker {
   const std::chrono::steady_clock::time_point started_;
   CheckOutcome outcome_;
   Transcript transcript_;
-  // The reason why the history cannot be called valid although it has no finding.
+  // If not empty, the reason why the verdict is `unknown` even without a finding.
   std::string doubt_;
   bool timed_out_ = false;
 };

@@ -16,7 +16,7 @@ namespace faultline::cli {
 
 /// Describes how to check a file.
 struct FileTask {
-  /// "-" is stdin. Several files are the histories of the clients of one run.
+  /// The files to read, where "-" means stdin. Several files are merged as the clients of one run.
   std::vector<std::string> paths;
   std::optional<formats::Format> format;
   std::optional<formats::Workload> workload;

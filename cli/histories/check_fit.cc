@@ -47,6 +47,7 @@ Result<> check_fit(const FileTask& task, const formats::Workload& workload) {
             "--initial applies to registers, kv and banks, but this history is checked as {}",
             to_string(workload)));
   }
+
   const std::vector<std::string> known = anomalies_of(workload);
   for (const std::string& name : task.tolerated) {
     if (std::ranges::find(known, name) != known.end()) continue;

@@ -8,7 +8,8 @@
 
 namespace faultline::cli {
 
-/// Errors: invalid_argument, with the option and what it is for.
+/// Errors: invalid_argument if an option does not apply to `workload`. The detail names the option
+/// and explains where it applies.
 Result<> check_fit(const FileTask& task, const formats::Workload& workload);
 
 }  // namespace faultline::cli

@@ -37,6 +37,8 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history,
   return diagram;
 }
 
+/// Advances `now_` to the event's time, relative to the first event. If the file has no times,
+/// events are spaced one second apart.
 void Transcript::advance(const formats::Event& event) {
   // This limit keeps the difference of any two times from overflowing.
   constexpr std::int64_t limit = INT64_MAX / 4;

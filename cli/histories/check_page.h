@@ -15,8 +15,8 @@
 
 namespace faultline::cli {
 
-/// Keeps operations as their file words them, for checkers that keep neither text nor times. The
-/// operations have the same numbers as in witnesses.
+/// Records the text and times of a file's operations, for checkers that discard them. Operations
+/// are numbered as in witnesses.
 class Transcript {
  public:
   /// Returns the same errors as formats::Pairing.
@@ -31,7 +31,7 @@ class Transcript {
   formats::FaultCollector faults_;
   std::vector<reports::Operation> operations_;
   std::uint32_t events_ = 0;
-  /// the first timestamp in the file; unset if the file has no times
+  /// The first timestamp in the file, if the file has times.
   std::optional<std::int64_t> zero_;
   Time now_{};
 };

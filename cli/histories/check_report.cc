@@ -54,12 +54,14 @@ std::string prose_of(const std::string& path, const CheckOutcome& check_outcome,
   for (const std::string& line : check_outcome.said) text += fmt::format("  {}\n", line);
   if (verdict.outcome == checkers::Verdict::Outcome::unknown)
     text += fmt::format("  unknown       {}\n", verdict.reason);
+
   std::string counts;
   for (const checkers::AnomalyCount& entry : verdict.counts) {
     counts += fmt::format("{}{} {}{}", counts.empty() ? "" : ", ", entry.anomaly, entry.count,
                           entry.failure ? "" : " (allowed)");
   }
   text += fmt::format("  found         {}\n", counts.empty() ? "nothing" : counts);
+
   text +=
       check_outcome.history ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
   text += fmt::format("  took          {:.3f} s\n", seconds);
@@ -122,6 +124,7 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
   report.text = prose_of(path, check_outcome, seconds);
   report.dot = check_outcome.dot;
   report.impact = check_outcome.verdict.impact;
+
   ordered_json json{
       {"file", path}, {"format", check_outcome.format}, {"checker", check_outcome.checker}};
   if (!check_outcome.guessed.empty()) json["guessed_from"] = check_outcome.guessed;

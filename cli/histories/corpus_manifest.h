@@ -7,9 +7,9 @@
 //
 // "check" is log, elle-list-append, elle-register or a name of --model (model:log for the model of
 // that name).
-// "format", "consistency", "initial", "tolerate" and "promise" (lists) are optional, and mean what
-// the options of these names do. All of "anomalies" must be among those that make the history
-// invalid.
+// "format", "consistency", "initial" and the lists "tolerate" and "promise" are optional. They have
+// the same meaning as the command-line options. Every entry of "anomalies" must be reported as a
+// failure.
 #pragma once
 
 #include <string>
@@ -34,7 +34,7 @@ struct ManifestEntry {
 /// Errors: not_found, malformed. The error message names the file.
 Result<std::vector<ManifestEntry>> read_manifest(const std::string& path);
 
-/// Why `report` is not what was expected; empty if it is.
+/// Describes how `report` differs from `expected`, or returns an empty string if it matches.
 std::string mismatch(const Expectation& expected, const FileReport& report);
 
 }  // namespace faultline::cli

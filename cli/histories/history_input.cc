@@ -79,6 +79,7 @@ Result<> HistoryInput::add(const std::string& path) {
   std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
   if (file == nullptr)
     return Error(Errc::not_found, fmt::format("{}: {}", path, std::strerror(errno)));
+
   Part part;
   part.file.reset(file);
   part.input = std::make_unique<formats::TextInput>(
@@ -108,7 +109,8 @@ std::uint64_t HistoryInput::bytes_read() const {
   return bytes;
 }
 
-// Drains and final reads are at the end of a history, so the sample has its last lines too.
+// The sample includes the file's last lines, because drains and final reads come at the end of a
+// history.
 formats::Guess HistoryInput::guess_of(const Part& part) const {
   const std::string_view first = part.input->window();
   if (part.input->complete()) return formats::guess_workload(format_, first, true);
@@ -134,6 +136,7 @@ Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) con
     if (tells || !last.tentative) last = guess;
     if (tells && !guess.tentative) break;
   }
+
   if (last.workload) return last;
   if (!last.unsupported.empty()) return unsupported(*parts_.front().input, last);
   return parts_.front().input->error(

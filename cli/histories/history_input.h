@@ -31,8 +31,8 @@ class HistoryInput {
   std::uint64_t size_bytes() const { return size_; }  // Returns 0 if the size is unknown.
   std::uint64_t bytes_read() const;
 
-  /// Guesses the history's workload, and gives the reason. Errors: the history does not show its
-  /// workload; `remedy` says what to do then.
+  /// Guesses the history's workload, and gives the reason. If the workload cannot be detected, the
+  /// error message ends with `remedy`.
   Result<formats::Guess> guess_workload(std::string_view remedy) const;
   /// Errors: the history clearly has a workload that no checker here supports.
   Result<> check_supported() const;

@@ -21,6 +21,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   sub->add_option(
       "--format", options.format,
       "jsonl, json, edn, jepsen-log, porcupine or sessions; default: detected from the file");
+
   sub->add_option(
       "--model", options.model,
       "Messaging: total-queue, unordered-queue, set, set-full, broadcast, counter, g-counter, "
@@ -30,6 +31,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   sub->add_flag("--log", options.log, "A log: sends and polls with offsets, as of Kafka");
   sub->add_flag("--elle-list-append", options.list_append, "Transactions that append to lists");
   sub->add_flag("--elle-register", options.rw_register, "Transactions that write registers");
+
   sub->add_option("--consistency", options.consistency,
                   "What transactions promise: strict-serializable (default), serializable, ...")
       ->type_name("LEVEL");
@@ -43,6 +45,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("ANOMALY");
+
   CLI::Option* guarantee =
       sub->add_option("--guarantee", options.promised,
                       "What a log promises beyond order: key-order, recency=TIME, writes=TIME, "
@@ -62,11 +65,13 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
                   "every-partition-polled, every-partition-read-to-end")
       ->allow_extra_args(false)
       ->type_name("WHAT");
+
   sub->add_option("--out", options.out,
                   "Folder for report.html; with several histories, for a page each and index.html")
       ->type_name("DIR");
   add_output_options(*sub, options.json, options.ci);
   sub->add_option("--dot", options.dot, "Draw the first finding, for Graphviz")->type_name("FILE");
+
   sub->add_option("--memory", options.memory_bytes,
                   "Memory limit for a history and its check; beyond it the verdict is unknown")
       ->transform(CLI::AsSizeValue(false))
@@ -110,6 +115,7 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
   add_alias(*sub, "--output,-o",
             sub->add_option("--out", options.output, "The output file; default: stdout")
                 ->type_name("FILE"));
+
   sub->add_option("--from", options.from, "The format of FILE; default: detected from the file")
       ->type_name("FORMAT");
   sub->add_option("--about", options.about,
@@ -118,6 +124,7 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
       ->type_name("WHAT");
   sub->add_flag("--lossy", options.lossy,
                 "Leave out what the format cannot express; otherwise it is an error");
+
   sub->footer(
       "  faultline convert --to edn --out history.edn history.jsonl\n"
       "What each format cannot express: docs/checkers/histories.md. Exit status: 0 written, 2 bad "

@@ -1,8 +1,8 @@
-// Parses what the log under test promises beyond order, from the command line or a manifest, into
-// checkers::LogPromises.
+// Parses the guarantees that the log under test gives in addition to ordering. They come from the
+// command line or a manifest, and become checkers::LogPromises.
 //
-// Parsing has two steps, because partitions have only names before a file is read, and get their
-// numbers afterwards.
+// Parsing has two steps, because partition names can be resolved to numbers only after the history
+// is read.
 #pragma once
 
 #include <string>
@@ -18,7 +18,7 @@ namespace faultline::cli {
 
 struct GivenPromises {
   std::vector<std::string> texts;  // The original texts, which the report shows.
-  /// the promises that name no partition
+  /// The promises that apply to all partitions.
   checkers::LogPromises of_all = checkers::LogPromises::idempotent();
   /// Pairs of a partition name and its retention policy.
   std::vector<std::pair<std::string, checkers::RetentionPolicy>> retention;
@@ -36,7 +36,8 @@ Result<> add_promise(std::string_view text, GivenPromises& promises);
 
 /// Returns the promises in the form that the checker needs for `history`.
 ///
-/// Errors: invalid_argument for a partition, a group or times that `history` does not have.
+/// Errors: invalid_argument if a promise needs a partition, a group or timestamps that `history`
+/// lacks.
 Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history,
                                            const GivenPromises& promises);
 

@@ -100,6 +100,7 @@ ExitCode broker(const BrokerOptions& options) {
                   fmt::format("these settings have no effect here: {}",
                               fmt::join(config->keys_without_effect, ", ")));
   }
+
   ENSURE(::getentropy(config->producer_id_secret.bytes.data(),
                       config->producer_id_secret.bytes.size()) == 0);
   fit_to_descriptors(*config, allow_open_files());
@@ -110,6 +111,7 @@ ExitCode broker(const BrokerOptions& options) {
                          .sync_delay = Duration(options.sync_delay_ns),
                          .trace_lines_per_second = config->max_log_lines_per_second,
                          .trace_format = *log_format};
+
   const Result<> ended = run_until_signal(real, [&](RealWorld& world, Env& env, Event& stop) {
     return serve(world, env, *config, stop);
   });

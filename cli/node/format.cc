@@ -114,8 +114,9 @@ ExitCode format(const FormatOptions& options) {
     return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
   const std::string first(paths.front());
 
-  // An initial voter would start without topics, or without its votes. If it were alone, it would
-  // then delete the logs in the other directories.
+  // Refuse to make an initial voter of a node whose metadata directory is missing. It would start
+  // without its topics and votes. If it were alone, it would then delete the logs in the other
+  // directories.
   if (!storage->voters.empty() && !is_formatted(first) &&
       std::ranges::any_of(paths, is_formatted)) {
     return fail(Error(Errc::invalid_argument,
@@ -133,7 +134,7 @@ ExitCode format(const FormatOptions& options) {
   if (!key) return fail(key.error(), ExitCode::usage);
 
   const Result<> formatted = format_directory(first, *storage, options.first_users);
-  // In this case, a disk is being added or replaced.
+  // If the first directory is already formatted, a disk is being added or replaced.
   if (!formatted && formatted.error() == Errc::already_exists) {
     const Result<int> added = format_further(paths, *storage);
     if (!added) return fail(added.error(), ExitCode::failed);

@@ -26,10 +26,13 @@ ExitCode write_node_key(const std::string& data, const ClusterKey& key, std::str
   return ExitCode::ok;
 }
 
+/// Makes the node accept the key in `options.file`. With `uses_it`, makes that already accepted key
+/// the node's own.
 ExitCode change_key(const KeyOptions& options, bool uses_it) {
   const Result<ClusterKey> next = read_key_file(options.file);
   Result<ClusterKey> key = read_node_key(options.data);
   if (!next || !key) return key_failure((next ? key : next).error().detail, ExitCode::usage);
+
   if (!key->accepts(next->secret)) {
     if (uses_it)
       return key_failure(
@@ -41,6 +44,7 @@ ExitCode change_key(const KeyOptions& options, bool uses_it) {
           ExitCode::failed);
     key->also_accepted = next->secret;
   }
+
   if (uses_it && key->secret != next->secret) std::swap(key->secret, *key->also_accepted);
   return write_node_key(
       options.data, *key,

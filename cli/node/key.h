@@ -16,7 +16,8 @@ struct KeyOptions {
 
 ExitCode create_key(const KeyOptions& options);
 ExitCode install_key(const KeyOptions& options);
-/// The first two steps of a replacement; install_key() is the third.
+/// accept_key() and use_key() are the first two steps of replacing a key; install_key() is the
+/// third.
 ExitCode accept_key(const KeyOptions& options);
 ExitCode use_key(const KeyOptions& options);
 

@@ -83,6 +83,7 @@ Result<ClusterKey> read_key_file(const std::string& path) {
   if (!file)
     return key_file_error(errno == ENOENT || errno == ENOTDIR ? Errc::not_found : Errc::io_error,
                           path);
+
   Error malformed(Errc::malformed,
                   path + " is not a cluster key; take the cluster.key of another node");
   std::optional<ClusterKey> key = read_key_lines(file);
@@ -112,6 +113,7 @@ Result<> write_key_file(const std::string& path, const ClusterKey& key) {
   std::string temporary = path + ".XXXXXX";
   const int file = ::mkstemp(temporary.data());  // mkstemp() creates the file with mode 0600.
   if (file < 0) return key_file_error(Errc::io_error, path);
+
   // If root replaces the file, the node's user still has to read it.
   struct stat former{};
   const bool keeps_owner = ::geteuid() != 0 || ::stat(path.c_str(), &former) != 0 ||
@@ -122,6 +124,7 @@ Result<> write_key_file(const std::string& path, const ClusterKey& key) {
   const bool renamed =
       sync_and_close(file) && written && std::rename(temporary.c_str(), path.c_str()) == 0;
   if (renamed && sync_and_close(::open(directory.c_str(), O_RDONLY | O_CLOEXEC))) return {};
+
   Error error = key_file_error(Errc::io_error, path);
   ::unlink(temporary.c_str());
   return error;

@@ -5,7 +5,7 @@
 //   required=true   or false: see ClusterKey
 //   crc32c=HEX      of the secret
 //
-// While the key is replaced, the same three lines follow for the key that is also accepted.
+// During a key replacement, three more such lines follow for the second accepted key.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// `faultline recover`: makes a stopped broker or ZooKeeper server the only voter of its quorum,
-// after the majority is lost for good. It says what may be lost, and asks first.
+// `faultline recover` makes a stopped broker or ZooKeeper server the only voter of its quorum,
+// after the majority is lost permanently. It explains what may be lost, and asks for confirmation.
 #pragma once
 
 #include <string>

@@ -98,6 +98,7 @@ Result<> give_up(const SalvageOptions& options, PartitionDirectories& directorie
       return Error(Errc::invalid_argument,
                    "--give-up: there is no damaged log named '" + name + "'; nothing was changed");
   }
+
   std::erase_if(logs, [&](const LogDamageReport& log) {
     return std::ranges::count(options.give_up, log_name(log)) == 0;
   });
@@ -105,6 +106,7 @@ Result<> give_up(const SalvageOptions& options, PartitionDirectories& directorie
     if (!options.json) print_damage(log);
     TRY(salvage_log(directories, log));
   }
+
   if (options.json) {
     print_damage_as_json(logs, true);
   } else {
@@ -125,6 +127,7 @@ Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env,
   config.node_id = first->node_id();
   TRY(further.open(disks));
   TRY(further.attach_to(*first));
+
   PartitionDirectories& directories = first->partitions();
   const DamageReports logs = TRY(find_damaged_logs(directories));
   if (options.give_up.empty()) {

@@ -1,5 +1,5 @@
-// `faultline salvage`: lists the damage in the logs of a stopped broker, and gives up the damaged
-// batches of the logs that are named.
+// `faultline salvage` lists the damage in a stopped broker's logs, and discards the damaged batches
+// of selected logs.
 #pragma once
 
 #include <string>

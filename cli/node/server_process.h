@@ -19,16 +19,16 @@ Result<TraceLevel> parse_level(const std::string& text);
 Result<TraceFormat> parse_log_format(const std::string& text);
 Result<IoBackend> parse_backend(const std::string& text);
 
-/// Prints "faultline COMMAND: TEXT" on stderr. With `log_format` "json" it prints an event, so that
-/// all lines there are JSON.
+/// Prints "faultline COMMAND: TEXT" on stderr. If `log_format` is "json", prints a JSON event
+/// instead, so that every line on stderr is JSON.
 void print_message(std::string_view command, const std::string& log_format, TraceLevel level,
                    const std::string& text);
 
-/// Raises the limit of descriptors as far as it goes. Returns: how many the process may have.
+/// Raises the limit on open file descriptors as far as possible, and returns the new limit.
 std::int64_t allow_open_files();
 
-/// Runs `serve` in a real world. SIGINT and SIGTERM set its event. Errors: as RealWorld::open(),
-/// and those of `serve`.
+/// Runs `serve` in a RealWorld. SIGINT and SIGTERM set the `stop` event. Errors: as
+/// RealWorld::open(), and those of `serve`.
 Result<> run_until_signal(const RealOptions& options,
                           const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve);
 

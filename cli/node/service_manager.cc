@@ -24,6 +24,7 @@ int send_notification(std::string_view socket_name, std::string_view message) {
   if (socket_name.starts_with('@')) address.sun_path[0] = '\0';
   const auto address_bytes =
       static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + socket_name.size());
+
   const int sender = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   if (sender < 0) return errno;
   const bool sent = ::sendto(sender, message.data(), message.size(), 0,

@@ -1,6 +1,6 @@
 // Tells systemd that a server is ready, so that `systemctl start` returns when clients can connect.
-// The protocol of sd_notify(3) is one datagram to the socket that NOTIFY_SOCKET names, which needs
-// no library.
+// No library is needed, because the sd_notify(3) protocol is a single datagram to the socket in
+// NOTIFY_SOCKET.
 #pragma once
 
 namespace faultline::cli {

@@ -50,6 +50,7 @@ std::vector<Completion> completions(const CommandDescription& program, std::stri
   const std::string_view begun = line.substr(last_blank + 1);
   std::vector<std::string_view> words = list_items(line.substr(0, last_blank), " ");
   std::erase(words, "");
+
   // The words after "--" belong to another program, as in `faultline app -- COMMAND`.
   if (std::ranges::count(words, "--") > 0) return {};
   CursorContext context{&program};
@@ -59,6 +60,7 @@ std::vector<Completion> completions(const CommandDescription& program, std::stri
   const auto offer = [&](const std::string& word, const std::string& help) {
     if (word.starts_with(begun)) found.push_back({word, help.substr(0, help.find('\n'))});
   };
+
   if (const OptionDescription* option = context.next_value()) {
     for (const std::string& choice : option->choices) offer(choice, "");
   }

@@ -20,7 +20,7 @@ class ManPage {
   /// indented below.
   void item(std::string_view term, std::string_view argument, std::string_view text);
 
-  /// "faultline-topic.1"
+  /// Returns a name such as "faultline-topic.1".
   const std::string& file_name() const { return file_name_; }
   const std::string& source() const { return source_; }
 

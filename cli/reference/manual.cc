@@ -83,13 +83,16 @@ ManPage program_page(const CommandDescription& program) {
   ManPage page("faultline", 1, program.summary);
   page.heading("SYNOPSIS");
   page.paragraph("faultline COMMAND [ARGUMENTS]");
+
   page.heading("OPTIONS");
   add_option_items(page, program);
   page.item("-h, --help", "",
             "Print the options of the program, or of the command that it follows");
+
   page.heading("COMMANDS");
   for (const CommandDescription& command : program.subcommands)
     page.item("faultline-" + command.name + "(1)", "", command.summary);
+
   page.heading("SEE ALSO");
   page.paragraph("faultline-settings(5), docs/README.md");
   page.paragraph(where_the_guides_are);
@@ -102,6 +105,7 @@ ExitCode write_manual(const CommandDescription& program, const std::string& dire
   std::vector<ManPage> pages{program_page(program), settings_as_man_page()};
   for (const CommandDescription& command : program.subcommands)
     pages.push_back(command_page(command));
+
   for (const ManPage& page : pages) {
     const std::string path = directory + "/" + page.file_name();
     std::ofstream file(path);

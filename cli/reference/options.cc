@@ -18,8 +18,8 @@ OptionDescription description_of(const CLI::Option& option) {
   for (const std::string& name : option.get_snames()) described.names.push_back("-" + name);
   for (const std::string& name : option.get_lnames()) described.names.push_back("--" + name);
 
-  // The parser appends its checks to the name of the type: "TEXT:{topic,broker}", "INT:POSITIVE".
-  // "HOST:PORT" is only a name.
+  // The parser appends its validators to the type name, as in "TEXT:{topic,broker}" or
+  // "INT:POSITIVE". But a colon can also be part of the name itself, as in "HOST:PORT".
   std::string type = option.get_type_name();
   if (const std::size_t set = type.find(":{"); set != std::string::npos) {
     const std::string members = type.substr(set + 2, type.find('}', set) - set - 2);

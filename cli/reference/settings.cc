@@ -42,6 +42,7 @@ std::string accepted_values(const ConfigKey<Config>& key) {
   if (!key.allowed.empty()) return fmt::format("'{}'", fmt::join(key.allowed, "', '"));
   if (key.type() == ConfigType::boolean) return "true, false";
   if (key.type() != ConfigType::int32 && key.type() != ConfigType::int64) return "text";
+
   const std::int64_t max =
       key.type() == ConfigType::int32 ? std::min<std::int64_t>(key.max, INT32_MAX) : key.max;
   if (max != INT64_MAX)
@@ -61,10 +62,10 @@ std::vector<SettingEntry> setting_entries(const ConfigTable<Config>& table, cons
   return entries;
 }
 
-std::vector<SettingEntry> topic_default_entries(const std::vector<SettingEntry>& of_topics) {
+std::vector<SettingEntry> topic_default_entries(const std::vector<SettingEntry>& topic_entries) {
   std::vector<SettingEntry> entries;
   for (const TopicDefaultKey& alias : topic_default_keys()) {
-    SettingEntry entry = *std::ranges::find(of_topics, alias.topic_key, &SettingEntry::name);
+    SettingEntry entry = *std::ranges::find(topic_entries, alias.topic_key, &SettingEntry::name);
     entry.name = alias.broker_key;
     entry.meaning = fmt::format("The default of {}.", alias.topic_key);
     if (alias.scale != 1) {
@@ -104,30 +105,30 @@ std::vector<SettingsSection> settings_sections() {
     if (!ineffective.entries.empty()) sections.push_back(std::move(ineffective));
   };
 
-  const std::vector<SettingEntry> of_topics =
+  const std::vector<SettingEntry> topic_entries =
       setting_entries(topic_config_table(), TopicConfig{}, true);
   add("Broker settings",
       "A node takes these from the file of `faultline broker --config`, and from --set.",
       setting_entries(broker_config_table(), BrokerConfig{}, false));
 
-  std::vector<SettingEntry> of_security =
+  std::vector<SettingEntry> security_entries =
       setting_entries(security_settings_table(), SecuritySettings{}, false);
-  for (SettingEntry& entry : of_security)
+  for (SettingEntry& entry : security_entries)
     entry.is_dynamic = is_store_of_listener("listener.name.any." + entry.name);
   add("TLS and SASL",
       "These settings of a broker apply to all listeners. With listener.name.NAME. in front, a "
       "setting applies to the listener of\n"
       "that name, in lower case; the dynamic ones can be changed only in this form.",
-      std::move(of_security));
+      std::move(security_entries));
 
   add("Topic settings",
       "A topic gets these from `faultline topic create --config` and `faultline config set topic`.",
-      of_topics);
+      topic_entries);
   add("Topic defaults",
       "These settings of a broker apply to each topic that has no value of its own. If a file "
       "gives one default in several\n"
       "units, the finest unit counts.",
-      topic_default_entries(of_topics));
+      topic_default_entries(topic_entries));
   add("Group settings",
       "A consumer group of KIP-848 gets these from `kafka-configs.sh --entity-type groups`. The "
       "broker's setting with group. in\n"
@@ -158,6 +159,7 @@ std::string settings_as_markdown() {
       "change them and run:\n\n"
       "```\n./dev faultline reference settings > docs/broker/settings.md\n```\n\n{}\n",
       settings_introduction);
+
   for (const SettingsSection& section : settings_sections()) {
     page += fmt::format(
         "\n## {}\n\n{}\n\n| setting | default | values | dynamic | meaning "

@@ -49,13 +49,13 @@ bool is_part_of_report(const std::string& file) {
   const std::filesystem::path path(file);
   if (path.extension() != ".toml") return true;
 
-  const auto lies_beside = [&](const char* name) {
+  const auto has_neighbor = [&](const char* name) {
     return std::filesystem::exists(path.parent_path() / name, ignored);
   };
-  const bool is_of_assessment = lies_beside("index.html") && lies_beside("no-fault.toml");
-  // A hunt keeps scenarios one and two levels below its own files.
-  return is_of_assessment || lies_beside("report.html") || lies_beside("report.json") ||
-         lies_beside("../hunt.json") || lies_beside("../../hunt.json");
+  const bool is_in_assessment = has_neighbor("index.html") && has_neighbor("no-fault.toml");
+  // A hunt stores its scenarios one or two directories below hunt.json.
+  return is_in_assessment || has_neighbor("report.html") || has_neighbor("report.json") ||
+         has_neighbor("../hunt.json") || has_neighbor("../../hunt.json");
 }
 
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given) {

@@ -1,6 +1,6 @@
-// A page or a report's folder is data, and may come from anybody. Its scenario can name a program,
-// so a command shows that program, and starts it only with the user's consent. It never starts one
-// without isolation.
+// A report page or folder is untrusted data, but its scenario can specify a program to run. So
+// Faultline prints that program's command and starts it only with the user's consent. Such a
+// program never runs without isolation.
 //
 // A scenario file by itself is the user's own script, and needs no consent. docs/testing/reports.md
 // has the rule for users.
@@ -19,13 +19,13 @@ inline constexpr const char* consent_option = "--allow-commands";
 /// report's folder.
 bool is_part_of_report(const std::string& file);
 
-/// Shows the programs of a scenario that comes from a report, if it has any. Unless `is_given`, it
-/// then asks on the terminal.
+/// Prints the external programs of a report's scenario, if any, and asks on the terminal whether to
+/// run them. `is_given` means that the user has already consented, so the question is skipped.
 /// Errors: invalid_argument, with the remedy, if the programs must not run.
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given);
 
-/// Returns the suffix that a command in the terminal needs to run `file` without asking for
-/// consent. A page never shows this suffix.
+/// Returns the option to append to a suggested command so that it runs `file` without a prompt, or
+/// "" if none is needed. Report pages never include this option.
 std::string consent_suffix(const std::string& file, const harness::Scenario& scenario);
 
 }  // namespace faultline::cli

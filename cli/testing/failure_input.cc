@@ -11,6 +11,7 @@
 namespace faultline::cli {
 namespace {
 
+/// Returns whether the command line selects the same run that the report describes.
 bool keeps_run(const FailureArgument& argument, const reports::Summary& summary) {
   return argument.settings.empty() && argument.bugs.empty() &&
          (!argument.seed || argument.seed == summary.seed);
@@ -56,7 +57,8 @@ std::string failure_file(const std::string& path) {
 
 namespace {
 
-// A pipe can be read only once, so one function both reads the failure and says where it is from.
+// A failure and its origin are returned together, because the input may be a pipe, which can be
+// read only once.
 struct FailureAndSource {
   harness::Failure failure;
   bool is_from_report = false;
@@ -78,6 +80,7 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   failure.seed = argument.seed.value_or(failure.seed);
   failure.program = argument.program.name;
   failure.settings = argument.settings;
+
   failure.command = shell_quote(failure.program) + " run " + shell_quote(file) + " --seed " +
                     std::to_string(failure.seed);
   for (const std::string& setting : argument.settings)

@@ -1,8 +1,7 @@
 // Reads a FAILURE argument from the command line: an artifact's folder, its report.html, or a
 // scenario with --seed.
 //
-// A page carries its scenario, seed and build, so that a reader who got it by mail needs nothing
-// else to repeat the run.
+// A report page embeds its scenario, seed and build, so the page alone is enough to repeat the run.
 #pragma once
 
 #include <cstdint>
@@ -23,15 +22,16 @@ struct FailureArgument {
   std::vector<std::string> settings{};  // KEY=VALUE
   std::vector<std::string> bugs{};      // These are added to the scenario's bugs.
   bool allows_commands = false;  // Whether the user has passed the option that consent.h describes.
-  /// The user named only the file's folder, which may be a report without its page.
+  /// Whether the user gave the file's folder instead of the file. That folder may be a report whose
+  /// report.html is missing.
   bool is_from_folder = false;
 };
 
 /// Returns the file that `path` refers to. For a folder, that is its report.html.
 std::string failure_file(const std::string& path);
 
-/// Keeps the page's facts about its run (hash, explanation) only if the argument does not change
-/// that run.
+/// Reads the failure. The hash and explanation from a report page are kept only if `argument`
+/// leaves the seed, settings and bugs unchanged.
 ///
 /// Errors: those of load_scenario(); invalid_argument: the page carries no run. The detail is a
 /// message for the user.

@@ -49,23 +49,27 @@ Result<harness::Scenario> profile_with(const harness::Scenario& profile,
 Result<const harness::System*> hunted_system(const HuntOptions& options) {
   const std::vector<const harness::System*>& systems = options.program.systems;
   if (!options.system.empty()) return harness::system_named(systems, options.system);
+
   std::error_code ignored;
   if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored)) {
     const InputFile input = TRY(read_input(options.program, options.focus.front()));
     return TRY(parse_scenario(options.program, input.text, input.path, options.settings)).system;
   }
+
   const auto with_bug = std::ranges::find_if(systems, [&](const harness::System* system) {
     return !options.bugs.empty() && system->catalog().find_bug(options.bugs.front()) != nullptr;
   });
   return with_bug != systems.end() ? *with_bug : systems.front();
 }
 
-// "clients" and "clients-java" both name "clients-java-group".
-bool names_profile(const std::string& word, const harness::Scenario& profile) {
+// Returns whether `word` selects the profile. For example, "clients" and "clients-java" both select
+// "clients-java-group".
+bool selects_profile(const std::string& word, const harness::Scenario& profile) {
   return profile.name == word || profile.name.starts_with(word + "-");
 }
 
-// Without a focus, the hunt leaves out the profiles whose programs are not installed, and says so.
+// Returns the built-in profiles that `focus` selects. If `focus` is empty, returns all profiles
+// whose programs are installed, and warns about the rest.
 Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& system,
                                                        const std::vector<std::string>& focus) {
   constexpr std::string_view remedy =
@@ -73,8 +77,9 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
   std::vector<harness::Scenario> chosen;
   std::set<std::string> missing;
   std::size_t left_out = 0;
+
   for (harness::Scenario& profile : harness::built_in_profiles(system)) {
-    const auto names_it = [&](const std::string& word) { return names_profile(word, profile); };
+    const auto names_it = [&](const std::string& word) { return selects_profile(word, profile); };
     if (!focus.empty() && std::ranges::none_of(focus, names_it)) continue;
     const std::string program = system.missing_program(profile);
     if (program.empty()) {
@@ -102,7 +107,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
 
   const std::vector<harness::Scenario> built_in = TRY(chosen_profiles(system, options.focus));
   for (const harness::Scenario& profile : built_in) {
-    std::erase_if(files, [&](const std::string& word) { return names_profile(word, profile); });
+    std::erase_if(files, [&](const std::string& word) { return selects_profile(word, profile); });
     profiles.push_back(TRY(profile_with(profile, settings)));
   }
 
@@ -165,7 +170,7 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
 }
 
 // Prefixes the text about the violated rule with the run's impact.
-std::string after_impact(const harness::Cause& cause, const std::string& text) {
+std::string with_impact_prefix(const harness::Cause& cause, const std::string& text) {
   return cause.impact.any() ? impact_text(cause.impact) + "; " + text : text;
 }
 
@@ -173,7 +178,7 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
   fmt::print(
       "\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before "
       "shrinking\n",
-      after_impact(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds,
+      with_impact_prefix(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds,
       cause.profile, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
@@ -224,30 +229,33 @@ std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std
     return {{.name = "hunt",
              .status = tally.impact.any() ? Status::affected : Status::passed,
              .message = tally.headline()}};
+
   std::vector<reports::TestCase> cases;
   for (const harness::Cause& cause : tally.causes) {
     cases.push_back(
         {.name = cause.symptoms.front(),
          .status = cause.rule == harness::failure::crash ? Status::error : Status::failure,
          .type = cause.rule,
-         .message = after_impact(cause, cause.sentence),
+         .message = with_impact_prefix(cause, cause.sentence),
          .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
   }
   return cases;
 }
 
 ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>& tally,
-                       ExitCode of_error) {
+                       ExitCode error_exit_code) {
   if (!tally) {
     fmt::print(stderr, "{}\n", tally.error().detail);
-    return of_error;
+    return error_exit_code;
   }
+
   if (options.json) {
     fmt::print("{}", harness::tally_json(*tally));
   } else {
     print_hunt(options.program, *tally, hunt_folder_of(options),
                options.first && !tally->causes.empty());
   }
+
   const ExitCode verdict =
       tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
   return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds,
@@ -298,14 +306,17 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
 ExitCode run_hunt(const HuntOptions& options) {
   Result<harness::Options> plan = hunt_plan_of(options);
   if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
+
   // Check this before the first run, so that the user does not wait for a finding that cannot be
   // saved.
   if (!prepare_ci(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs))
     return ExitCode::usage;
+
   plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->profiles);
   for (const harness::Cause& cause : plan->inherited.causes)
     fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options),
                cause.folder);
+
   Result<> saved = harness::save_tally(hunt_folder_of(options), plan->inherited);
   if (saved) saved = harness::prepare_folder(plan->corpus);
   if (!saved) return conclude_hunt(options, saved.error(), ExitCode::usage);

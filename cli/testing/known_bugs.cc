@@ -21,14 +21,14 @@ namespace {
 
 // Seeds run in batches, and a batch always runs to its end. The first batches are small, because
 // most bugs are found at once.
-constexpr std::uint64_t first_portion = 2;
-constexpr std::uint64_t largest_portion = 64;
+constexpr std::uint64_t first_batch_size = 2;
+constexpr std::uint64_t batch_size_max = 64;
 
 struct BugVerdict {
   std::string name;
   std::optional<std::uint64_t> seed;  // The first seed that shows the bug.
   double seconds = 0;                 // The duration of the search.
-  std::vector<std::string> seen;      // "lost-write (log checker)"
+  std::vector<std::string> seen;      // The anomalies found, such as "lost-write (log checker)".
   std::uint64_t clean_seeds = 0;
   std::vector<std::uint64_t> dirty;  // The seeds that are not valid even without the bug.
 
@@ -82,6 +82,7 @@ Result<> choose(std::vector<harness::Scenario>& scenarios, const std::vector<std
                      ? fmt::format("--only {}: there are {}", name, fmt::join(known, ", "))
                      : fmt::format("--only {}: did you mean '{}'?", name, closest));
   }
+
   std::erase_if(scenarios, [&](const harness::Scenario& scenario) {
     return std::ranges::count(only, scenario.bugs.front()) == 0;
   });
@@ -96,6 +97,7 @@ class BugTester {
     BugVerdict verdict;
     verdict.name = scenario.bugs.front();
     hunt(scenario, verdict);
+
     harness::Scenario without = scenario;
     without.bugs.clear();
     verdict.clean_seeds = options_.clean;
@@ -111,11 +113,11 @@ class BugTester {
  private:
   void hunt(const harness::Scenario& scenario, BugVerdict& verdict) const {
     const auto started = std::chrono::steady_clock::now();
-    std::uint64_t portion = first_portion;
+    std::uint64_t portion = first_batch_size;
     for (std::uint64_t first = options_.seeds.first; first <= options_.seeds.last && !verdict.seed;
          first += portion) {
       portion =
-          first == options_.seeds.first ? first_portion : std::min(portion * 2, largest_portion);
+          first == options_.seeds.first ? first_batch_size : std::min(portion * 2, batch_size_max);
       for (const harness::SeedReport& report :
            run(scenario, {first, std::min(first + portion - 1, options_.seeds.last)})) {
         if (!report.failed(scenario.expect.finding)) continue;
@@ -156,9 +158,10 @@ class BugTester {
                reports.push_back(harness::report_of_crash(seed, std::move(how)));
              },
          .on_tick = [] {},
-         // A known bug is likely to fail an assertion. Without a bug, a failed assertion must be
-         // shown.
+         // A known bug is likely to fail an assertion, so that output is suppressed. It is printed
+         // when no bug is enabled.
          .quiet = !scenario.bugs.empty()});
+
     std::sort(
         reports.begin(), reports.end(),
         [](const harness::SeedReport& a, const harness::SeedReport& b) { return a.seed < b.seed; });

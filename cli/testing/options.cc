@@ -16,7 +16,7 @@
 namespace faultline::cli {
 namespace {
 
-// Adds a hidden option that only fails with an error that gives the option's new name.
+// Adds `old_name` as a hidden option. Using it produces an error that points to `new_name`.
 void add_renamed_option(CLI::App& sub, const std::string& old_name, const std::string& new_name) {
   const auto refuse = [=](const std::string&) {
     throw CLI::ValidationError(old_name, "this option is now called " + new_name);
@@ -32,6 +32,7 @@ void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::str
   CLI::Option* set =
       add_set_option(sub, settings, "Change a value of the file: duration=10s, fault[0].at=2s")
           ->group(heading);
+
   if (program.systems.front()->catalog().name == "kafka") {
     const auto set_profile = [set](const std::string& name) { set->add_result("like=" + name); };
     sub.add_option_function<std::string>("--like", set_profile,
@@ -40,6 +41,7 @@ void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::str
         ->type_name("NAME")
         ->group(heading);
   }
+
   sub.add_option("--bug", bugs, "Enable a known bug (known-bugs --list has their names)")
       ->type_name("NAME")
       ->allow_extra_args(false)
@@ -123,6 +125,7 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
       ->type_name("NAME");
   sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")
       ->type_name("FILE");
+
   CLI::Option* budget = sub->add_option("--budget", options.budget_ns,
                                         "Stop after this time, with the smallest so far (10m); "
                                         "default, or 0s: when it is minimal")
@@ -151,6 +154,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   add_failure(*sub, options.failure);
   sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")
       ->type_name("NAME");
+
   CLI::Option* budget =
       sub->add_option("--budget", options.budget_ns,
                       "Stop after this time; 0s: the causal chain only; default: 2m")
@@ -162,6 +166,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
       ->check(CLI::Range(1, 999))
       ->capture_default_str();
   add_renamed_option(*sub, "--futures", "--branches");
+
   sub->add_flag("--no-shrink", options.no_shrink,
                 "Explain this exact run, and not the smallest one that fails like it");
   sub->add_option("--out", options.out,
@@ -239,6 +244,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
       ->allow_extra_args(false);
   sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")
       ->capture_default_str();
+
   add_consent(*sub, options.allows_commands);
   add_changes(*sub, options.program, options.settings, options.bugs);
   sub->add_option("--seed", options.seed, "The hunt's seed; each seed gives a different hunt")
@@ -246,6 +252,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")
       ->type_name("I/N");
   add_jobs_option(*sub, options.jobs);
+
   sub->add_option("--corpus", options.corpus,
                   "Where scenarios that reached new states are kept [OUT/corpus]")
       ->type_name("DIR");
@@ -300,10 +307,12 @@ void add_testing_commands(CLI::App& app, CommandLine& line,
   auto& report_options = line.keep<ReportOptions>();
   auto& hunt_options = line.keep<HuntOptions>();
   auto& known_bugs_options = line.keep<KnownBugsOptions>();
+
   const TestProgram program{line.program, systems};
   run_options.program = hunt_options.program = known_bugs_options.program = program;
   shrink_options.failure.program = why_options.failure.program = report_options.failure.program =
       program;
+
   add_run(app, run_options, line.command);
   add_shrink(app, shrink_options, line.command);
   add_why(app, why_options, line.command);

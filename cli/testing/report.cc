@@ -1,5 +1,5 @@
-// Every format is generated from the page. The run of an existing page is not repeated, so the
-// report still shows what the original build saw.
+// Every format is generated from the HTML report page. If the page already exists, its run is not
+// repeated, so the output reflects the build that produced the page.
 #include "cli/testing/report.h"
 
 #include <fmt/format.h>
@@ -26,13 +26,16 @@ std::string report_format(const ReportOptions& options, const char* otherwise) {
   return known == formats.end() ? otherwise : known->second;
 }
 
-bool names_a_run(const FailureArgument& argument) {
+bool overrides_run(const FailureArgument& argument) {
   return argument.seed || !argument.settings.empty() || !argument.bugs.empty();
 }
 
+/// Returns the existing report page if the argument does not change its run. Otherwise runs the
+/// scenario to generate a page.
 Result<std::string> page_of(const FailureArgument& argument) {
   InputFile input = TRY(read_input(argument.program, failure_file(argument.path)));
-  if (reports::is_html(input.text) && !names_a_run(argument)) return std::move(input.text);
+  if (reports::is_html(input.text) && !overrides_run(argument)) return std::move(input.text);
+
   const harness::Failure failure = TRY(load_failure(argument));
   std::string folder = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
   if (::mkdtemp(folder.data()) == nullptr)
@@ -65,7 +68,7 @@ Result<std::string> single_report(const ReportOptions& options) {
 Result<std::string> index_report(const ReportOptions& options) {
   const std::filesystem::path folder = options.failure.path;
   const std::string format = report_format(options, "html");
-  if (format == "svg" || names_a_run(options.failure))
+  if (format == "svg" || overrides_run(options.failure))
     return Error(
         Errc::invalid_argument,
         folder.string() + " has no report.html: svg, --seed, --set and --bug need one failure");
@@ -98,7 +101,8 @@ Result<> write_report(const ReportOptions& options) {
   const bool many =
       std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
   std::string text = TRY(many ? index_report(options) : single_report(options));
-  // With control characters a page could hide a part of its command in the terminal.
+  // Replace control characters, because a malicious page could use them to hide part of a command
+  // in the terminal.
   std::ranges::replace_if(
       text, [](unsigned char letter) { return letter < ' ' && letter != '\n' && letter != '\t'; },
       ' ');

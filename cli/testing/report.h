@@ -11,8 +11,8 @@ namespace faultline::cli {
 
 struct ReportOptions {
   FailureArgument failure;
-  /// One of html, text, json, junit, svg, github. If empty, the extension of `out` decides.
-  /// Otherwise the default is text, or html for an index.
+  /// One of html, text, json, junit, svg, github. If empty, the extension of `out` decides. Without
+  /// a known extension, the default is text, or html for an index.
   std::string format;
   std::string out;  // The output file. An empty name means stdout.
 };

@@ -38,7 +38,7 @@ namespace {
 // One scenario of the command line.
 struct RunInput {
   std::string file;          // The file name as the user gave it.
-  harness::Failure failure;  // The scenario, and any information about its run from a report page.
+  harness::Failure failure;  // The scenario, plus the recorded run if the file is a report page.
   harness::SeedRange seeds;
 };
 
@@ -128,8 +128,8 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   const bool killed = harness::died_of(report.crash, SIGKILL);
   if (killed && options.out.empty() && !options.shrink) return failure;
 
-  // A user who runs a page, or the explicit scenario of an artifact, wants to see exactly that run.
-  // A tolerated loss is not shrunk either.
+  // Shrinking is skipped if the input is a report page or an artifact's explicit scenario, because
+  // the user wants to see exactly that run. A tolerated loss is not shrunk either.
   const harness::Scenario& scenario = failure.scenario;
   const bool repeats =
       !failure.build.empty() || (scenario.chaos.families.empty() &&
@@ -137,6 +137,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   const bool tolerated =
       report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty();
   const bool stays_unshrunk = repeats || tolerated || killed || options.no_shrink;
+
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
   if (!options.out.empty()) how.out = artifact_folder(options, scenario, report.seed);
   if (options.shrink && !interrupted) {
@@ -170,7 +171,8 @@ bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
   return ready.has_value();
 }
 
-// A seed reproduces a run only with the same code.
+// Reports whether the run matches the one on the report page. It may differ, because a seed
+// reproduces a run only with the same build.
 std::vector<reports::Row> comparison_with_page(const harness::Failure& page,
                                                const harness::SeedReport& report) {
   if (page.hash == fmt::format("0x{:016x}", report.hash))
@@ -222,8 +224,8 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
   return inputs;
 }
 
-// If `interruption` is set, Ctrl-C only stops the seeds. Prints a message and returns nullopt if
-// not all seeds could be run.
+// Runs the input's seeds in worker processes. If `interruption` is set, Ctrl-C stops the seeds but
+// not the program. Prints a message and returns nullopt if no worker process is available.
 std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& input,
                                    std::optional<Interruption>& interruption) {
   const harness::Scenario& scenario = input.failure.scenario;
@@ -269,8 +271,8 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
 
 bool is_failure(ExitCode code) { return code != ExitCode::ok && code != ExitCode::interrupted; }
 
-// Investigates the seed that is shown, and writes the files that are asked for. `json` gets the
-// results too.
+// Builds the output for one scenario. Investigates the seed chosen for display, writes the
+// requested files, and adds the results to `json`.
 RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals,
                     nlohmann::ordered_json& json) {
   const harness::Campaign& campaign = totals.campaign;
@@ -278,6 +280,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   output.conditions = input.failure.scenario.system->conditions(input.failure.scenario);
   if (!input.failure.hash.empty() && !totals.interrupted)
     output.notes = comparison_with_page(input.failure, campaign.report(input.failure.seed));
+
   const harness::SeedReport* shown = campaign.seed_to_show();
   // A seed that behaved as expected is shown only if the user asked for that single seed, for an
   // artifact, or for shrinking.
@@ -295,6 +298,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
       output.notes.push_back(
           {"not repeated", "a second run of this seed differed; --twice shows where"});
   }
+
   if (options.json && !failure.explanation.chain.empty())
     json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
   if (!failure.written_to.empty())
@@ -330,8 +334,8 @@ Result<> save_campaign(const RunOptions& options, const RunInput& input, const R
   return harness::save_overview(options.out, overview);
 }
 
-// The page links to the reports, so it is written after them. `saved` is the result of saving the
-// page's campaigns.
+// Writes index.html and returns a row with its path or the error. Call this after the reports are
+// written, because the page links to them. `saved` is the result of save_campaign().
 reports::Row write_campaign_page(const RunOptions& options, const Result<>& saved) {
   const Result<> written = saved ? harness::write_index(options.out) : saved;
   return {written ? "campaign" : "no page",
@@ -381,6 +385,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   std::FILE* to = stream_for_people(options);
   std::size_t width = 0;
   for (const RunInput& input : inputs) width = std::max(width, input.file.size());
+
   ExitCode worst = ExitCode::ok;
   std::string command;
   std::size_t as_expected = 0;
@@ -453,7 +458,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   return tell_ci(options.ci, "scenarios", cases, seconds, worst);
 }
 
-// A folder stands for the scenarios below it, unless it is the folder of one report.
+// Expands each folder argument into the scenarios below it. A report's folder is not expanded.
 std::vector<FailureArgument> files_to_run(const RunOptions& options) {
   FailureArgument common{.program = options.program,
                          .settings = options.settings,

@@ -18,12 +18,13 @@ struct RunOptions {
   std::vector<std::string> scenarios;  // Each entry is a file, a built-in name or a folder.
   bool list = false;                   // Whether to only print the built-in names.
   bool verbose = false;
-  std::optional<harness::SeedRange> seeds;  // Defaults to 1, or to the seed of a page.
+  std::optional<harness::SeedRange> seeds;  // Defaults to 1, or to a report page's seed.
   unsigned jobs = 1;
   bool twice = false;
   bool live = false;  // Print each state change. Works with a single seed only.
   std::string out;    // The folder for artifacts. If this is empty, none are written.
-  /// Shrink the seed that is shown, and write the result to its artifact or the working directory.
+  /// Whether to fully shrink the displayed seed. The result goes into the seed's artifact or the
+  /// working directory.
   bool shrink = false;
   bool no_shrink = false;  // Skip even the few seconds of shrinking that each failure gets.
   /// The file that receives every event of the seed. If this is empty, no trace is written.

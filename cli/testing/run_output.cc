@@ -25,7 +25,7 @@ std::size_t lines_in(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count(text, '\n'));
 }
 
-// Cuts a list after an item, so that it fits one line.
+// Truncates a comma-separated list at an item boundary, so that it fits on one line.
 std::string clipped(const std::string& list) {
   if (list.size() <= row_columns) return list;
   const std::size_t comma = list.rfind(", ", row_columns - 5);
@@ -33,8 +33,8 @@ std::string clipped(const std::string& list) {
                                     : list.substr(0, comma) + ", ...";
 }
 
-// Omits the middle of a long chain, because the first events show the faults and the last events
-// show the impact. The heading and the final event are always kept.
+// Shortens a causal chain by omitting its middle. The first events show the faults, and the last
+// events show the impact. The heading and the final event are always kept.
 std::string shortened(const std::string& cause, std::size_t max_lines) {
   if (lines_in(cause) <= max_lines) return cause;
 
@@ -110,6 +110,7 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
     cause = reports::rows_text(
         std::vector<reports::Row>{{fmt::format("seed {}", report.seed), complaint}});
   }
+
   if (!failure.needs.empty())
     details = fmt::format("\nleft after shrinking:\n  {}\n", fmt::join(failure.needs, "\n  "));
   details += fmt::format("\nseed {}:{}\n", report.seed,
@@ -126,6 +127,7 @@ void RunOutput::print(std::FILE* to, bool verbose) const {
   }
   for (const reports::Row& row : conditions)
     rows.push_back({row.label, verbose || cause.empty() ? row.text : clipped(row.text)});
+
   std::string rest = "\n" + reports::rows_text(rows);
   for (const reports::Row& note : notes)
     rest += fmt::format("  {:<12}  {}\n", note.label, note.text);
@@ -133,6 +135,8 @@ void RunOutput::print(std::FILE* to, bool verbose) const {
   if (!command.empty())
     rest += fmt::format("\nTo repeat it{}:\n{}\n", verbose ? "" : " (--verbose says more)",
                         coloured(to, Colour::plain, command));
+
+  // The cause gets the screen lines left over by the verdict line and the other output.
   const std::size_t taken = std::min(1 + lines_in(rest), screen_lines);
   fmt::print(to, "{}{}", verbose ? cause : shortened(cause, screen_lines - taken), rest);
 }

@@ -27,7 +27,7 @@ struct RunOutput {
   /// The rows from System::conditions(). They are shortened only to make space for a cause.
   std::vector<reports::Row> conditions{};
   std::vector<reports::Row> notes{};  // Notes contain file names, so they are never shortened.
-  // The following are about the seed that is shown, and empty if there is none.
+  // The following fields describe the displayed seed. They are empty if no seed is displayed.
   std::string cause{};
   std::string details{};  // The additional text for --verbose.
   std::string command{};

@@ -16,7 +16,7 @@
 namespace faultline::cli {
 namespace {
 
-std::string_view without_ending(std::string_view path) {
+std::string_view without_extension(std::string_view path) {
   return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0));
 }
 std::string_view without_folder(std::string_view path) { return path.substr(path.rfind('/') + 1); }
@@ -34,25 +34,28 @@ std::vector<InputFile> built_in_files(const TestProgram& program) {
 
 std::optional<InputFile> built_in_named(const TestProgram& program, std::string_view name) {
   for (InputFile& file : built_in_files(program)) {
-    if (name == without_ending(file.path) || name == without_ending(without_folder(file.path)))
+    if (name == without_extension(file.path) ||
+        name == without_extension(without_folder(file.path)))
       return std::move(file);
   }
   return std::nullopt;
 }
 
-// A path is never interpreted as a built-in scenario, because the user may mean a modified copy.
+// Suggests built-in scenarios for a file that was not found. A missing path never falls back to a
+// built-in scenario, because the user may have meant a modified copy.
 std::string hint_for_missing(const TestProgram& program, const std::string& name) {
   const std::vector<InputFile> files = built_in_files(program);
   std::vector<std::string_view> known;
-  for (const InputFile& file : files) known.push_back(without_ending(without_folder(file.path)));
-  const std::string_view wanted = without_ending(without_folder(name));
+  for (const InputFile& file : files) known.push_back(without_extension(without_folder(file.path)));
+  const std::string_view wanted = without_extension(without_folder(name));
   const std::string_view closest = closest_word(wanted, known);
   if (closest.empty())
     return wanted == name && !known.empty() ? "; `run --list` names the built-in scenarios" : "";
+
   std::string names;
   for (const InputFile& file : files) {
-    if (without_ending(without_folder(file.path)) != closest) continue;
-    const std::string_view shortest = names.empty() ? closest : without_ending(file.path);
+    if (without_extension(without_folder(file.path)) != closest) continue;
+    const std::string_view shortest = names.empty() ? closest : without_extension(file.path);
     names += fmt::format("{}'{}' (scenarios/{})", names.empty() ? "" : " or ", shortest, file.path);
   }
   return "; did you mean the built-in scenario " + names + "?";
@@ -72,7 +75,7 @@ Result<InputFile> read_input(const TestProgram& program, const std::string& name
 std::vector<std::string> built_in_names(const TestProgram& program, std::string_view prefix) {
   std::vector<std::string> names;
   for (const InputFile& file : built_in_files(program)) {
-    if (file.path.starts_with(prefix)) names.emplace_back(without_ending(file.path));
+    if (file.path.starts_with(prefix)) names.emplace_back(without_extension(file.path));
   }
   return names;
 }
@@ -83,6 +86,7 @@ std::vector<std::string> scenarios_in(const TestProgram& program, const std::str
     if (built_in_named(program, name)) return {};
     return built_in_names(program, name.ends_with('/') ? name : name + "/");
   }
+
   std::vector<std::string> files;
   using Walk = std::filesystem::recursive_directory_iterator;
   for (Walk entry(name, std::filesystem::directory_options::skip_permission_denied, failure);
@@ -97,11 +101,12 @@ void list_built_in_scenarios(const TestProgram& program) {
   constexpr std::size_t columns = 76;
   Table table({"NAME", "WHAT"});
   for (const InputFile& file : built_in_files(program)) {
+    // The description is the first sentence of the file's leading comment.
     std::string what(file.text.starts_with("# ") ? file.text.substr(2, file.text.find('\n') - 2)
                                                  : "");
     if (const std::size_t end = what.find(". "); end != std::string::npos) what.resize(end + 1);
     if (what.size() > columns) what = what.substr(0, what.rfind(' ', columns - 4)) + " ...";
-    table.add({std::string(without_ending(file.path)), what});
+    table.add({std::string(without_extension(file.path)), what});
   }
   table.print();
 }
@@ -123,6 +128,7 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
   harness::ReadScenario read =
       harness::read_scenario(**system, text, std::filesystem::path(file).stem().string(), settings);
   if (read.problems.empty()) return std::move(read.scenario);
+
   std::string all;
   for (const harness::Problem& problem : read.problems)
     all += (all.empty() ? "" : "\n") + to_string(problem, file);

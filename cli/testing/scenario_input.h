@@ -14,8 +14,9 @@
 
 namespace faultline::cli {
 
-/// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as
-/// FILE:LINE:COLUMN: what is wrong; those of get_consent(), if the file is a part of a report.
+/// Reads and parses a scenario. Errors: not_found, io_error, too_large, or invalid_argument with
+/// one "FILE:LINE:COLUMN: message" line per problem. If the file belongs to a report, get_consent()
+/// can also fail.
 Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
                                         std::span<const std::string> settings,
                                         bool allows_commands);

@@ -57,6 +57,7 @@ Result<> check_out(const ShrinkOptions& options, const std::string& out) {
     return Error(Errc::invalid_argument,
                  out + " would be overwritten: name another file with --out");
   }
+
   const std::string folder = std::filesystem::path(out).parent_path().string();
   const bool exists = std::filesystem::exists(out, failure);
   const std::string parent = folder.empty() ? "." : folder + "/.";
@@ -92,6 +93,7 @@ std::string shrunk_text(const ShrunkFile& result) {
     text = fmt::format("{}; after shrinking {}\n", impact_text(shrunk.impact_before),
                        shrunk.impact.any() ? impact_text(shrunk.impact) : "none");
   }
+
   text += fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}",
                       failure_text(shrunk), shrunk.scenario.faults.size(), shrunk.faults_before,
                       shrunk.runs, result.seconds, shrunk.minimal ? "" : "; stopped before the end",

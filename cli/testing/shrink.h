@@ -38,7 +38,8 @@ struct ShrunkFile {
 /// Returns the default file name for the shrunk scenario.
 std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed);
 
-/// Writes the scenario that was found after `seconds` into `file`. Requires: `failure` was shrunk.
+/// Writes the shrunk scenario to `file`. `seconds` is how long the shrinking took. Requires:
+/// `failure` was shrunk.
 /// Errors: io_error.
 Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file,
                                double seconds);

@@ -1,4 +1,4 @@
-// TestProgram: the program whose command line is carried out. That is `faultline`, or a user's
+// `TestProgram` describes the running executable, which is either `faultline` or a user's own test
 // program (main.h).
 #pragma once
 

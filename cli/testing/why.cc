@@ -68,6 +68,7 @@ ExitCode why(const WhyOptions& options) {
       !ready)
     return give_up_why("--out " + ready.error().detail, ExitCode::usage);
   if (!prepare_runs(asked->scenario)) return ExitCode::usage;
+
   const std::string page_folder = asked->folder;
   if (!options.rule.empty()) {
     asked->rule = options.rule;
@@ -89,6 +90,7 @@ ExitCode why(const WhyOptions& options) {
     return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail),
                        failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
   }
+
   const reports::Explanation& explanation = failure->explanation;
   if (options.json) {
     fmt::print("{}\n", explained_json(*failure));
@@ -104,6 +106,7 @@ ExitCode why(const WhyOptions& options) {
                reports::explanation_text(explanation));
     fmt::print("{}", conditions_text(failure->scenario));
   }
+
   if (!failure->written_to.empty()) {
     fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", failure->written_to);
   } else if (!page_folder.empty()) {

@@ -31,8 +31,8 @@ Result<harness::Failure> investigate_in_terminal(harness::Failure failure,
 /// Returns an empty line followed by System::conditions(), or nothing if there are no conditions.
 std::string conditions_text(const harness::Scenario& scenario);
 
-/// Describes where the failure comes from and what is left in its scenario. The text is empty if
-/// the failure was not shrunk.
+/// Describes the failure's origin and lists the parts of its scenario that survived shrinking. The
+/// text is empty if the failure was not shrunk.
 std::string origin_text(const harness::Failure& failure);
 /// Returns the keys of report.json that say what was run and why it failed.
 std::string explained_json(const harness::Failure& failure);

@@ -29,12 +29,14 @@ class DrillRunner {
       if (start()) keep_load();
     });
     if (!whole) drill_.ending = Drill::Ending::interrupted;
+
     drill_.load_end = recording_.now();
     drill_.sends = recording_.acknowledged + recording_.failed + recording_.waiting;
     recording_.load_has_ended = true;
     step([this] { finish(); });
     drill_.left = verification_.made();
     if (!options_.keep) step([this] { drill_.left = verification_.remove(); });
+
     drill_.plan = verification_.plan();
     drill_.leader_changes = std::move(recording_.leader_changes);
     drill_.errors = std::move(recording_.errors);
@@ -87,8 +89,8 @@ class DrillRunner {
         options_.prefix);
   }
 
-  // An earlier verdict could be mistaken for this drill's verdict. A drill that cannot start keeps
-  // the earlier results.
+  // Removes the files of an earlier drill, so that its verdict cannot be mistaken for this one's.
+  // The files are kept if the new drill fails to start.
   void remove_earlier_results() const {
     for (const std::string& file :
          {options_.page_file(), options_.history_file(), options_.fault_log()})
@@ -99,18 +101,21 @@ class DrillRunner {
     const client::ClientResult<std::size_t> brokers = verification_.connect();
     if (!brokers) return give_up("cannot reach the cluster: " + session_.explain(brokers.error()));
     drill_.brokers = *brokers;
+
     if (const client::ClientResult<> created = verification_.create_topics(); !created) {
       const std::string error = to_string(created.error());
       return give_up("cannot create a topic: " + error + advice_on(error));
     }
     say(fmt::format("made the topic {} on {} broker{}", verification_.plan().name, *brokers,
                     *brokers == 1 ? "" : "s"));
+
     if (const Result<> started = verification_.start(); !started)
       return give_up("the load cannot start: " + started.error().detail +
                      advice_on(started.error().detail));
     remove_earlier_results();
     progress_.emplace(counted_sends);  // The rate is measured from this point.
     say("all clients are running; Ctrl-C ends the load");
+
     drill_.topic_settings =
         verification_.topic_settings({"min.insync.replicas", "unclean.leader.election.enable"});
     drill_.topic_settings.insert(verification_.plan().topic_settings.begin(),
@@ -118,6 +123,8 @@ class DrillRunner {
     return true;
   }
 
+  // Returns when the load should stop. With a fault command, the load continues until at least the
+  // margin after the command's end.
   Time planned_end() const {
     const Duration given(options_.duration_ns);
     if (options_.fault.empty()) return Time(given < 0s ? 1min : given);
@@ -142,6 +149,7 @@ class DrillRunner {
     }
   }
 
+  // Polls the fault command and returns whether it is still running. Prints a message when it ends.
   bool fault_runs() {
     if (!drill_.fault || drill_.fault->end()) return false;
     if (drill_.fault->poll(recording_.now())) return true;
@@ -167,12 +175,14 @@ class DrillRunner {
       say("waiting for the fault command to end; Ctrl-C gives up the verdict");
       while (fault_runs() && recording_.sleep(tick)) continue;
     }
+
     say(options_.groups || options_.transactions ? "the load has ended; the groups catch up"
                                                  : "the load has ended");
     if (const Result<> caught_up = verification_.let_groups_catch_up(); !caught_up)
       drill_.backlog = caught_up.error() == Errc::cancelled
                            ? "the wait for the groups was interrupted"
                            : caught_up.error().detail;
+
     say("reading everything once more");
     verification_.stop();
     drill_.final_read = verification_.read_to_end();

@@ -1,5 +1,5 @@
-// The part of `verify` that works on the cluster. It runs the steps of a Verification and the fault
-// command, handles Ctrl-C, and shows progress.
+// A drill is one run of `faultline verify` against a cluster. This file runs the steps of a
+// `Verification` and the fault command, handles Ctrl-C, and shows progress.
 //
 // Each Ctrl-C ends only the current step: first the load, then the wait for the command and the
 // final read, then the removal of the topics.

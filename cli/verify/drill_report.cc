@@ -55,6 +55,8 @@ class DrillChecker {
 
   const checkers::LogHistory& history() const { return *outcome_.history; }
 
+  // Returns the guarantees to check, in --guarantee syntax: the user's, plus those implied by the
+  // load.
   std::vector<std::string> promised() const {
     std::vector<std::string> texts = options_.promised;
     if (plan_.groups) texts.push_back("at-least-once=" + plan_.reading_group());
@@ -75,11 +77,13 @@ class DrillChecker {
     promises.dependencies = checkers::Dependencies::reads;
     if (tolerates_duplicates()) promises.tolerated.emplace_back(checkers::anomaly::duplicate);
     if (promises.linearizable) promises.linearizable->duplicates_allowed = tolerates_duplicates();
+
     outcome_.format = "jsonl";
     outcome_.checker = "log";
     outcome_.verdict = checkers::check_run_log(drill_.history, promises);
     outcome_.history = std::move(drill_.history);
     outcome_.details = reports::findings_text(outcome_.verdict, &history());
+
     if (const std::string reason = doubt();
         !reason.empty() && outcome_.verdict.outcome == Outcome::valid) {
       outcome_.verdict.outcome = Outcome::unknown;
@@ -103,6 +107,7 @@ class DrillChecker {
            ", so the drill may not have taken place";
   }
 
+  // Returns whether the user interrupted the drill before the requested fault command had finished.
   bool is_cut_short() const {
     return !options_.fault.empty() && (drill_.fault ? drill_.fault->was_interrupted()
                                                     : drill_.ending == Drill::Ending::interrupted);
@@ -152,12 +157,14 @@ class DrillChecker {
                                    counted(static_cast<std::size_t>(plan_.partitions), "partition"),
                                    fmt::format("replication factor {}", plan_.replication_factor)};
     for (const auto& [key, value] : drill_.topic_settings) topic.push_back(key + "=" + value);
+
     std::vector<std::string> load{
         fmt::format("{} sends in {}", drill_.sends, in_seconds(drill_.load_end)),
         "acks=" + options_.acks};
     if (plan_.groups) load.emplace_back("a group");
     if (plan_.transactions) load.emplace_back("transactions");
     if (drill_.ending == Drill::Ending::interrupted) load.emplace_back("interrupted");
+
     Rows rows{reports::list_row("topic", topic), reports::list_row("load", load)};
     if (!options_.fault.empty()) rows.push_back({"fault", fault_text()});
     return rows;
@@ -239,13 +246,15 @@ class DrillChecker {
     const Rows findings = found.empty() ? Rows() : Rows{reports::list_row("found", found)};
     for (const Rows& rows : {findings, failure_rows(), setup_rows(), experience_rows()})
       text += reports::rows_text(rows);
+
     if (!found.empty()) {
       checkers::Verdict first = outcome_.verdict;
       first.counts.resize(1);
       text += "\n" + reports::findings_text(first, &history());
     }
+
     text += fmt::format("\nThe page: {}\n", options_.page_file());
-    // The history does not record why a drill's verdict is unknown.
+    // Omit the check command for an unknown verdict, because the history lacks the reason for it.
     return outcome_.verdict.outcome == Outcome::unknown
                ? text
                : text + fmt::format("To check the history again:\n{}\n", check_command());
@@ -300,6 +309,7 @@ class DrillChecker {
                                change_text(change), plan_.short_name(change.partition)});
     diagram.marks.push_back(
         {.at = drill_.load_end, .kind = reports::Mark::Kind::phase, .text = "the load ends"});
+
     // The page only has room for the operations around a few points in time. If there is no
     // finding, it shows the operations around the outages.
     if (finding.witness.empty()) {
@@ -310,14 +320,15 @@ class DrillChecker {
     return diagram;
   }
 
-  // Returns the operations that show the finding. The fault command and the partition's leader
-  // changes are included if they precede the last operation.
+  // Returns the causal chain of the finding. It has the witness operations, plus the fault command
+  // and the partition's leader changes if they precede the last operation.
   std::vector<reports::Cause> chain(const reports::Diagram& sampled,
                                     const checkers::Finding& finding) const {
     using Kind = reports::Cause::Kind;
     std::vector<reports::Cause> links = witness_chain(sampled);
     if (links.empty()) return links;
     links.back().text = reports::finding_text(finding, &history());
+
     const Time end(links.back().at);
     if (drill_.fault && drill_.fault->begin() < end)
       links.push_back({Kind::fault, drill_.fault->begin().time_since_epoch(), cluster_lane, "",

@@ -1,6 +1,6 @@
-// FaultCommand: the process of `verify --fault-command`. It has a session of its own and no
-// terminal, so that Ctrl-C reaches `verify` alone, and so that a broker which the command has
-// started outlives both.
+// `FaultCommand` is the child process of `verify --fault-command`. It runs in its own session,
+// without a terminal, so Ctrl-C reaches only `verify`. If the command starts a broker, that broker
+// outlives both the command and `verify`.
 #pragma once
 
 #include <optional>

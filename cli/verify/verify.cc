@@ -56,8 +56,8 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options,
     plan.topic_settings[key] = std::move(value);
   }
 
-  // Report mistakes now, not after the drill. No history contains groups or partitions that a user
-  // could name.
+  // Validate the guarantees against a dummy history now, rather than after the drill. They must not
+  // refer to groups or partitions, because the drill generates those names.
   checkers::LogHistory sample;
   sample.operations.emplace_back().invoked = Time(1s);
   for (const std::string& text : options.promised) {
@@ -84,8 +84,8 @@ Result<> save_history(const std::string& path, const checkers::LogHistory& histo
   });
 }
 
-/// The first line of `text` is the verdict.
-ExitCode tell_ci_of_drill(const VerifyOptions& options, ExitCode code, const std::string& text) {
+/// Reports the drill to CI as one test case. The first line of `text` is the verdict.
+ExitCode report_drill_to_ci(const VerifyOptions& options, ExitCode code, const std::string& text) {
   using Status = reports::TestCase::Status;
   reports::TestCase drill{.name = "drill",
                           .status = Status::error,
@@ -96,7 +96,7 @@ ExitCode tell_ci_of_drill(const VerifyOptions& options, ExitCode code, const std
   return tell_ci(options.ci, "verify", std::span(&drill, 1), 0, code);
 }
 
-void tell_what_is_left(const Drill& drill) {
+void print_leftover_resources(const Drill& drill) {
   for (const harness::verify::Resource& left : drill.left) {
     const std::string why =
         left.error.empty() ? "is kept" : "could not be removed (" + left.error + ")";
@@ -113,13 +113,15 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
     const Time end = drill.fault->end().value_or(drill.load_end);
     drill.history.faults.push_back({"fault_command", cluster_lane, drill.fault->begin(), end});
   }
+
   Result<> saved = save_history(options.history_file(), drill.history);
   const Result<DrillReport> report = check_drill(options, std::move(drill));
   if (!report) return session.usage(report.error().detail);
   if (saved) saved = harness::save_output(options.page_file(), report->page);
+
   std::fputs((options.json ? report->json : report->text).c_str(), stdout);
   if (!saved) static_cast<void>(session.fail(saved.error().detail));
-  return tell_ci_of_drill(
+  return report_drill_to_ci(
       options, saved || report->code == ExitCode::invalid ? report->code : ExitCode::internal,
       report->text);
 }
@@ -130,6 +132,7 @@ ExitCode verify(const VerifyOptions& options) {
   // The topics must be removed even if the progress can no longer be written.
   std::signal(SIGPIPE, SIG_IGN);
   treat_hangup_as_interrupt();
+
   ClientSession session("verify", options.client);
   Drill drill;
   const ExitCode code = session.run([&](Env& env) {
@@ -144,15 +147,17 @@ ExitCode verify(const VerifyOptions& options) {
     return ExitCode::ok;
   });
   if (code != ExitCode::ok) return code;
-  tell_what_is_left(drill);
+
+  print_leftover_resources(drill);
   if (!drill.not_started) return conclude_drill(options, session, std::move(drill));
+
   if (options.json)
     std::puts(reports::json_text(
                   nlohmann::ordered_json{{"verdict", "unknown"}, {"reason", *drill.not_started}})
                   .c_str());
   const bool is_interrupted = drill.ending == Drill::Ending::interrupted;
-  return tell_ci_of_drill(options, is_interrupted ? ExitCode::interrupted : ExitCode::no_verdict,
-                          *drill.not_started);
+  return report_drill_to_ci(options, is_interrupted ? ExitCode::interrupted : ExitCode::no_verdict,
+                            *drill.not_started);
 }
 
 }  // namespace faultline::cli

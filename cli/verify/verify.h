@@ -30,7 +30,7 @@ struct VerifyOptions {
   std::size_t record_bytes = 100;
   std::string prefix = "faultline-verify";
   bool keep = false;
-  std::vector<std::string> promised;  // cli/histories/promises.h
+  std::vector<std::string> promised;  // The --guarantee arguments (cli/histories/promises.h).
   std::uint64_t memory_bytes = std::uint64_t{1} << 30;
   std::string out = "verify-report";
   bool json = false;

@@ -22,6 +22,7 @@ using FilesByZxid = std::map<zookeeper::Zxid, std::string>;
 Result<FilesByZxid> apache_files(std::filesystem::path directory, std::string_view prefix) {
   std::error_code error;
   if (std::filesystem::is_directory(directory / "version-2", error)) directory /= "version-2";
+
   FilesByZxid files;
   for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
        entry.increment(error)) {
@@ -35,6 +36,7 @@ Result<FilesByZxid> apache_files(std::filesystem::path directory, std::string_vi
   return files;
 }
 
+/// Loads the newest readable snapshot, and replays the transaction logs after it.
 Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
   const FilesByZxid snapshots = TRY(apache_files(options.from, "snapshot."));
   const FilesByZxid logs =

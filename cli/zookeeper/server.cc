@@ -29,6 +29,7 @@ Result<> read_zoo_cfg(ServerConfig& config, const std::string& file) {
       [&](std::string_view key, std::string_view value) { return config.set(key, value); });
 }
 
+/// Sets the server's id from the file `myid`. The file is optional if there is only one member.
 Result<> read_myid(ServerConfig& config) {
   const std::string file = config.data_directory + "/myid";
   const Result<std::string> text = read_file(file);
@@ -36,6 +37,7 @@ Result<> read_myid(ServerConfig& config) {
     config.id = config.members.begin()->first;
     return {};
   }
+
   const auto id = text ? integer_value<std::int32_t>(
                              without_blanks(std::string_view(*text).substr(0, text->find('\n'))))
                        : std::nullopt;
@@ -92,7 +94,7 @@ Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
   return config;
 }
 
-void warn_of(const ServerConfig& config, const std::string& log_format) {
+void print_config_warnings(const ServerConfig& config, const std::string& log_format) {
   const auto warn = [&](const std::string& text) {
     print_message("zookeeper", log_format, TraceLevel::warning, text);
   };
@@ -114,9 +116,9 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   real.backend = TRY(parse_backend(options.io));
   real.trace_level = TRY(parse_level(options.log_level));
   real.trace_format = TRY(parse_log_format(options.log_format));
-  warn_of(config, options.log_format);
+  print_config_warnings(config, options.log_format);
 
-  const auto say_ready = [&](const Endpoint& address) {
+  const auto announce_ready = [&](const Endpoint& address) {
     const std::string role = config.members.empty()
                                  ? "standalone"
                                  : fmt::format("one of {} servers", config.members.size());
@@ -126,7 +128,7 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   };
   const auto read_key = [&] { return read_key_file(key_file_in(config.data_directory)); };
   Result<> ended = run_until_signal(real, [&](RealWorld&, Env& env, Event& stop) {
-    return run_server(env, config, stop, {.on_ready = say_ready, .read_key = read_key});
+    return run_server(env, config, stop, {.on_ready = announce_ready, .read_key = read_key});
   });
 
   if (ended.error() == Errc::locked)

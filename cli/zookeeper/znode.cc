@@ -79,6 +79,7 @@ class ZnodeCommand {
                    fmt::format("no session with {} ({}); give the servers' addresses with --server",
                                options_.servers, to_string(client_.last_error())));
     }
+
     const std::map<Action, Result<> (ZnodeCommand::*)()> actions{
         {Action::list, &ZnodeCommand::list},     {Action::get, &ZnodeCommand::get},
         {Action::set, &ZnodeCommand::set},       {Action::create, &ZnodeCommand::create},
@@ -92,18 +93,23 @@ class ZnodeCommand {
   Time deadline() const {
     return after(env_.clock.now(), std::chrono::milliseconds(options_.timeout_ms));
   }
+
+  // Removes the chroot prefix from `path`, for printing.
   std::string shown(const std::string& path) const {
     return path == chroot_ ? "/" : path.substr(chroot_.size());
   }
+
   void print(const Json& json, const std::string& text) const {
     fmt::print("{}\n", options_.json ? reports::json_text(json) : text);
     std::fflush(stdout);
   }
 
-  /// The error code `tolerated` counts as success.
+  /// Sends an operation, and turns an error response into an `Error` with a hint. The code
+  /// `tolerated` counts as success.
   Result<Response> call(const Operation& operation, ErrorCode tolerated = ErrorCode::ok) {
     Response response = client_.call(operation, deadline());
     if (response.error == ErrorCode::ok || response.error == tolerated) return response;
+
     static const std::map<ErrorCode, std::string_view> hints{
         {ErrorCode::connection_loss, "no response came, so it is not known whether it took effect"},
         {ErrorCode::no_auth, "its ACL does not allow that; --auth gives credentials"},
@@ -122,8 +128,8 @@ class ZnodeCommand {
     return Slice::copy_of(std::string(std::istreambuf_iterator<char>(std::cin), {}));
   }
 
-  /// The result lists each znode before its children. The walk does not descend into a znode that
-  /// is deleted meanwhile.
+  /// Returns the children of `path_`, or all its descendants if `recursive` is set. Parents come
+  /// before their children. A znode that is deleted during the walk counts as having no children.
   Result<std::vector<std::string>> paths_below(bool recursive) {
     std::vector<std::string> found;
     for (std::vector<std::string> left{path_}; !left.empty();) {
@@ -185,7 +191,7 @@ class ZnodeCommand {
           {key, key.ends_with("time") ? time_text(value.get<std::int64_t>()) : cell_of(value)});
 
     json["data"] = read.data ? Json(bytes) : Json();
-    // JSON's strings hold UTF-8 only.
+    // JSON strings can hold only UTF-8, so other data is also printed in hexadecimal.
     if (Json::parse(reports::json_text(json["data"])) != json["data"])
       json["data_hex"] = fmt::format("{:02x}", fmt::join(as_bytes(bytes), ""));
 
@@ -238,6 +244,7 @@ class ZnodeCommand {
     for (const std::string& path : below)
       TRY(call({.code = OpCode::remove, .path = path}, ErrorCode::no_node));
     TRY(call({.code = OpCode::remove, .path = path_, .version = options_.version}));
+
     print({{"deleted", below.size() + 1}},
           fmt::format("deleted {}{}", shown(path_),
                       below.empty() ? "" : fmt::format(" and {} below it", below.size())));

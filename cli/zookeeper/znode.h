@@ -21,9 +21,9 @@ struct ZnodeOptions {
   std::int32_t version = -1;  // The version that `set` or `remove` expects.
   /// Used by list, remove and watch. For create, it also creates the parents.
   bool recursive = false;
-  bool stat = false;               // get
-  std::int64_t count = INT64_MAX;  // watch
-  // create
+  bool stat = false;               // Whether `get` prints the znode's metadata instead of its data.
+  std::int64_t count = INT64_MAX;  // The number of events after which `watch` ends.
+  // Only `create` uses the following options.
   bool sequential = false;
   bool ephemeral = false;
   bool is_private = false;

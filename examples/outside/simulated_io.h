@@ -1,6 +1,6 @@
-// The system's Io in the simulator. Each operation is a fiber that waits for its result and then
-// calls back. Fibers of a node take turns, so callbacks never overlap, as on an event loop; when
-// the node dies, no further callback is made.
+// Implements the ticket system's `Io` in the simulator. Each operation is a fiber that waits for
+// its result and then calls back. A node's fibers take turns, so callbacks never overlap, just as
+// on an event loop. No callback runs after the node dies.
 #pragma once
 
 #include <cstring>
@@ -50,7 +50,7 @@ class SimulatedIo final : public Io {
     operations_.spawn("accept", [this, on_request] {
       const auto listener = env_.network.listen({"0.0.0.0", port}).value();
       while (auto accepted = listener->accept(no_deadline)) {
-        // Shared, since a callback is copied.
+        // The stream is held by shared_ptr, because callbacks must be copyable.
         on_request([this, stream = std::shared_ptr<Stream>(std::move(*accepted))](Number number) {
           if (number)
             operations_.spawn("reply", [stream, number]() mutable {

@@ -75,7 +75,7 @@ class Task {
   std::coroutine_handle<> coroutine_;
 };
 
-/// Suspends a coroutine until the operation that `start` begins calls back.
+/// Calls `start` to begin an operation, and suspends the coroutine until the operation calls back.
 struct Completion {
   bool await_ready() const { return false; }
   void await_suspend(std::coroutine_handle<> coroutine) {

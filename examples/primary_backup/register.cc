@@ -96,7 +96,10 @@ class Replica {
       TRY(store(store_.saved.value, true));
       return install(view_, true);
     }
+
     const Message last = TRY(call(env_, "arbiter", {.kind = Kind::get_view}, peer_timeout));
+    // The last primary may always lead again. Its backup may take over only if the primary does not
+    // respond.
     if (last.primary != self_ &&
         (last.has_backup == 0 || call(env_, peer(), {.kind = Kind::ping}, peer_timeout)))
       return {};

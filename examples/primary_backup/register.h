@@ -54,15 +54,15 @@ struct Message {
 /// "arbiter".
 std::string replica_host(int replica);
 
-/// Is told the view that a replica has installed as the primary; `leads` is false when it stops
+/// Called when a replica has installed `view` as the primary, and with `leads` false when it stops
 /// serving.
 using Observer = std::function<void(bool leads, const Message& view)>;
 
 void run_arbiter(faultline::Env& env);
 void run_replica(faultline::Env& env, int self, const Observer& observer);
 
-/// Sends a request. Errors: whatever happened to the connection; the request may have taken effect
-/// then.
+/// Sends a request and returns the response. Errors: any connection error, after which the request
+/// may still have taken effect.
 faultline::Result<Message> call(faultline::Env& env, const std::string& host,
                                 const Message& request, faultline::Duration timeout);
 

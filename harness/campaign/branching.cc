@@ -15,7 +15,7 @@
 namespace faultline::harness {
 namespace {
 
-// The tag of a message holds the index of the branch. This bit says that its process died.
+// A message's tag holds the index of its branch. This bit is also set if the branch's process died.
 constexpr std::uint64_t died_bit = std::uint64_t{1} << 63;
 
 // Returns true in the child process. Returns false in the parent, once the child has exited.
@@ -31,13 +31,15 @@ bool fork_branch(std::size_t index, const SharedQueue& queue) {
   return false;
 }
 
-// Executes the run up to the last of the branches whose indices are in `indexes`.
+// Runs the *trunk*, which is the original run, and forks at each branch in `indexes`. Exits after
+// the last fork.
 [[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed,
                             const Branching& branching, const std::vector<std::size_t>& indexes,
                             const SharedQueue& queue) {
   harness::RunOptions options = branching.options;
   for (const std::size_t index : indexes)
     options.branch_points.push_back(branching.branches[index]);
+
   std::optional<std::size_t> taken;
   std::size_t left = indexes.size();
   options.on_branch_point = [&](std::size_t point) {
@@ -46,11 +48,13 @@ bool fork_branch(std::size_t index, const SharedQueue& queue) {
     if (!taken && --left == 0) ::_exit(0);
     return taken.has_value();
   };
+
   const harness::RunResult result = harness::run_scenario(scenario, seed, options);
   if (taken) queue.push({*taken, branching.summarize(*taken, result)});
   ::_exit(0);
 }
 
+/// The fallback for systems that cannot be forked: repeats the run from its start for each branch.
 bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed,
                              const Branching& branching, PoolEvents events) {
   const auto work = [&](std::uint64_t index) {
@@ -83,7 +87,7 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
   };
 
   // A trunk ends its process and returns no result of its own.
-  const auto of_trunk = [](std::uint64_t, const std::string&) {};
+  const auto ignore_trunk = [](std::uint64_t, const std::string&) {};
   const auto tick = [&] {
     while (std::optional<SharedQueue::Message> message = queue.pop()) {
       ((message->tag & died_bit) != 0 ? events.on_crash : events.on_result)(
@@ -93,8 +97,8 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
   };
 
   return run_in_workers({0, trunks - 1}, branching.jobs, work,
-                        {.on_result = of_trunk,
-                         .on_crash = of_trunk,
+                        {.on_result = ignore_trunk,
+                         .on_crash = ignore_trunk,
                          .on_tick = tick,
                          .enough = events.enough,
                          .quiet = true});

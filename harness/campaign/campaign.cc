@@ -38,8 +38,8 @@ std::string seeds_text(std::uint64_t count) {
   return fmt::format("{} seed{}", count, count == 1 ? "" : "s");
 }
 
-// Failures come first. Each anomaly names the first seeds in which it was seen; `--json` has them
-// all.
+// Lists the anomalies, failures first, each with the first few seeds in which it occurred. `--json`
+// lists all seeds.
 std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
   constexpr std::size_t shown = 3;
   std::vector<std::string> failures;
@@ -54,6 +54,7 @@ std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
     }
     (total.failure ? failures : tolerated).push_back(std::move(text));
   }
+
   failures.insert(failures.end(), tolerated.begin(), tolerated.end());
   return fmt::format("{}", fmt::join(failures, ", "));
 }
@@ -87,7 +88,8 @@ void Campaign::add(SeedReport report) {
   reports_.emplace(report.seed, std::move(report));
 }
 
-// Returns whether every failure is expected by the scenario, or may accompany an expected failure.
+// Returns whether the scenario allows every failure in `report`, either as its expected finding or
+// as a companion of that finding.
 bool Campaign::as_expected(const SeedReport& report) const {
   return std::ranges::all_of(report.counts, [&](const checkers::AnomalyCount& count) {
     return !count.failure || scenario_.expect.names(count.anomaly);
@@ -115,6 +117,7 @@ std::uint64_t Campaign::found() const {
   return found;
 }
 
+/// Returns the minimum number of seeds that must produce the scenario's expected finding.
 std::uint64_t Campaign::must_be_found() const {
   if (scenario_.expect.finding.empty()) return 0;
   if (!scenario_.expect.share) return 1;
@@ -133,8 +136,8 @@ ExitCode worse_of(ExitCode a, ExitCode b) {
   return std::ranges::find(order, b) < std::ranges::find(order, a) ? b : a;
 }
 
-// A seed that tested nothing has the exit status of a safety violation, but every other failure
-// counts as worse.
+// Returns the first seed with the worst unexpected result, or nullptr. A seed that tested nothing
+// ranks below all other failures, although it has the exit status of a safety violation.
 const SeedReport* Campaign::worst_seed() const {
   const SeedReport* worst = nullptr;
   const SeedReport* vacuous = nullptr;
@@ -186,6 +189,7 @@ Campaign::Verdict Campaign::verdict() const {
   std::string rule = scenario_.expect.finding;
   std::uint64_t seeds = rule.empty() ? size() : found();
   std::string word = verdict_text("valid", impact());
+
   if (const SeedReport* worst = worst_seed()) {
     word = verdict_word(*worst);
     const bool violated = worst->outcome == SeedReport::Outcome::safety ||
@@ -205,6 +209,7 @@ Campaign::Verdict Campaign::verdict() const {
       fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
   if (violations_ == 0 && seeds_left_ == 0 && !found_enough())
     metrics += fmt::format(", at least {} expected", must_be_found());
+
   const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
     return std::ranges::count(entry.second.exemptions, data_and_service, &Exemption::subject) > 0;
   });
@@ -262,9 +267,9 @@ std::string Campaign::time_text(double wall_seconds) const {
                      static_cast<double>(reports_.size()) / seconds);
 }
 
-// The cause of a failure needs the whole screen, so the brief output has these metrics only if
-// nothing failed. Next to the cause of a tolerated loss, there is room for the metrics of one seed
-// or the outages of many seeds.
+// Returns the service metrics and selects those for the brief output. After a failure none are
+// selected, because its explanation needs the whole screen. If a campaign of several seeds has a
+// tolerated loss, only the outage rows are selected.
 std::vector<reports::Row> Campaign::service_rows() const {
   const bool is_single = size() == 1 && reports_.begin()->second.service;
   std::vector<reports::Row> rows = is_single
@@ -293,6 +298,7 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   rows.push_back({"seeds", counts_text(verdicts), verdicts.size() > 1});
   if (const std::string anomalies = anomalies_text(reports_); !anomalies.empty())
     rows.push_back({"found", anomalies, true});
+
   std::ranges::move(tested_rows(reports_), std::back_inserter(rows));
   rows.push_back({"injected", counts_text(statistics_.faults), true});
   rows.push_back({"effects", counts_text(faults)});
@@ -324,6 +330,7 @@ reports::Overview Campaign::overview(double wall_seconds, std::string command) c
   std::vector<reports::Row> facts = tested_rows(reports_);
   if (seeds_left_ > 0) facts.insert(facts.begin(), {"interrupted", interruption_text()});
   facts.push_back({"time", time_text(wall_seconds)});
+
   reports::Overview overview{
       .name = scenario_.name,
       .verdict = word,
@@ -334,6 +341,7 @@ reports::Overview Campaign::overview(double wall_seconds, std::string command) c
       .facts = reports::facts_of(facts),
       .command = std::move(command),
       .statistics = statistics_};
+
   for (const std::string& bug : scenario_.bugs)
     overview.conditions.emplace_back("planted bug", bug);
   for (const checkers::Rule& rule : scenario_.system->catalog().rules)
@@ -351,7 +359,7 @@ std::vector<reports::TestCase> Campaign::test_cases(
     reports::TestCase& test = cases.back();
     const std::string impact = impact_text(report.impact);
     if (code == ExitCode::ok) {
-      // A scenario that expects a loss exists to show that loss.
+      // Flag only tolerated losses. A loss that the scenario expects is a plain pass.
       if (impact.empty() || report.outcome != SeedReport::Outcome::valid) continue;
       test.status = Status::affected;
       test.message = impact;

@@ -1,5 +1,5 @@
-// Campaign: the reports of many seeds of one scenario, and whether they are what the scenario
-// expects.
+// Campaign: collects the reports from many seeds of one scenario, and compares them with the
+// scenario's expectation.
 #pragma once
 
 #include <functional>

@@ -12,7 +12,7 @@
 
 namespace faultline::harness {
 
-/// A run that may fail.
+/// A scenario and a seed to try, in search of a failure.
 struct Candidate {
   const harness::Scenario* scenario = nullptr;
   std::uint64_t seed = 0;

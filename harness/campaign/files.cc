@@ -39,7 +39,7 @@ std::filesystem::path draft_of(const std::filesystem::path& path) {
   std::error_code ignored;  // If the directories cannot be created, the later write fails.
   std::filesystem::create_directories(path.parent_path(), ignored);
   std::filesystem::path draft = path.parent_path() / (".draft-" + std::to_string(::getpid()));
-  // A folder from somebody else may contain a symbolic link with the draft's name.
+  // Skip names that exist, because an untrusted folder may contain a symbolic link with this name.
   while (exists(std::filesystem::symlink_status(draft, ignored))) draft += "-";
   return draft;
 }

@@ -16,8 +16,8 @@ Error unwritable(const std::filesystem::path& path);
 /// Returns whether the path refers to a device, a pipe, or an open descriptor such as /dev/stdout.
 bool is_stream(const std::filesystem::path& path);
 
-/// Returns an unused name next to `path`, under which a file is written before it is renamed.
-/// Creates the folder if it is missing.
+/// Returns an unused temporary path in the same folder as `path`, for a file that will be renamed
+/// to `path`. Creates the folder if it is missing.
 std::filesystem::path draft_of(const std::filesystem::path& path);
 
 /// Atomically replaces `path` with a regular file, so that a reader never sees a partial file.

@@ -18,7 +18,8 @@ namespace {
 constexpr std::string_view list_name = ".faultline-files";
 constexpr std::string_view any_content = "*";
 
-// Workers write into one folder at the same time, and each of them rewrites the list.
+// Serialises updates to a folder's `.faultline-files` list, because several workers may write there
+// at once.
 class FolderLock {
  public:
   explicit FolderLock(const std::filesystem::path& folder)
@@ -42,7 +43,7 @@ std::string text_or_nothing(const std::filesystem::path& path) {
   return text ? *std::move(text) : std::string();
 }
 
-/// The hash covers the last 16 MiB of a longer file.
+/// Hashes the file's content, or only its last 16 MiB if it is longer.
 std::string content_hash(const std::filesystem::path& path) {
   return fmt::format("{:016x}", hash_text(text_or_nothing(path)));
 }
@@ -74,8 +75,8 @@ bool belongs_to_user(const std::filesystem::path& path) {
   return !is_listed(any_content) && !is_listed(content_hash(path));
 }
 
-// The list is written before the file is replaced. It keeps the old hash too, in case the process
-// is killed in between.
+// Records the file's new hash before the file is replaced. The old hash stays in the list too, in
+// case the process is killed between the two steps.
 Result<> add_to_list(const std::filesystem::path& path, std::string_view hash) {
   const std::filesystem::path folder = folder_of_output(path);
   const std::string old_entry = list_entry(content_hash(path), path);

@@ -17,11 +17,12 @@
 
 namespace faultline::harness {
 
-/// Errors: already_exists, with the remedy, if the user has a file at `path`.
+/// Fails with `already_exists` if the file at `path` belongs to the user. The message suggests a
+/// remedy.
 Result<> check_output(const std::filesystem::path& path);
 
-/// Makes the folder, tries to write in it, and checks each of the `names` in it. A command calls
-/// this before its work, so that the user does not wait for a result that cannot be written.
+/// Creates the folder, checks that it is writable, and calls check_output() for each of `names`.
+/// Commands call this first, so that the user does not wait for a result that cannot be written.
 /// Errors: already_exists, io_error.
 Result<> prepare_folder(const std::filesystem::path& folder,
                         const std::vector<std::string>& names = {});
@@ -40,8 +41,8 @@ Result<> write_named_output(const std::filesystem::path& path,
                             const std::function<Result<>(std::ostream&)>& write);
 Result<> save_named_output(const std::filesystem::path& path, std::string_view content);
 
-/// Creates an empty file that still belongs to Faultline after data is appended to it. Errors:
-/// already_exists, io_error.
+/// Creates an empty log file. Unlike other outputs, it still belongs to Faultline after its content
+/// changes. Errors: already_exists, io_error.
 Result<> start_output_log(const std::filesystem::path& path);
 
 /// Deletes the file unless it is the user's.

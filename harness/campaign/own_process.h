@@ -8,8 +8,10 @@
 
 namespace faultline::harness {
 
-/// Errors: io_error, with the detail of any error of `work`; internal: the process died, and the
-/// detail says how ("killed by signal 6"); resource_exhausted: the process could not be started.
+/// Errors:
+/// - io_error: `work` failed. The detail is copied from its error.
+/// - internal: the process died. The detail gives the cause, such as "killed by signal 6".
+/// - resource_exhausted: the process could not be started.
 Result<> in_own_process(const std::function<Result<>()>& work);
 
 }  // namespace faultline::harness

@@ -20,7 +20,7 @@ namespace {
 
 using nlohmann::ordered_json;
 
-// The screen shows at most this many lines of a fault schedule. The artifact has the rest.
+// At most this many faults are printed. The run's artifact contains the whole schedule.
 constexpr std::size_t max_fault_lines = 40;
 
 /// Rounds to milliseconds for display. The artifact has the exact values.
@@ -72,10 +72,12 @@ std::string details_of(const harness::RunResult& result) {
   all.findings = result.findings;
   std::ranges::move(result.tolerated_losses(), std::back_inserter(all.findings));
   all.counts = result.counts;
+
   std::string text;
   for (const std::string& name : result.sampled.bugs)
     text += bug_text(*result.sampled.system, name);
   text += reports::findings_text(all, result.log_history());
+
   if (!result.sampled.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;
   for (const harness::FaultSpec& fault : result.sampled.faults) {

@@ -1,8 +1,7 @@
-// SharedQueue: a file in memory to which forked processes append messages, and from which their
+// SharedQueue: a message queue in an in-memory file. Forked processes append messages, and their
 // ancestor reads them.
 //
-// Unlike a pipe it never makes a writer wait, and messages of several writers do not mix, whatever
-// their size.
+// Unlike a pipe, it never blocks a writer, and never interleaves messages, however large they are.
 #pragma once
 
 #include <cstddef>

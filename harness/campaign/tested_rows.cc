@@ -71,7 +71,7 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
                     fmt::format("system calls that failed: {}", fmt::join(refused_calls, ", ")),
                     true});
 
-  // The exemptions of one seed are named. Those of many seeds are counted by their reason.
+  // For a single seed, list each exemption. For several seeds, count the exemptions by reason.
   std::map<std::string, std::uint64_t> reasons;
   for (const auto& [seed, report] : seeds) {
     for (const Exemption& exemption : report.exemptions) {

@@ -1,4 +1,5 @@
-// How much a campaign has tested: what the clients did, and what the checks covered.
+// Builds the report rows that summarise a campaign's client activity and the coverage of its
+// checks.
 #pragma once
 
 #include <cstdint>

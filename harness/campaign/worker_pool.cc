@@ -30,8 +30,7 @@ struct Board {
 struct Header {
   std::uint64_t seed;
   std::uint64_t bytes;
-  // The value 1 announces the start of a seed and has no payload. With 0, the seed's result
-  // follows.
+  // 1 if the worker is starting this seed, with no payload. 0 if the seed's result follows.
   std::uint64_t started;
 };
 
@@ -50,15 +49,16 @@ void empty(int fd) {
   if (::ftruncate(fd, 0) != 0 || ::lseek(fd, 0, SEEK_SET) != 0) ::_exit(1);
 }
 
-// `words` is a file that receives stderr and holds only the current seed's output. With -1, stderr
-// is not redirected.
-[[noreturn]] void work_for(int fd, int words, Board& board, SeedRange seeds,
-                           const std::function<std::string(std::uint64_t)>& work) {
+// The main loop of a worker: claims seeds and writes their results to `fd`. Unless `words` is -1,
+// stderr is redirected to that file, which is emptied before each seed.
+[[noreturn]] void worker_main(int fd, int words, Board& board, SeedRange seeds,
+                              const std::function<std::string(std::uint64_t)>& work) {
   if (words >= 0 && ::dup2(words, STDERR_FILENO) < 0) ::_exit(1);
   while (true) {
     const std::uint64_t seed = board.next.fetch_add(1);
     if (seed > seeds.last || seed < seeds.first)
       std::exit(0);  // Run the exit handlers, because `./dev profile` saves its counts there.
+
     if (words >= 0) empty(words);
     const Header start{seed, 0, 1};
     write_all(fd, &start, sizeof(start));
@@ -85,7 +85,8 @@ std::string first_line_of(int fd) {
   return line.substr(0, line.find('\n'));
 }
 
-std::string end_of_file(int fd) {
+/// Returns the last 20,000 bytes of a file.
+std::string tail_of_file(int fd) {
   constexpr off_t most_bytes = 20'000;
   std::string text(most_bytes, '\0');
   const off_t begin = std::max<off_t>(::lseek(fd, 0, SEEK_END) - most_bytes, 0);
@@ -107,7 +108,7 @@ class Pool {
     while (!workers_.empty()) {
       wait_for_input();
       events_.on_tick();
-      if (events_.enough()) dismiss();
+      if (events_.enough()) kill_workers();
     }
     return true;
   }
@@ -131,7 +132,7 @@ class Pool {
     if (pid == 0) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL);
       ::close(ends[0]);
-      work_for(ends[1], words, board_, seeds_, work_);
+      worker_main(ends[1], words, board_, seeds_, work_);
     }
 
     ::close(ends[1]);
@@ -157,7 +158,7 @@ class Pool {
     return status;
   }
 
-  void dismiss() {
+  void kill_workers() {
     for (const Worker& worker : workers_) ::kill(worker.pid, SIGKILL);
     for (const Worker& worker : workers_) {
       wait_for_end(worker);
@@ -201,13 +202,13 @@ class Pool {
     }
   }
 
-  // Cleans up a worker that has closed its end of the connection, because it has finished or
-  // crashed.
+  // Reaps a worker whose pipe has closed. If it died during a seed, reports the crash and starts a
+  // replacement for the remaining seeds.
   void bury(std::size_t index) {
     const Worker worker = workers_[index];
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(index));
     std::string how = cause_of_death(wait_for_end(worker), worker.words);
-    if (worker.seed && events_.on_last_words) events_.on_last_words(end_of_file(worker.words));
+    if (worker.seed && events_.on_last_words) events_.on_last_words(tail_of_file(worker.words));
     close_files(worker);
     if (!worker.seed) return;
     events_.on_crash(*worker.seed, std::move(how));

@@ -14,7 +14,7 @@ namespace faultline::harness {
 
 struct SeedRange {
   std::uint64_t first = 1;
-  std::uint64_t last = 1;  // included
+  std::uint64_t last = 1;  // The range includes this seed.
 
   std::uint64_t size() const { return last - first + 1; }
 };
@@ -30,11 +30,11 @@ struct PoolEvents {
   /// Called as often as on_tick. Returns true if no more results are wanted, and the workers are
   /// then killed.
   std::function<bool()> enough = [] { return false; };
-  /// If true, workers write nothing to the stderr of this process. When a worker dies, the first
-  /// line that it wrote about its last seed is added to the cause of death.
+  /// If true, the workers' stderr is captured instead of printed. When a worker dies, the first
+  /// line captured for its seed is appended to the cause of death.
   bool quiet = false;
-  /// Called before on_crash if the workers are quiet, with the end of what the worker wrote to
-  /// stderr about that seed.
+  /// If `quiet` is set, this is called before `on_crash` with the tail of the worker's stderr for
+  /// the crashed seed.
   std::function<void(std::string words)> on_last_words{};
 };
 
@@ -43,8 +43,8 @@ bool run_in_workers(SeedRange seeds, unsigned jobs,
                     const std::function<std::string(std::uint64_t seed)>& work,
                     const PoolEvents& events);
 
-/// Describes how a process died, in the form that on_crash receives. `status` comes from waitpid().
-/// `words` is the file that was the process's stderr, or -1.
+/// Describes how a process died, in the form that `on_crash` receives. `status` comes from
+/// waitpid(). `words` is the descriptor of the file that captured its stderr, or -1.
 std::string cause_of_death(int status, int words);
 /// Returns whether `how`, a result of cause_of_death(), describes this signal.
 bool died_of(const std::string& how, int signal);

@@ -1,7 +1,7 @@
-// The faults a scenario can name, and which parameters each of them takes.
+// The kinds of fault that a scenario can use, and their parameters.
 //
-// One table is used for reading, checking, sampling, printing and the reference. The reader rejects
-// a parameter that a fault does not take, so no parameter is silently ignored.
+// A single table drives parsing, validation, sampling, printing and the reference documentation.
+// The parser rejects a parameter that a fault does not take, so none is silently ignored.
 #pragma once
 
 #include <cstdint>
@@ -80,13 +80,14 @@ enum class FaultKind : std::uint8_t {
   unresolved_names,
 };
 
-/// Describes a fault's effect and target, as one line of the reference.
+/// Describes a fault's effect, parameters and target. It becomes one line of the reference
+/// documentation.
 struct FaultInfo {
   FaultKind kind;
   std::string_view name;
   std::string_view what;
   /// The parameters that the fault takes, with their default values.
-  std::optional<Range<Duration>> lasts = {};          // "for"
+  std::optional<Range<Duration>> lasts = {};          // The fault's duration (the key "for").
   std::optional<Range<Duration>> restart_after = {};  // The time that the node stays down.
   std::optional<Range<Duration>> latency = {};  // The latency that is added to each operation.
   std::optional<Range<Duration>> by = {};       // The size of a clock jump, which may be negative.
@@ -108,7 +109,8 @@ EnumNames<FaultKind> names_of(FaultKind);
 bool needs_system(FaultKind kind);
 /// Returns whether the fault happens between an unmodified program and the servers.
 inline bool is_of_program(FaultKind kind) { return kind >= FaultKind::lost_response; }
-/// After such a fault, a run is beyond the fault model (Run::is_beyond_fault_model()).
+/// Returns whether the fault is an operator's action. Such a fault takes the run beyond the fault
+/// model (Run::is_beyond_fault_model()).
 inline bool is_of_operator(FaultKind kind) {
   return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery;
 }

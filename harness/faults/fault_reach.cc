@@ -57,6 +57,7 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind,
   const auto is_client = [&](const std::string& name) { return is_among(topology.clients, name); };
   if (std::ranges::any_of(affected, is_client) && !std::ranges::all_of(affected, is_client))
     return Miss{"node", "a list must have only servers or only clients: write two faults"};
+
   const bool is_program = is_among(topology.programs, affected.front());
   if (is_of_program(kind) && !is_program)
     return Miss{"node", "'" + std::string(info_of(kind).name) +
@@ -68,12 +69,14 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind,
         "'" + std::string(info_of(kind).name) +
             "' applies to servers only: the disks and addresses of clients are not under test"};
   }
+
   const NodeRole* role = find_role(topology, node);
   if (role == nullptr || !role->why_vacant) return std::nullopt;
   std::string reason = role->why_vacant(role_in(node).substr(role->word.size()));
   return reason.empty() ? std::nullopt : std::optional(Miss{"node", std::move(reason)});
 }
 
+/// Servers connect to each other, and clients connect only to non-internal servers.
 bool are_connected(const Topology& topology, const std::string& node, const std::string& peer) {
   if (node == peer) return false;
   const bool node_is_client = is_among(topology.clients, node);
@@ -86,6 +89,7 @@ std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters
   const NodeSpan peers =
       fault.peer.empty() ? NodeSpan(topology.servers) : nodes_meant_by(topology, fault.peer);
   if (peers.empty()) return Miss{"peer", no_such_node(fault.peer)};
+
   bool others = false;
   for (const NodeSpan some :
        {peers, fault.peer.empty() ? NodeSpan(topology.clients) : NodeSpan()}) {
@@ -96,6 +100,7 @@ std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters
       }
     }
   }
+
   if (!others)
     return Miss{"peer", "'" + affected.front() + "' has no link to itself: name another node"};
   const bool node_is_client = is_among(topology.clients, affected.front());
@@ -105,7 +110,8 @@ std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters
               "clients do not talk to " + (node_is_client ? peers.front() : affected.front())};
 }
 
-// File names contain offsets, epochs and indices, so any number may appear in them.
+// Replaces each number in `path` with 0, because file names contain arbitrary offsets, epochs and
+// indices.
 std::string with_zeros_for_numbers(std::string_view path) {
   std::string text;
   for (const char c : path) {
@@ -145,10 +151,12 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
             "' needs the help of the system under test, which offers none in this scenario"};
   if (std::optional<Miss> found = miss_of_values(fault)) return found;
   if (!info.takes_node) return std::nullopt;
+
   const Probe* probe = fault.node == actor ? system.catalog().find_probe(fault.when) : nullptr;
   FaultParameters aimed = fault;
   if (probe != nullptr && probe->on_client) aimed.node = "clients";
   if (std::optional<Miss> found = miss_of_node(topology, kind, aimed.node)) return found;
+
   if (kind == FaultKind::copy_directory) {
     const NodeSpan sources = nodes_meant_by(topology, fault.peer);
     if (!sources.empty() && is_among(topology.clients, sources.front()))

@@ -1,9 +1,9 @@
-// Decides which faults can hit something in a scenario.
+// Detects faults that can never affect anything in a scenario.
 //
-// A fault between a node and itself, or in files that no server has, would do nothing, so the
-// reader rejects it. sample() leaves out a fault that can hit nothing under its seed, such as a
-// fault between peers when there is only one server. A sampled scenario can therefore always be
-// read back.
+// The scenario reader rejects such faults. Examples are a network fault between a node and itself,
+// and a disk fault on a path that no server uses. A fault may also be ineffective for just one
+// seed, such as a fault between peers when the seed picks a single server. sample() drops these
+// faults, so a sampled scenario can always be read back.
 #pragma once
 
 #include <optional>
@@ -19,8 +19,7 @@ struct Miss {
   std::string reason;
 };
 
-/// Returns why the fault hits nothing, whatever happens in the run. Returns nullopt if the fault
-/// can hit something.
+/// Returns why the fault can never affect anything, or nullopt if it can.
 std::optional<Miss> miss_of(const System& system, const Topology& topology, FaultKind kind,
                             const FaultParameters& fault);
 

@@ -13,6 +13,7 @@ bool is_network(FaultKind kind) {
   return kind >= FaultKind::packet_loss && kind <= FaultKind::slow_network;
 }
 
+/// Returns whether the nemesis must record this kind of fault, because the simulator does not.
 bool is_unlisted(FaultKind kind) {
   return kind == FaultKind::slow_disk || kind == FaultKind::slow_network ||
          kind == FaultKind::stop || is_of_program(kind) || hits_directory(kind) ||
@@ -107,6 +108,7 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
     });
   }
   std::erase_if(waiting_, is_due);
+
   for (const std::size_t index : in_force_) {
     if (scenario_.faults[index].release_when == probe.name)
       world_.schedule(world_.now(), [this, index] { end(index); });
@@ -140,7 +142,7 @@ void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names
   world_.schedule(after(world_.now(), fault.lasts->low), [this, index] { end(index); });
 }
 
-// The fault starts again when the request is written, and its duration counts from that moment.
+// Defers the fault until a matching request is sent. The fault's duration counts from that moment.
 void Nemesis::await_request(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
   const auto is_chosen = [this, &fault](Bytes head) {
@@ -151,6 +153,7 @@ void Nemesis::await_request(std::size_t index, const std::vector<std::string>& n
     world_.schedule(world_.now(),
                     [this, index, sender] { inject_on(index, {world_.name_of(sender)}); });
   };
+
   sim::HoldRule rule{
       {}, peers_of(fault, ""), is_chosen, fault.kind == FaultKind::hold_response, on_chosen};
   for (const std::string& name : names) rule.senders.push_back(id_of(name));
@@ -172,6 +175,7 @@ void Nemesis::end(std::size_t index) {
   active_[index].partitions.clear();
   for (const auto& [name, backup] : std::exchange(active_[index].backups, {}))
     replace_directory(fault, name, backup);
+
   if (active_[index].hold) world_.release(*active_[index].hold);
   if (fault.kind == FaultKind::clog) {
     for (const std::string& name : active_[index].nodes) {
@@ -305,6 +309,7 @@ void Nemesis::apply_disk(sim::NodeId node, const std::string& name) {
     const auto full_at = active.full_at.find(name);
     add_to_disk(disk, fault, full_at == active.full_at.end() ? 0 : full_at->second);
   });
+
   // A failed directory operation leaves the disk read-only. The disk becomes writable when the
   // fault ends, as if the file system were remounted.
   if (names_fail(world_.disk(node)) && !names_fail(disk) &&
@@ -325,6 +330,7 @@ void Nemesis::apply_process(sim::NodeId node, const std::string& name) {
   wanted.paused = any_in_force(FaultKind::pause, name);
   wanted.frozen = any_in_force(FaultKind::clock_freeze, name);
   wanted.read_only = any_in_force(FaultKind::read_only, name);
+
   Applied& is = applied_[name];
   if (wanted.paused != is.paused) wanted.paused ? world_.pause(node) : world_.resume(node);
   if (wanted.frozen != is.frozen)
@@ -360,6 +366,8 @@ bool Nemesis::any_in_force(FaultKind kind, const std::string& node) const {
   return any;
 }
 
+/// Returns whether `node` is at the other end of the links that the fault affects. By default,
+/// nodes in the targeted rack or list are not peers of each other.
 bool Nemesis::is_peer(const FaultSpec& fault, const std::string& node) const {
   if (fault.peer.empty() || fault.peer == "servers") {
     const NodeSet* affected = find_set(topology_, fault.node);

@@ -46,7 +46,7 @@ class Nemesis {
   /// Returns the lasting faults that have begun and not ended, with one entry for each node that
   /// they hit.
   std::vector<InForce> in_force() const;
-  /// When an operator's fault first changed a server; no_deadline if none has.
+  /// Returns the time when an operator fault first changed a server, or no_deadline if none has.
   Time operator_erred_at() const { return operator_erred_at_; }
   /// Returns how many faults of each kind began. Faults that found no target are not counted.
   const std::map<FaultKind, std::uint64_t>& begun() const { return begun_; }

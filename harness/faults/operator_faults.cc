@@ -1,6 +1,6 @@
-// The faults of an operator: directories that are emptied, restored or copied. The nemesis changes
-// the disks, and the deployment runs the system's own commands on them, such as the command that
-// formats a directory.
+// Operator faults simulate mistakes such as emptying, restoring or copying a data directory. The
+// nemesis changes the disks. The deployment then runs the system's own commands on them, for
+// example to format a directory.
 #include <algorithm>
 
 #include "harness/faults/nemesis.h"
@@ -44,7 +44,7 @@ void Nemesis::replace_directory(const FaultSpec& fault, const std::string& name,
   deployment_.on_fault(fault, name);
 }
 
-// A server that is down already has a restart scheduled.
+// If the server is not running, its restart is already scheduled.
 void Nemesis::stop_for_operator(const FaultSpec& fault, const std::string& name) {
   if (world_.is_running(id_of(name))) end_process(fault, name);
   operator_erred_at_ = std::min(operator_erred_at_, world_.now());

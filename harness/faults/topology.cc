@@ -9,8 +9,8 @@ namespace faultline::harness {
 
 namespace {
 
-// Turns each node list into a set of the listed nodes that exist. A seed may have sampled fewer
-// servers than the list names.
+// Adds a NodeSet for each node list in `fault`. Listed nodes that do not exist are dropped, because
+// a seed may sample fewer servers than the list has.
 void add_lists(Topology& topology, const FaultParameters& fault) {
   for (const std::string* word : {&fault.node, &fault.peer}) {
     if (word->find(',') == std::string::npos || find_set(topology, *word) != nullptr) continue;

@@ -1,4 +1,4 @@
-// Topology: the nodes of a scenario, and the words by which a fault names them.
+// Topology describes the nodes of a scenario. A fault can select its target in four ways:
 //
 // - A name, such as "broker-0", means that node.
 // - A list, such as "broker-0, broker-3", means each listed node.
@@ -67,7 +67,7 @@ struct Topology {
 inline constexpr std::string_view actor = "actor";
 inline constexpr std::string_view subject = "subject";
 
-/// The set from which the seed picks a list.
+/// The target word for a random subset of the servers, which the seed picks.
 inline constexpr std::string_view some_servers = "some servers";
 
 /// Returns the topology of the scenario's system, with defaults for whatever the system left out.
@@ -82,7 +82,7 @@ const NodeRole* find_role(const Topology& topology, std::string_view word);
 /// Returns `word` without a leading "the".
 std::string_view role_in(std::string_view word);
 
-/// Whether a fault that is due waits for a probe or a role.
+/// Returns whether the fault is deferred until a probe is reached or a node takes the target role.
 bool waits_for_target(const Topology& topology, const FaultParameters& fault);
 
 }  // namespace faultline::harness

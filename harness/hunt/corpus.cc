@@ -19,7 +19,7 @@ namespace {
 constexpr int tournament_size = 4;
 
 // Every hunt with the same profile can use a corpus, regardless of which bug is planted.
-std::string text_without_mistakes(harness::Scenario scenario) {
+std::string text_without_bugs(harness::Scenario scenario) {
   scenario.bugs.clear();
   return harness::write_scenario(scenario);
 }
@@ -28,7 +28,8 @@ std::string text_without_mistakes(harness::Scenario scenario) {
 
 Corpus::Corpus(const std::filesystem::path& root, const harness::Scenario& profile) {
   if (root.empty()) return;
-  folder_ = root / fmt::format("{:016x}", hash_text(text_without_mistakes(profile)));
+  folder_ = root / fmt::format("{:016x}", hash_text(text_without_bugs(profile)));
+
   std::set<std::filesystem::path> files;
   std::error_code absent;
   for (std::filesystem::directory_iterator it(folder_, absent), end; it != end;
@@ -42,8 +43,10 @@ void Corpus::load(const std::filesystem::path& file, const harness::Scenario& pr
   if (!text || file.stem() != fmt::format("{:016x}", hash_text(*text))) return;
   harness::ReadScenario read = harness::read_scenario(*profile.system, *text, profile.name);
   if (!read.problems.empty() || !starts_same_programs(read.scenario, profile)) return;
+
   Attempt attempt{std::move(read.scenario)};
   attempt.scenario.bugs = profile.bugs;
+  // The first line is "# seed N states", followed by pairs of a state and its time.
   std::istringstream head(text->substr(0, text->find('\n')));
   std::string word;
   head >> word >> word >> attempt.seed >> word;
@@ -71,10 +74,11 @@ Result<> Corpus::offer(const Attempt& attempt, const States& states) {
   if (novel.empty() || folder_.empty()) return {};
   std::string text = fmt::format("# seed {} states", attempt.seed);
   for (const auto& [state, at] : novel) text += fmt::format(" {} {}", state, at.count());
-  text += "\n" + text_without_mistakes(attempt.scenario);
+  text += "\n" + text_without_bugs(attempt.scenario);
   return replace_file(folder_ / fmt::format("{:016x}.toml", hash_text(text)), text);
 }
 
+/// Uses tournament selection: samples a few states and takes the least visited one.
 Corpus::Lead Corpus::pick(RandomStream& random) {
   const auto any = [&] { return &discoveries_.at(states_[random.below(states_.size())]); };
   Discovery* rarest = any();

@@ -1,8 +1,8 @@
-// What a run has reached, as a set of abstract states (after Meng et al., "Greybox Fuzzing of
+// Coverage records the abstract states that a run reaches (after Meng et al., "Greybox Fuzzing of
 // Distributed Systems", CCS 2023).
 //
-// The deployment says what its states are (Deployment::abstract_states()). Two probes in a row on
-// one node are a state as well.
+// The states come from Deployment::abstract_states(). Each pair of consecutive probes on one node
+// also counts as a state.
 #pragma once
 
 #include <cstdint>

@@ -19,7 +19,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A shard may come from another machine, so its links are not followed.
+// Symbolic links are not followed, because a shard may come from another machine.
 Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
   std::error_code failure;
   for (fs::recursive_directory_iterator at(from, failure), end; !failure && at != end;
@@ -42,6 +42,8 @@ Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
   return {};
 }
 
+/// Replays the run stored in the cause's report, and returns whether it still violates the same
+/// rule.
 Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& folder,
                          const Cause& cause) {
   const std::string page = TRY(harness::load_text(folder / cause.folder / "report.html"));
@@ -92,6 +94,7 @@ reports::Overview overview_of(const Tally& tally) {
       .conditions = {tally.conditions.begin(), tally.conditions.end()},
       .own_rules = {tally.own_rules.begin(), tally.own_rules.end()},
       .statistics = tally.statistics};
+
   if (tally.impact.any()) overview.facts.emplace_back("lost", tally.headline());
   overview.facts.emplace_back("runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds));
   overview.facts.emplace_back("states of the system", std::to_string(tally.states.size()));
@@ -110,6 +113,7 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
     hash = hash_text(harness::write_scenario(profile), hash);
   Tally tally;
   tally.profiles = fmt::format("{:016x}", hash);
+
   const Result<Tally> last = load_tally(folder);
   if (!last || last->profiles != tally.profiles) return tally;
   for (const Cause& cause : last->causes) {
@@ -129,6 +133,7 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
         artifact + "/scenario.toml",
         fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
   }
+
   const Failure found{
       .scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
   // Save the original failure first, because the hunt may be killed during shrinking.
@@ -136,6 +141,7 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   why.shrinking = InvestigateOptions::Shrinking::within_budget;
   why.out = artifact;
   const Result<Failure> known = investigate(found, why);
+
   if (!known && known.error() == Errc::not_found)
     cause.sentence += "; the same run did NOT fail a second time";
   const bool is_unwritten =

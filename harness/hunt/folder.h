@@ -12,15 +12,16 @@
 
 namespace faultline::harness {
 
-/// Shrinks and explains `failure` as far as `why` allows, writes its artifact, and records the
-/// artifact's location in `cause`. `program` is used in the command that repeats the failure.
+/// Shrinks and explains `failure` within the limits of the options in `why`. Writes the artifact
+/// and records its location in `cause`. `program` appears in the command that reproduces the
+/// failure.
 /// Errors: io_error.
 Result<> report_cause(const std::filesystem::path& folder, const std::string& program, Cause& cause,
                       const Attempt& failure, harness::InvestigateOptions why);
 
-/// Returns the initial tally for a hunt in `profiles`. It includes the causes from the folder's
-/// last hunt, if that hunt had the same profiles and the causes' pages still fail. A restarted hunt
-/// must not pass just because it misses a rare failure the second time.
+/// Returns the initial tally for a hunt over `profiles`. If the folder's previous hunt used the
+/// same profiles, the tally inherits each of its failures that still reproduces. Otherwise a
+/// restarted hunt could pass just by missing a rare failure.
 Tally inherited_tally(const std::filesystem::path& folder,
                       std::span<const harness::Scenario> profiles);
 

@@ -16,7 +16,7 @@ namespace {
 // round. With fewer runs, the hunt uses new results sooner.
 constexpr std::uint64_t runs_per_job = 16;
 constexpr std::uint64_t futures_per_job = 2;
-// A smaller corpus has only states that any run reaches.
+// Below this size, a corpus contains only common states that every run reaches.
 constexpr std::size_t mature_corpus_size = 16;
 // A rough estimate of a run's events per simulated second.
 constexpr std::uint64_t events_per_second = 5'000;
@@ -33,8 +33,7 @@ struct Profile {
   std::uint64_t finished = 0;
   std::uint64_t events = 0;
 
-  /// The hunt estimates the number of events for a run that is still planned, or whose process has
-  /// died.
+  /// Estimates the event count of a run that has not finished or whose process died.
   std::uint64_t guess() const {
     return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s);
   }
@@ -64,6 +63,7 @@ class Hunt {
         if (profile.system->can_reach(*probe, profile)) tally_.probes[std::string(probe->name)];
       }
     }
+
     // A hunt that continues from a corpus must not repeat the hunt that created the corpus.
     random_ = RandomSource(options.seed)
                   .child(std::to_string(options.shard))
@@ -93,7 +93,7 @@ class Hunt {
     return std::min(per_job * runner_.jobs, options_.runs_max - tally_.runs);
   }
   Profile& next_profile() { return *std::ranges::min_element(profiles_, {}, &Profile::work); }
-  // A seed is short enough to type, and every JSON reader represents it exactly.
+  // Seeds have 40 bits, so they are easy to type and every JSON reader represents them exactly.
   std::uint64_t next_seed() { return random_.next() >> 24; }
 
   Attempt plan(Profile& profile, Strategy strategy) {
@@ -121,6 +121,7 @@ class Hunt {
       attempts.push_back(plan(profile, strategy));
       origins.emplace_back(&profile, strategy);
     }
+
     const HuntOutcomes outcomes = TRY(runner_.run(attempts));
     for (std::size_t i = 0; i < attempts.size() && !has_enough(); ++i) {
       if (outcomes[i]) TRY(take(*origins[i].first, origins[i].second, attempts[i], *outcomes[i]));
@@ -131,6 +132,7 @@ class Hunt {
   Result<> fork_at_rare_state() {
     Profile& profile = next_profile();
     if (profile.corpus.size() < mature_corpus_size) return {};
+
     Corpus::Lead lead = profile.corpus.pick(random_);
     std::erase_if(lead.attempt.scenario.branches,
                   [&](const harness::Branch& later) { return later.at >= lead.at; });
@@ -138,6 +140,7 @@ class Hunt {
     for (harness::Branch& branch : branches)
       branch = {.at = lead.at, .seed = static_cast<std::int64_t>(next_seed())};
     profile.planned += branches.size();
+
     const HuntOutcomes outcomes = TRY(runner_.fork(lead.attempt, branches));
     for (std::size_t i = 0; i < branches.size() && !has_enough(); ++i) {
       if (!outcomes[i]) continue;

@@ -60,6 +60,8 @@ class Mutation {
     if (own != child_.faults.end()) *own = donor;
   }
 
+  // Picks one of the child's own faults at random. Falls back to `donor` if the pick is not from a
+  // chaos family.
   harness::FaultSpec own_or(const harness::FaultSpec& donor) {
     if (child_.faults.empty()) return donor;
     const harness::FaultSpec own = any_of(child_.faults);
@@ -73,6 +75,7 @@ class Mutation {
     return random_.between(Duration{}, longest / (std::int64_t{1} << halvings));
   }
 
+  // Makes the fault wait for a random probe, unless it already waits for a probe or a role.
   harness::FaultSpec aimed(harness::FaultSpec fault, std::span<const std::string> probes) {
     if (probes.empty() || waits_for_target(topology_of(child_), fault)) return fault;
     fault.when = random_.pick(probes);
@@ -81,6 +84,8 @@ class Mutation {
     return fault;
   }
 
+  // Adds the fault shortly after `near_`. A probe-triggered fault is armed shortly before `near_`
+  // instead.
   void add(harness::FaultSpec fault) {
     const Duration last = profile_.chaos.until.value_or(child_.duration) - 1ns;
     const Duration distance = up_to(1s);

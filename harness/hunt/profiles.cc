@@ -20,12 +20,14 @@ std::vector<Scenario> built_in_profiles(const System& system) {
     for (Scenario& variant : system.variants_of(read.scenario))
       profiles.push_back(std::move(variant));
   }
+
   // The first profiles get the first runs. random.toml comes last, because its runs are the
   // longest.
   std::ranges::sort(profiles, {}, [](const Scenario& profile) {
     return std::pair(profile.name == "random", profile.name);
   });
   if (!profiles.empty()) return profiles;
+
   Scenario usual(system);
   usual.name = "usual-faults";
   system.add_usual_faults(usual);

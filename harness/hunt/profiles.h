@@ -9,8 +9,8 @@
 
 namespace faultline::harness {
 
-/// Returns the profiles among the system's built-in scenarios. If there are none, returns the
-/// scenario of an empty file, with the usual faults.
+/// Returns the system's built-in hunting profiles. If it has none, returns a default scenario with
+/// the system's usual faults.
 std::vector<Scenario> built_in_profiles(const System& system);
 
 /// Returns whether any run of the scenario can have a fault.

@@ -42,7 +42,7 @@ struct Runner {
 
   /// Errors (run() and fork()): resource_exhausted: no process could be started.
   Result<HuntOutcomes> run(std::span<const Attempt> attempts) const;
-  /// Runs `trunk` up to the branches, and forks.
+  /// Runs `trunk` up to the branch point, and then forks once for each branch.
   Result<HuntOutcomes> fork(const Attempt& trunk,
                             const std::vector<harness::Branch>& branches) const;
 };

@@ -100,7 +100,8 @@ std::string tally_json(const Tally& tally) {
   nlohmann::json json = tally;
   json["never_reached"] = tally.never_reached();
 
-  // These keys differ from the names of their fields, because scripts and saved hunts have them.
+  // These JSON keys differ from the field names, because existing scripts and saved hunts depend on
+  // them.
   move_member(json, "affected", "harmed");
   move_member(json, "impact", "harm");
   for (nlohmann::json& cause : json.at("causes")) move_member(cause, "impact", "harm");

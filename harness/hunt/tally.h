@@ -1,5 +1,5 @@
-// The tally of a hunt: what it ran, reached and found. It is saved as hunt.json, and the tallies of
-// shards add up.
+// A Tally summarises a hunt: its runs, its coverage and its failures. It is saved as hunt.json. The
+// tallies of several shards can be merged.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,15 @@
 
 namespace faultline::harness {
 
-/// Used instead of a rule name when a run has stopped advancing. Such a run gets a scenario but no
-/// page, because a page needs the whole run.
+/// The pseudo-rule for a run that has stopped advancing. Its scenario is saved, but it gets no
+/// report page, because a page needs a finished run.
 inline constexpr std::string_view endless_run = "endless-run";
 
 /// A group of failures that have the same cause, as far as their findings show.
 struct Cause {
-  /// The rules that the first failure broke, with causes before their consequences. A crash
-  /// includes how the process died. An unexpected error or a broken property includes its variant.
+  /// The rules that the first failure broke, with causes before their consequences. For a crash,
+  /// the entry includes how the process died. For an unexpected error or a broken property, it
+  /// includes the variant.
   std::vector<std::string> symptoms;
   std::string rule;      // The name of the first of those rules.
   std::string sentence;  // The finding for `rule`.
@@ -35,8 +36,8 @@ struct Cause {
   checkers::Impact impact{};             // The impact of the first failure.
   std::set<std::string> all_symptoms{};  // The symptoms of all failures with this cause.
 
-  /// The same bug may break a different rule first in each run. Two causes count as one if a
-  /// failure of either shows the symptom with which the other was found.
+  /// Returns whether the two causes count as one. They do if the first symptom of either is among
+  /// the symptoms of the other, because one bug may break a different rule first in each run.
   bool explains(const Cause& other) const;
 };
 

@@ -26,7 +26,7 @@ class PassedEnvironment {
 
  private:
   std::vector<std::string> assignments_;
-  /// The longest comes first, because it may contain another one.
+  /// The secrets, longest first, because one secret may contain another.
   std::vector<std::string> secrets_;
 };
 

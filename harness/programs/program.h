@@ -51,7 +51,7 @@ EnumNames<Warning> names_of(Warning);
 struct ServiceKeys {
   Protocol protocol = Protocol::tcp;
   BuiltIn built_in = BuiltIn::none;
-  /// Each HOST:PORT leads to `ready.port`, or to the same port if there is none.
+  /// Each HOST:PORT is routed to `ready.port`, or to PORT itself if `ready.port` is unset.
   std::vector<std::string> addresses;
   Named<ConfigText> exports;  // The other programs get these variables. The values are templates.
   std::string query;  // This shell script runs the query "$1", and prints a row on each line.
@@ -64,7 +64,7 @@ struct ServiceKeys {
   bool operator==(const ServiceKeys&) const = default;
 };
 
-/// These keys say what an application gets, and what it promises.
+/// These keys describe an application's environment, input, output and guarantees.
 struct ApplicationKeys {
   std::vector<std::string> pass_environment;  // See passed_environment.h.
   std::vector<std::string> setup;  // These steps run once, and each run starts from their result.
@@ -82,15 +82,17 @@ struct ApplicationKeys {
   bool ordered = false;
   std::vector<Warning> fail_on;
   std::string id;  // Identifies a record (application/records/identity.h).
-  /// A record is expected only if a printed line that matches this pattern names it.
+  /// A record is expected only if the program confirms it by printing a line that matches this
+  /// pattern.
   std::string confirms;
 
   std::string input;           // The input file. Without a file, the input is generated.
   std::string input_template;  // The generated records have this form.
   /// The number of records to generate for each item of `reads`.
   std::optional<std::int64_t> records;
-  /// The input arrives over this time. With 0s it is there before the program starts. By default it
-  /// follows the program's timers and the faults (application/records/input_schedule.h).
+  /// The period over which the input arrives. With 0s, all input exists before the program starts.
+  /// By default, the schedule depends on the program's timers and the faults
+  /// (application/records/input_schedule.h).
   std::optional<Duration> input_time;
   /// The input also has transactions that stay open for a while, and are then aborted.
   bool input_transactions = false;
@@ -131,6 +133,6 @@ void check_names(std::span<const Program> programs, Problems& problems);
 }  // namespace faultline::harness
 
 namespace faultline::checkers {
-/// The reader of scenarios looks for this function in the namespace of the type.
+/// The scenario reader finds this function by argument-dependent lookup.
 harness::EnumNames<Guarantee> names_of(Guarantee);
 }  // namespace faultline::checkers

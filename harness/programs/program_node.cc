@@ -17,7 +17,7 @@ constexpr Duration port_check_interval = 100ms;
 
 constexpr const char* init_file = "faultline-init.sh";
 
-// The causal chain of a failure prefers these lines.
+// Returns whether a log line is a warning or an error. Failure explanations prefer such lines.
 bool is_warning(std::string_view line) {
   static const RE2 level(R"(\b(WRN|WARN|WARNING|ERR|ERROR|FTL|FATAL|PANIC|warning|error|panic)\b)");
   return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
@@ -131,7 +131,7 @@ void ProgramNode::keep_running(Env& env) {
 
     on_exit(*exit);
     if (has_finished()) return;
-    // The healing ends this delay.
+    // The restart delay ends early when the faults are healed.
     if (start_->terminated) return run_.world.restart(id_, restart_after_stop_);
     if (!sleep_until(env.clock.now() + restart.after(*start_->ended - start_->began))) return;
   }
@@ -214,7 +214,8 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
   failed_start_ = start_;
   if (exit.succeeded()) last_end_ += " (a server has to stay in the foreground)";
 
-  // ServerPrograms reports a server that does not survive its first start.
+  // Report only the first unexplained exit. A server that never became ready is reported by
+  // ServerPrograms instead.
   if (!hooks_.is_under_test || !was_ever_ready_ || failures_ > 1 ||
       has_disk_failed(run_.world, id_))
     return;

@@ -17,8 +17,9 @@
 
 namespace faultline::harness {
 
-/// Fills in the templates for the node `name`, whose disk is the data directory. The program can
-/// resolve `hosts`, and `name` is one of them. Requires: check_program() has accepted `program`.
+/// Returns the machine options for the node `name`, with all templates expanded. The node's disk is
+/// its data directory. `hosts` lists the host names that the program can resolve, including `name`.
+/// Requires: check_program() has accepted `program`.
 sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name,
                                              const NodeNames& hosts, const TemplateNames& names);
 
@@ -31,9 +32,10 @@ struct ProgramHooks {
 
   std::function<Result<std::unique_ptr<Machine>>(sim::process::MachineOptions)> make_machine =
       Machine::supervised;
-  /// Must call `run` once, and may give the process a different network.
+  /// Wraps each execution of the process. The hook must call `run` once, and may pass it a
+  /// different network.
   std::function<Result<sim::process::Exit>(Env& env, const RunProcess& run)> around_process{};
-  /// Sees each line first. Returns: whether it consumed the line. A consumed line is not logged.
+  /// Called for each printed line. If it returns true, the line is consumed and is not logged.
   std::function<bool(const ProgramNode& node, sim::process::Output output, std::string_view line)>
       take_line{};
   /// If this returns true, a client that has exited with status 0 is started again.
@@ -86,7 +88,8 @@ class ProgramNode {
   void stop(Duration restart_after);
   /// Sends SIGTERM, and does not start the program again.
   void finish();
-  /// Kills the program permanently, at the end of the run. Its last start still counts as running.
+  /// Kills the program permanently, at the end of the run. Its last `ProgramStart` is not marked as
+  /// ended.
   void remove();
 
  private:

@@ -27,7 +27,7 @@ struct Readiness {
   bool operator==(const Readiness&) const = default;
 };
 
-/// Says where a program is installed. Its directory is put in front of PATH.
+/// Describes where a program is installed. Its directory is prepended to PATH.
 struct Package {
   /// The Debian package that the error message names if the executable is missing.
   std::string name;
@@ -62,9 +62,10 @@ void describe(Fields& fields, ProgramSpec& program);
 /// Returns: "PATH=..." for the programs of the package. Errors: not_found, with the remedy.
 Result<std::string> path_with(const Package& package);
 
+/// Describes the program's command, environment and files as text.
 ExternalProgram external_program(const ProgramSpec& program);
 
-/// The names that a program's templates can use in addition to their own node.
+/// The placeholders that a program's templates can use, besides those that describe its own node.
 struct TemplateNames {
   /// The node lists, which are "peers" and the nodes of other programs.
   std::map<std::string, NodeNames, std::less<>> lists;
@@ -72,7 +73,8 @@ struct TemplateNames {
   std::map<std::string, std::string, std::less<>> texts{};
 };
 
-/// Reports what is wrong with the table at `path`.
+/// Validates `program` and adds any errors to `problems`. `path` is the key of the program's table
+/// in the scenario.
 void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names,
                    const std::string& path, Problems& problems);
 

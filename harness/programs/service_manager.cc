@@ -11,8 +11,8 @@ namespace {
 
 constexpr Duration restart_delay_max = 16s;
 constexpr std::size_t last_lines_kept = 12;
-constexpr std::size_t lines_told_max = 5000;  // At most this many lines become events.
-constexpr std::size_t line_bytes_told_max = 300;
+constexpr std::size_t logged_lines_max = 5000;  // At most this many lines become events.
+constexpr std::size_t logged_line_bytes_max = 300;
 
 constexpr TracePoint program_printed{"program.printed"};
 
@@ -46,8 +46,8 @@ void hash_line(Env& env, std::string_view line) {
 
 void ProgramLog::add(Run& run, std::string_view line, std::deque<std::string>& last_lines,
                      std::vector<Subject> subjects, Weight weight) {
-  const std::string& shown = last_lines.emplace_back(line.substr(0, line_bytes_told_max));
-  if (++lines_ <= lines_told_max)
+  const std::string& shown = last_lines.emplace_back(line.substr(0, logged_line_bytes_max));
+  if (++lines_ <= logged_lines_max)
     run.events.add(std::string(printed_event), std::string(printed_prefix) + shown,
                    std::move(subjects), weight);
   if (last_lines.size() > last_lines_kept) last_lines.pop_front();

@@ -15,6 +15,8 @@ TemplateTexts texts_of_node(const std::string& node) {
       {"name", node}, {"number", std::to_string(number)}, {"number+1", std::to_string(number + 1)}};
 }
 
+/// Expands `text` once per node. The results are joined by newlines if `text` ends with "\n", and
+/// otherwise by commas.
 std::string for_each_node(std::string_view text, const NodeNames& nodes) {
   const bool is_line = text.ends_with("\\n");
   std::string all;

@@ -32,8 +32,8 @@ CheckResult cannot_check(const std::string& why) {
 
 pid_t test_process = 0;  // The process in which the test framework runs.
 
-// A forked process must not report a failed assertion or its own crash to the terminal as if it
-// were the test.
+// In a forked process, resets the signal handlers and silences stdout. Otherwise the test framework
+// would report the child's failed assertion or crash as the test's own.
 void leave_test_framework() {
   if (::getpid() == test_process) return;
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGINT, SIGTERM})
@@ -42,8 +42,8 @@ void leave_test_framework() {
   ENSURE(silent);
 }
 
-/// Returns the failure message for one seed, or an empty string if there is none. A leading letter
-/// says whether the failure is a misuse.
+/// Returns the failure message for one seed, or an empty string if the seed passes. The message is
+/// prefixed with 'm' for a misuse, or 'p' for a failure of the predicate.
 std::string complaint_about(const Scenario& scenario, std::uint64_t seed) {
   const harness::RunResult run = harness::run_scenario(scenario, seed);
   const auto found =
@@ -59,6 +59,8 @@ struct SeedSearch {
   bool is_misuse = false;
 };
 
+/// Finds the lowest failing seed. Workers finish out of order, so the search continues until all
+/// lower seeds have passed.
 SeedSearch search(const Scenario& scenario, harness::SeedRange seeds, unsigned jobs) {
   SeedSearch found;
   std::set<std::uint64_t> early;  // Seeds that passed while an earlier seed is still running.
@@ -133,7 +135,7 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found,
   return result;
 }
 
-/// The system that a predicate builds by itself, in a world of its own.
+/// Adapts a predicate to the `System` interface. The predicate builds its own world and nodes.
 class PredicateSystem final : public harness::System {
  public:
   PredicateSystem(WorldPredicate predicate, reports::Decoder decoder)
@@ -165,6 +167,7 @@ class PredicateSystem final : public harness::System {
     Faults faults(sampled, options);
     std::optional<checkers::Finding> finding =
         finding_of([&] { return predicate_(world_options_of(sampled, options), faults); });
+
     if (faults.misuse().empty()) return std::move(faults).result(std::move(finding));
     const std::string said =
         finding ? "; it said: " + to_text(finding->sentence, checkers::Names()) : "";
@@ -218,10 +221,12 @@ CheckResult check_runs(const harness::System& checked, const harness::System& pl
                        const Given& given, harness::SeedRange seeds, const CheckOptions& options) {
   checkers::register_rules({&predicate_rule, 1});
   test_process = ::getpid();
+
   const auto* stated = std::get_if<Scenario>(&given);
   const std::string text = stated != nullptr ? harness::write_scenario(*stated)
                                              : std::string(std::get<std::string_view>(given));
   const auto [scenario, problems] = harness::read_scenario(checked, text, "property");
+
   std::string lines;
   for (const harness::Problem& problem : problems) lines += to_string(problem, "scenario") + "\n";
   if (!lines.empty()) return cannot_check(lines);

@@ -23,8 +23,8 @@
 
 namespace faultline::property {
 
-/// What a predicate returns: true or false; or a text that says what is wrong, and is empty if
-/// nothing is.
+/// The result of a predicate: either a bool or a failure message. An empty message means that the
+/// predicate holds.
 struct PredicateResult {
   PredicateResult(bool holds) : complaint(holds ? "" : "the predicate is false") {}
   PredicateResult(std::string what_is_wrong) : complaint(std::move(what_is_wrong)) {}

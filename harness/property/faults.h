@@ -26,8 +26,8 @@ class Faults {
   const harness::Scenario& scenario() const { return sampled_.scenario; }
   /// Returns why no fault could be injected. The text is empty after a successful run().
   const std::string& misuse() const { return misuse_; }
-  /// The run up to the end of its faults, with what the predicate has found. Requires: misuse() is
-  /// empty.
+  /// Returns the result of the run up to the end of run(), including the predicate's `finding`.
+  /// Requires: misuse() is empty.
   harness::RunResult result(std::optional<checkers::Finding> finding) &&;
 
  private:

@@ -21,7 +21,8 @@ namespace {
 // The number of events that the timeline of a crash shows.
 constexpr std::size_t last_events = 60;
 
-// Omits steps, which are too numerous to read, and circumstances, which are not sentences.
+// Returns the events to show. It omits `step` events, which are too numerous, and `circumstance`
+// events, whose texts are not sentences.
 std::vector<RunEvent> readable_events(const RunRecord& record) {
   std::vector<RunEvent> events = record.events;
   std::erase_if(events, [](const RunEvent& event) {
@@ -59,6 +60,7 @@ Result<> run_and_write(const std::filesystem::path& folder, const Failure& failu
   const reports::Summary summary = summary_of(failure, run.result);
   const std::vector<RunEvent> events = readable_events(record);
   const HistoryFiles files = history_files(run.result, events);
+
   TRY(write_output(folder / "trace.txt", [&](std::ostream& file) {
     print_trace(file << head_text(summary), run.result.trace);
     return Result<>();
@@ -76,12 +78,14 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
       events_text(std::span(events).last(std::min(events.size(), last_events))) +
       "              > its process was " + how + "\n";
   const reports::Diagram diagram = diagram_of_events(events);
+
   reports::Summary summary = summary_of_crash(failure, how, record.last_words);
   summary.details += "\nwhat happened before (all of it is in events.txt):\n" + timeline;
   std::vector<reports::Cause>& chain = summary.explanation.chain;
   if (chain.empty())
     chain.push_back({reports::Cause::Kind::violation, diagram.end.time_since_epoch(), "", "",
                      summary.headline});
+
   if (!record.last_words.empty()) TRY(save_output(folder / "stderr.txt", record.last_words));
   return write_reports(folder, summary, diagram, events, timeline);
 }
@@ -102,6 +106,7 @@ Result<> write_artifact(const std::string& folder, const Failure& asked, const R
     failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
   for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt"})
     remove_output(path / stale);
+
   if (!record.outcome.crash.empty())
     return write_crash(path, failure, record, record.outcome.crash);
   Result<> outcome = in_own_process([&] { return run_and_write(path, failure, record); });

@@ -38,8 +38,8 @@ std::string picture_of(const RunResult& result, std::span<const RunEvent> events
       events_between(events, Weight::notable, Weight::alarming), picture_limits);
 }
 
-// A timeline has the lines that the servers would have logged. The other events say the same in
-// other words.
+// A timeline shows only the servers' log lines, because the other events repeat the same
+// information.
 std::string timelines_of(const RunResult& result, std::span<const RunEvent> events) {
   const std::vector<RunEvent> logged = events_between(events, Weight::detail, Weight::detail);
   std::string text;

@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::string_view overview_suffix = ".overview.json";
 
-// Failures come first. A file that cannot be read is shown as a failure, like a damaged report.
+// Returns the overviews saved in `folder`, with failures first. An unreadable file counts as a
+// failure, like a damaged report.
 std::vector<reports::Overview> overviews_in(const std::string& folder) {
   std::vector<reports::Overview> overviews;
   std::error_code failure;  // This error is ignored here, because reports_below() returns it.

@@ -39,14 +39,15 @@ std::vector<Time> fault_instants(std::span<const RunEvent> events) {
   return instants;
 }
 
-// Latency and unavailability explain a stall, and show the failover in which a log went wrong.
+// Returns whether to plot latency and unavailability. These plots explain a stall, or locate the
+// failover in which a log went wrong.
 bool waits_matter(const reports::Diagram& diagram, const checkers::Finding& finding) {
   if (finding.anomaly.empty() || !diagram.log.states.empty()) return true;
   return checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety;
 }
 
-// The audit and the end of the world kill all processes. The diagram ends before that, unless the
-// finding was made then.
+// Marks the phases of the run, and ends the diagram before the audit, which kills all processes.
+// The audit stays in the diagram if the finding was made during it.
 void add_phases(reports::Diagram& diagram, std::span<const RunEvent> events, Time last_instant) {
   for (const RunEvent& event : events) {
     if (event.role != RunEvent::Role::phase) continue;
@@ -96,6 +97,7 @@ SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   diagram.faults = result.fault_times;
   for (const std::string& server : topology_of(result.sampled).servers)
     diagram.lanes.push_back({server, false});
+
   const checkers::Finding finding = finding_to_report(failure, result);
   set_operations(diagram,
                  result.is_log ? reports::operations_of(result.history) : result.operations,
@@ -103,6 +105,7 @@ SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   diagram.cycle = finding.cycle;
   if (sources.fill) sources.fill(diagram, result, finding);
   diagram.plots_waits = waits_matter(diagram, finding);
+
   for (const reports::Lane& lane : captured.lanes) {
     if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0)
       diagram.lanes.push_back(lane);

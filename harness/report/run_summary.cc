@@ -78,6 +78,9 @@ checkers::Finding finding_to_report(const Failure& failure, const harness::RunRe
     const std::vector<checkers::Finding> losses = result.tolerated_losses();
     return losses.empty() ? checkers::Finding() : losses.front();
   }
+
+  // Prefer the rule under investigation, then unexpected losses, then other unexpected findings,
+  // and finally the expected findings.
   const auto rank = [&](const checkers::Finding& finding) {
     if (finding.anomaly ==
         (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule))

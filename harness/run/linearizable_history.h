@@ -34,8 +34,8 @@ class LinearizableHistory {
   explicit LinearizableHistory(Run& run, Model model = {})
       : run_(run), model_(std::move(model)), shown_(run.result.operations) {}
 
-  /// The client whose code is running begins an operation. Returns: its index among the operations
-  /// of the run.
+  /// Records that the currently running client begins an operation. Returns the operation's index
+  /// in the run.
   std::size_t invoke(Input input) {
     const sim::NodeId client = run_.world.current_node();
     const Time now = run_.since_begin(run_.world.now());
@@ -58,7 +58,7 @@ class LinearizableHistory {
     end(operation, checkers::Outcome::ok);
   }
 
-  /// The operation has certainly had no effect.
+  /// Records that the operation certainly had no effect.
   void fail(std::size_t operation) { end(operation, checkers::Outcome::fail); }
 
   /// Call this function from Deployment::check(). A run in which no operation succeeded is vacuous.
@@ -93,8 +93,8 @@ class LinearizableHistory {
  private:
   using Operation = linearizability::Operation<Input, Output>;
 
-  // The checker refers to processes and numbered events, but the reader of a run knows the clients
-  // by name.
+  // Rewords a short witness with the clients' names instead of the checker's process and event
+  // numbers. Returns nothing if the witness is unsuitable.
   std::optional<std::string> sentence_of(const linearizability::Result& checked) const {
     std::string stuck;
     std::string others;
@@ -108,7 +108,7 @@ class LinearizableHistory {
     return stuck + " is impossible in every order with " + others;
   }
 
-  // A run may have several histories.
+  // Sums metrics with the same id, because a run may have several histories.
   void add_metric(const Metric& metric) {
     const auto known = std::ranges::find(run_.result.metrics, metric.id, &Metric::id);
     if (known == run_.result.metrics.end()) return run_.result.metrics.push_back(metric);

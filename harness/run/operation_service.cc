@@ -8,14 +8,16 @@
 namespace faultline::harness {
 namespace {
 
-// An entry that succeeds in no time is a notification, such as the event of a watch. No client has
-// waited for it.
+// Returns whether the operation is a request that began during the workload. A successful operation
+// with zero duration is a notification, such as a watch event, so it does not count.
 bool is_request(const reports::Operation& operation, Time work_end) {
   const bool is_notification =
       operation.outcome == checkers::Outcome::ok && operation.end == operation.begin;
   return !is_notification && operation.begin >= Time{} && operation.begin < work_end;
 }
 
+/// Returns the longest outage of writes (or of reads, if `writes` is false). Returns nothing if
+/// there were no such requests.
 std::optional<Duration> outage_of(std::span<const reports::Operation> operations, bool writes,
                                   Time work_end) {
   enum class Step : std::uint8_t { request, failure, success };

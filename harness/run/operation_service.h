@@ -1,6 +1,6 @@
-// Measures the Service of a system that is not a log, from the operations of its clients. The whole
-// system counts as one resource. A write outage is a period in which a write was requested but no
-// client's write succeeded. A read outage is defined in the same way.
+// Measures availability and latency from client operations, for a system that is not a log. The
+// whole system counts as one resource. A write outage is a period in which a write was requested
+// but no client's write succeeded. A read outage is defined in the same way.
 #pragma once
 
 #include <span>

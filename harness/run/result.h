@@ -41,7 +41,7 @@ struct Exemption {
   std::string reason;
 };
 
-/// The subject of the Exemption of a run that went beyond the fault model.
+/// The `Exemption::subject` that marks a run as having gone beyond the fault model.
 inline constexpr std::string_view data_and_service = "data and service";
 
 struct RunResult {
@@ -58,7 +58,7 @@ struct RunResult {
   Scenario sampled;                 // The explicit scenario of this run.
   std::vector<std::string> mask;    // Describes in words what was sampled for this seed.
   std::vector<FaultCount> ordered;  // The counts of the scenario's faults, by kind.
-  /// The effects of those faults in the world, by the simulator's fault kinds.
+  /// The counts of low-level simulator faults that the scenario's faults caused, by kind.
   std::vector<FaultCount> faults;
   std::vector<checkers::FaultInterval> fault_times;
   std::uint64_t hash = 0;
@@ -79,7 +79,8 @@ struct RunResult {
   std::vector<Metric> metrics;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.
-  /// If check() leaves this empty, the harness measures the service from `operations`.
+  /// The service metrics. If check() leaves them empty, the harness computes them from
+  /// `operations`.
   std::optional<checkers::Service> service;
 
   /// Returns nullptr unless `is_log` is set.

@@ -12,7 +12,8 @@ namespace {
 constexpr Duration tick_interval = 100ms;
 // The interval at which wait_until() checks its condition.
 constexpr Duration wait_step = 20ms;
-// The fault that leads to a broken invariant has usually lasted some seconds.
+// A finding's time window reaches back this far, because the fault that breaks an invariant has
+// usually begun some seconds earlier.
 constexpr Duration invariant_background = 5s;
 // This many findings of each rule are reported in full. The others are only counted.
 constexpr std::size_t findings_spelled_out = 8;
@@ -75,6 +76,7 @@ sim::Options world_options_of(const SampledScenario& sampled, const RunOptions& 
   world.disk.sync_time = delay_of(scenario.disk.sync_latency);
   world.disk.capacity_bytes = static_cast<std::uint64_t>(scenario.disk.capacity_bytes);
   world.disk.write_back_after = scenario.disk.write_back_after;
+
   if (scenario.buggify) world.buggify = rare_paths;
   world.random_schedule = scenario.random_schedule;
   world.trace_keep = options.keep_trace ? sim::TraceKeep::all : sim::TraceKeep::none;
@@ -109,6 +111,8 @@ bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
   return true;
 }
 
+/// Returns whether the finding is ignored because the run has left the fault model. Earlier
+/// findings and findings of the history checker still count.
 bool Run::is_waived(const checkers::Finding& finding) const {
   if (!is_beyond_fault_model() ||
       checkers::rule_of(finding.anomaly).checker == checkers::history_checker)
@@ -122,6 +126,7 @@ void Run::report(checkers::Finding finding) {
     const Time now = since_begin(world.now());
     finding.seen = checkers::Sighting{after(now, -invariant_background), now};
   }
+
   const bool is_failure = std::ranges::count(scenario.tolerate, finding.anomaly) == 0;
   Broken& rule = broken_[checkers::rank_of(finding.anomaly)];
   if (rule.counts.empty()) rule.counts.push_back({finding.anomaly, is_failure, 0});
@@ -167,6 +172,7 @@ bool Run::begin(Deployment& deployment) {
       nodes_[name] = node;
     }
   }
+
   nemesis_.emplace(world, scenario, seed, topology, nodes_, deployment, options_.on_injection);
   if (options_.on_built) options_.on_built(world, deployment);
   is_set_up_ = deployment.set_up();
@@ -179,6 +185,7 @@ void Run::work() {
   if (options_.on_begin) options_.on_begin(began_ - Time{});
   events.add_phase("phase.workload", "the workload begins");
   schedule_branches();
+
   deployment_->start_workload();
   for (const std::string& client : topology.clients) world.restart(nodes_.at(client), Duration{});
   nemesis_->schedule(began_);
@@ -217,8 +224,8 @@ void Run::take(const Branch& branch) {
   if (branch.fault_free) nemesis_->cease();
 }
 
-// The scenario's branches and the branch points are both scheduled here, so that a branch from a
-// file happens between the same two events as when it was first taken.
+// Schedules both the scenario's branches and the optional branch points. Sharing this code ensures
+// that a saved branch is replayed between the same two events as in the original run.
 void Run::schedule_branches() {
   for (const Branch& branch : scenario.branches)
     world.schedule(after(began_, branch.at), [this, &branch] { take(branch); });
@@ -251,6 +258,7 @@ void Run::measure_faults() {
     result.fault_times.push_back({std::string(info_of(fault.kind).name), fault.node,
                                   since_begin(fault.begin), since_begin(fault.end)});
   }
+
   for (const auto& [kind, count] : nemesis_->begun())
     result.ordered.push_back({std::string(info_of(kind).name), count});
   for (std::size_t i = 0; i < sim::fault_kinds; ++i) {
@@ -264,6 +272,7 @@ RunResult Run::conclude() {
   if (!is_set_up_ && deployment_ != nullptr && broken_.empty())
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "the system did not become ready"});
+
   for (auto& [rank, rule] : broken_) {
     std::ranges::move(rule.counts, std::back_inserter(result.counts));
     std::ranges::move(rule.findings, std::back_inserter(result.findings));
@@ -272,6 +281,7 @@ RunResult Run::conclude() {
     result.exemptions.push_back(
         {std::string(data_and_service),
          "the faults went beyond the fault model, so only histories were checked"});
+
   result.outcome = worst_of(result.findings);
   for (const auto& [set, count] : counted_)
     result.examined.push_back(checkers::examined(*set, count));

@@ -1,10 +1,10 @@
 // A run executes one scenario with one seed, from empty disks to a verdict.
 //
-//   set-up     the system starts, and nothing goes wrong
-//   workload   clients work and faults strike, for the scenario's duration
-//   healing    faults end, and nodes that are down start
-//   settling   the system catches up, and its final reads are made
-//   audit      an optional last test
+// - Set-up: the system starts, without faults.
+// - Workload: clients work and faults are injected, for the scenario's duration.
+// - Healing: faults end, and stopped nodes are restarted.
+// - Settling: the system catches up, and the final reads are made.
+// - Audit: an optional last test runs.
 //
 // A run is a pure function of the scenario and the seed: run it twice, and every byte is the same.
 #pragma once
@@ -33,7 +33,7 @@ struct RunOptions {
   /// Called when the nodes exist but none has run, so that an observer can tap the world
   /// (sim/network/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, Deployment& deployment)> on_built{};
-  /// Gets the phases of the run, and what the system adds to its EventLog.
+  /// Receives the run's phase changes and the events that the system adds to its `EventLog`.
   EventListener on_event{};
   /// Called when the workload begins, `set_up_time` after the start of the run.
   std::function<void(Duration set_up_time)> on_begin{};
@@ -44,9 +44,9 @@ struct RunOptions {
   std::function<void(Duration at, const Probe& probe, const std::string& node)> on_probe{};
   /// Called ten times a second between the start of the workload and the audit.
   std::function<void(const Run& run, const Deployment& deployment)> on_tick{};
-  /// At each of these instants of the workload, `on_branch_point` is called with the index in this
-  /// list, and returns whether the run takes that branch. RunResult::sampled lists the branches
-  /// taken. harness/campaign/branching.h forks at these points.
+  /// The optional branches of the run. At the time of each, `on_branch_point` receives its index
+  /// and returns whether to take it. RunResult::sampled lists the branches taken.
+  /// harness/campaign/branching.h forks the process at these points.
   std::vector<Branch> branch_points{};
   std::function<bool(std::size_t index)> on_branch_point{};
 };
@@ -87,26 +87,27 @@ class Run {
   Time began() const { return began_; }
   /// Converts a time on the world's clock to the time used in results.
   Time since_begin(Time at) const { return at - (began_ - Time{}); }
-  /// Whether the faults have ended. Clients should finish then.
+  /// Returns whether the workload phase has ended, in which case clients should finish.
   bool is_over() const { return is_over_; }
-  /// Returns the active lasting faults, with one entry for each node that they hit.
+  /// Returns the faults that are currently active, with one entry per affected node.
   std::vector<Nemesis::InForce> faults_in_force() const { return nemesis_->in_force(); }
   std::uint64_t faults_begun() const;
   /// Ends all faults now, and starts each node that is down.
   void heal() { nemesis_->heal(); }
 
   /// Returns whether something happened that no fault model allows, such as a restore of old
-  /// backups. From then on data may be lost and service may stop, so report() accepts only findings
-  /// about histories and findings that were seen earlier.
+  /// backups. From then on data may be lost and service may stop. So report() ignores later
+  /// findings, except those of the history checker.
   bool is_beyond_fault_model() const { return beyond_since() != no_deadline; }
-  /// A deployment calls this when ordinary faults combine to exceed the fault model. The faults of
-  /// an operator need no call.
+  /// A deployment calls this when ordinary faults combine to exceed the fault model. Operator
+  /// faults are detected automatically.
   void leave_fault_model() { left_fault_model_ = std::min(left_fault_model_, world.now()); }
 
   /// Reports that a built-in rule or a rule of the Catalog is broken. If called before check(), the
   /// finding gets the current time.
   void report(checkers::Finding finding);
-  /// Reports all that a checker has found. The verdict says by itself what is tolerated.
+  /// Reports all findings of a checker. The verdict, not the scenario, determines which are
+  /// tolerated.
   void report(const checkers::Verdict& verdict);
   /// Records that the rules of `set` were applied to this many things. A set whose count stays 0 is
   /// shown as never exercised.

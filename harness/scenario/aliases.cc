@@ -5,7 +5,8 @@
 namespace faultline::harness {
 namespace {
 
-/// `key` is the key of `node`, or of the array that has it.
+/// Resolves the aliases in `node` recursively. `key` is the node's key or, for an array item, the
+/// array's key.
 void resolve_aliases_under(std::string_view key, Node& node) {
   const bool is_rule = key == "finding" || key == "also" || key == "tolerate";
   if (is_rule) node.text = current_rule_name(node.text);

@@ -1,4 +1,5 @@
-// Scenario files and saved failures may have the earlier spellings of keys, rules and probes.
+// Maps the old names of keys, rules and probes to their current names, so that older scenario files
+// and saved failures still load.
 #pragma once
 
 #include "harness/scenario/document.h"

@@ -11,8 +11,8 @@
 
 namespace faultline::harness {
 
-/// The 1-based position of a value. Line 0 means that the value came from a `--set`. `column` then
-/// says which `--set`, or is 0 if that is unknown.
+/// The 1-based position of a value. Line 0 means that the value came from a `--set` option.
+/// `column` is then the number of that option, or 0 if it is unknown.
 struct Position {
   std::uint32_t line = 0;
   std::uint32_t column = 0;
@@ -34,7 +34,7 @@ struct Node {
   std::vector<Entry> entries;
   // Only Fields::write() sets these, for the shrinker.
   bool is_list = false;   // The node is an array with any number of items, not a range.
-  bool is_fixed = false;  // Limits::fixed
+  bool is_fixed = false;  // See Limits::fixed.
 
   const Node* find(std::string_view key) const;
   Node* find(std::string_view key);
@@ -71,7 +71,7 @@ std::string plain_text(const Node& node);
 /// Returns a whole TOML file. In each table the values come before the subtables, as TOML requires.
 std::string toml_text(const Node& root);
 
-/// `key` as it is written in TOML: bare if that is possible, else in quotes.
+/// Returns `key` in TOML syntax, quoted only if necessary.
 std::string quote_key(std::string_view key);
 /// Returns `text` as a quoted TOML string.
 std::string quote_text(std::string_view text);

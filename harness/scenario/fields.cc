@@ -12,8 +12,8 @@ const Fields::Field* Fields::find(std::string_view key) const {
 }
 
 Fields& Fields::table(std::string_view key, const Limits& limits) {
-  // A table replaces a plain value with the same key. The system of a property needs this: it has
-  // no name, and uses the key `system` for its nodes.
+  // A table replaces a plain value with the same key. Property tests need this: their system has no
+  // name, so they reuse the key `system` for a table about their nodes.
   std::erase_if(fields_,
                 [&](const Field& field) { return field.key == key && field.table == nullptr; });
   if (const Field* field = find(key)) return *field->table;
@@ -36,6 +36,7 @@ void Fields::read(const Source& source) const {
     const Source value = source.below(field.key, *node, field.limits);
     field.table != nullptr ? field.table->read(value) : field.read(value, field.value);
   }
+
   for (const Node::Entry& entry : source.node.entries) {
     if (find(entry.key) != nullptr) continue;
     rest_ != nullptr ? read_rest_(source.below(entry.key, entry.value), entry.key, rest_)
@@ -64,13 +65,16 @@ Node Fields::write(const Fields& defaults) const {
         field.table != nullptr && standard != nullptr ? *standard->table : none;
     Node value =
         field.table != nullptr ? field.table->write(table_defaults) : field.write(field.value);
+
     const bool is_default = field.table != nullptr
                                 ? value.entries.empty()
                                 : standard != nullptr && value == standard->write(standard->value);
     if (is_default && !field.limits.required) continue;
+
     value.is_fixed = field.limits.fixed || field.limits.required;
     written.entries.push_back({std::string(field.key), std::move(value)});
   }
+
   if (rest_ != nullptr)
     std::ranges::move(write_rest_(rest_).entries, std::back_inserter(written.entries));
   return written;

@@ -22,7 +22,8 @@ namespace faultline::harness {
 
 class Fields {
  public:
-  /// `value` must outlive this object. Its type must be supported by values.h, or be Described.
+  /// Binds `key` to `value`, which must outlive this object. `T` must be supported by values.h or
+  /// have a describe() overload.
   template <class T>
   void add(std::string_view key, T& value, const Limits& limits = {}) {
     if constexpr (Described<T>) {
@@ -37,7 +38,8 @@ class Fields {
   /// Returns the fields of the table under `key`. A system may add its own keys to a table of the
   /// harness.
   Fields& table(std::string_view key, const Limits& limits = {});
-  /// Each key that is not described names a table, which is an entry of `tables`.
+  /// Accepts all undeclared keys. Each must hold a table, which is stored in `tables` under that
+  /// key.
   template <Described T>
   void add_rest(Named<T>& tables) {
     read_rest_ = [](const Source& source, const std::string& key, void* to) {
@@ -97,7 +99,8 @@ Node node_of(const T& value) {
   return fields_of(const_cast<T&>(value)).write(fields_of(defaults));
 }
 
-/// The system-specific part of a scenario. A Spec holds any Described struct by value.
+/// The system-specific part of a scenario. It holds, by value, any struct that has a describe()
+/// overload.
 class Spec {
  public:
   Spec() = default;

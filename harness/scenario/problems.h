@@ -2,8 +2,7 @@
 // values are checked.
 //
 // It remembers the position of each value, so that a later check can point at a line. It also
-// remembers which values could not be read, so that checks do not report problems that follow from
-// them.
+// remembers which values were unreadable, to suppress follow-on errors.
 #pragma once
 
 #include <cstddef>
@@ -49,8 +48,8 @@ class Problems {
   /// meant.
   void unknown_key(const std::string& path, const Node::Entry& entry, std::string_view meant,
                    std::string message);
-  /// Records a syntax error. A missing value may have been in the statement that could not be
-  /// parsed.
+  /// Records a syntax error. Missing values are then no longer reported, because they may be in the
+  /// unparsed statement.
   void unparsed(Problem problem);
   bool all_was_parsed() const { return all_was_parsed_; }
 

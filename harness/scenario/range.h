@@ -3,7 +3,7 @@
 
 namespace faultline::harness {
 
-/// From `low` to `high`, both included; a single value has both equal.
+/// The inclusive range from `low` to `high`. The two are equal for a single value.
 template <class T>
 struct Range {
   T low{};

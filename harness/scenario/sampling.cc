@@ -40,6 +40,7 @@ class FaultSampler {
     }
     scenario_.chaos = {};
     topology_ = topology_of(scenario_);  // The topology now includes the sampled node lists.
+
     // Removes the faults that have no target with this seed, because their node is not in the
     // sampled topology or has no peer.
     std::erase_if(scenario_.faults, [&](const FaultSpec& fault) {
@@ -55,11 +56,13 @@ class FaultSampler {
     if (chaos.intensity.numerator == 0) return;
     const Duration until = std::min(chaos.until.value_or(scenario_.duration), scenario_.duration);
     const Duration mean = family.every / chaos.intensity.numerator * chaos.intensity.denominator;
+
     RandomStream intervals = sampled_.source.child("chaos").stream(name);
     Duration at = chaos.from;
     for (std::size_t i = 0; i < max_faults_per_family; ++i) {
       at += intervals.exponential(mean) + 1us;
       if (at >= until) return;
+
       FaultSpec fault;
       static_cast<FaultParameters&>(fault) = family;
       fault.kind = *family_kind(name, family);
@@ -70,17 +73,20 @@ class FaultSampler {
     }
   }
 
+  // Gives the fault an id, picks its nodes, and narrows each of its ranges to one value.
   void fix_fault(FaultSpec& fault) {
     const FaultInfo& info = info_of(fault.kind);
     if (fault.id.empty())
       fault.id = free_id(std::string(info.name) + "@" + format_duration(fault.at.low));
     const RandomSource source = fault_source(sampled_.source.seed(), fault.id);
     fault.at = one_value(source.stream("at"), fault.at);
+
     if (info.takes_node)
       pick_node(source.stream("node"), fault.node, fault.node.empty(), fault.peer);
     // As a peer, "servers" means all other servers.
     if (info.takes_peer && fault.peer != "servers")
       pick_node(source.stream("peer"), fault.peer, false, fault.node);
+
     if (waits_for_target(topology_, fault))
       fix_parameter(source, "delay", fault.delay, {Range<Duration>{}});
     fix_parameter(source, "for", fault.lasts, info.lasts);
@@ -105,8 +111,8 @@ class FaultSampler {
     }
   }
 
-  // If `word` stands for any node of a set, this function replaces it by the name of a node other
-  // than `other_end`.
+  // Replaces `word` with a random choice if it means "any node of a set", or if `is_usual_victim`
+  // is set. `other_end` is never chosen.
   void pick_node(RandomStream random, std::string& word, bool is_usual_victim,
                  const std::string& other_end) const {
     const NodeSet* set = find_set(topology_, word);
@@ -117,8 +123,8 @@ class FaultSampler {
       word = word == some_servers ? pick_list(random, nodes) : pick_name(random, nodes);
   }
 
-  // One node is always in the list, and each other node is in it with probability 1/2. Removing a
-  // node does not affect the other nodes.
+  // Returns a random non-empty subset of `nodes` as a comma-separated list. One node is picked
+  // first, and each other node is included independently with probability 1/2.
   static std::string pick_list(RandomStream random, const NodeNames& nodes) {
     const std::string& certain = pick_name(random, nodes);
     const std::uint64_t salt = ~random.next();

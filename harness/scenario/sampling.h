@@ -1,12 +1,11 @@
-// sample() turns a scenario and a seed into the scenario of that one run. In the result, every
-// fault is explicit, every range is fixed, and every swarm switch is decided. The only randomness
-// left is what the clients and the simulator sample during the run.
+// sample() turns a scenario and a seed into the concrete scenario of one run. In the result, every
+// fault is explicit, every range is fixed, and every swarm-tested feature is either on or off. Only
+// the clients and the simulator still make random choices during the run.
 //
-// Every value has its own random stream, named after its purpose. So removing a fault, a family, a
-// knob or a client changes no other value. Nodes are picked in a similar way: each node gets a hash
-// and the highest wins, so removing a node affects only its own faults. Sampling the result again
-// leaves it unchanged. That makes it usable as an artifact: edit it, and only what you edited
-// changes.
+// Every value has its own random stream, named after its purpose. So removing a fault, a fault
+// family, a knob or a client changes no other value. A fault's target is the node with the highest
+// hash, so removing a node affects only its own faults. Sampling the result again leaves it
+// unchanged, so it can be saved, edited and rerun without side effects on other values.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +24,8 @@ struct SampledScenario {
   /// = 1".
   std::vector<std::string> mask{};
 
-  /// Returns whether `what` stays enabled under this seed. Always true unless the scenario swarms
-  /// `group`.
+  /// Returns whether the feature `what` stays enabled for this seed. The probability is 1/2 if the
+  /// scenario's `swarm` lists `group`, and 1 otherwise.
   bool stays(SwarmGroup group, const std::string& what);
   /// Narrows `range` to one of its values.
   void fix(const std::string& what, Range<std::int64_t>& range);

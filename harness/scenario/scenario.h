@@ -48,7 +48,7 @@ struct FaultParameters {
   /// The other end of a link, as a name or a set of nodes. An empty string means all other nodes.
   std::string peer;
   std::string when;  // If set, the fault waits until a node reaches the probe with this name.
-  /// The time between the arrival of the awaited probe or role and the fault.
+  /// How long the fault is delayed after its probe is reached or a node takes its target role.
   std::optional<Range<Duration>> delay;
   std::optional<Range<Duration>> lasts;
   std::optional<Range<Duration>> restart_after;
@@ -65,7 +65,8 @@ struct FaultParameters {
   /// The code for an error_response, such as "NOT_COORDINATOR". Empty means the usual code for the
   /// request.
   std::string error;
-  /// The topic in which no_leader hits a partition. Empty means the one that the program used last.
+  /// The topic that a `no_leader` fault affects. If empty, it is the topic that the program used
+  /// last.
   std::string topic;
 
   bool operator==(const FaultParameters&) const = default;
@@ -82,7 +83,8 @@ struct FaultSpec : FaultParameters {
   bool operator==(const FaultSpec&) const = default;
 };
 
-/// Faults of one kind at random times: exponential intervals with the mean `every`.
+/// A series of faults of one kind. Their intervals are exponentially distributed with the mean
+/// `every`.
 struct FaultFamily : FaultParameters {
   std::optional<FaultKind> kind;  // Defaults to the kind that the family is named after.
   Duration every = 5s;
@@ -105,9 +107,9 @@ struct Chaos {
   bool operator==(const Chaos&) const = default;
 };
 
-/// From `at` on, the run has fresh random streams, and so different latencies, client pauses and
-/// losses at a power failure. Until then it is identical to the run without the branch. Faults keep
-/// their times.
+/// A branch reseeds the run's random streams at time `at`. This changes the later latencies, client
+/// pauses and losses at a power failure, but not the times of faults. Before `at`, the run is
+/// unchanged.
 struct Branch {
   Duration at{};
   std::int64_t seed = 1;
@@ -128,7 +130,7 @@ struct Expect {
   std::optional<Ratio> share;
   std::vector<std::string> also;  // The anomalies that may accompany the finding.
 
-  /// Whether the anomaly is `finding`, or may come with it.
+  /// Returns whether `anomaly` is the expected finding or is listed in `also`.
   bool names(std::string_view anomaly) const;
 
   bool operator==(const Expect&) const = default;
@@ -148,8 +150,7 @@ struct Scenario {
   std::string name;         // Defaults to the name of the file.
   Duration duration = 30s;  // The duration of the workload. Healing and final reads come after it.
   std::vector<std::string> bugs;  // The known bugs that are enabled (base/bug.h).
-  /// Servers now and then do something rare that they are free to do at any time (Buggify in
-  /// runtime/env.h).
+  /// If true, servers occasionally take rare but legal code paths (see `Buggify` in runtime/env.h).
   bool buggify = false;
   /// If true, any ready fiber of a process may run next. Otherwise the fiber that has waited
   /// longest runs next.

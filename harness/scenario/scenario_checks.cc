@@ -38,9 +38,11 @@ class ScenarioChecker {
         problems_.add(item_path("bug", i),
                       unknown_word("bug", scenario_.bugs[i], names_in(catalog_.bugs)));
     }
+
     check_faults();
     check_families();
     if (problems_.was_read("duration")) check_times();
+
     if (!scenario_.expect.finding.empty() || !problems_.was_read("expect.finding")) return;
     if (scenario_.expect.share) problems_.add("expect.share", "this share needs a 'finding'");
     if (!scenario_.expect.also.empty()) problems_.add("expect.also", "these need a 'finding'");
@@ -81,6 +83,7 @@ class ScenarioChecker {
       if (scenario_.branches[i].at > scenario_.duration)
         problems_.add(item_path("branch", i) + ".at", std::string(too_late));
     }
+
     const Chaos& chaos = scenario_.chaos;
     if (chaos.families.empty() || !problems_.was_read("chaos.until")) return;
     const Duration until = chaos.until.value_or(scenario_.duration);
@@ -96,6 +99,7 @@ class ScenarioChecker {
     check_parameters(path, fault, kind);
     check_probe(path, fault);
     if (holds_message(kind)) check_hold(path, fault);
+
     if (problems_.nodes_are_unknown) return;
     if (fault.node != actor && fault.node != subject && find_role(topology_, fault.node) == nullptr)
       check_node(path + ".node", fault.node, true);
@@ -154,6 +158,7 @@ class ScenarioChecker {
                       "this node refers to a probe: name the probe with when = ...");
       return;
     }
+
     const Probe* probe = catalog_.find_probe(fault.when);
     if (probe == nullptr)
       return problems_.add(path + ".when",
@@ -177,9 +182,11 @@ class ScenarioChecker {
       }
       return;
     }
+
     for (auto set = topology_.sets.rbegin(); set != topology_.sets.rend(); ++set)
       known.insert(known.begin(), set->word);
     if (std::ranges::find(known, node) != known.end()) return;
+    // The name is invalid. Roles are added only so that the message can suggest them.
     if (may_be_role) {
       for (const NodeRole& role : topology_.roles) known.push_back(role.word);
       if (!catalog_.probes.empty()) known.insert(known.end(), {actor, subject});

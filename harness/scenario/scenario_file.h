@@ -12,7 +12,7 @@
 
 namespace faultline::harness {
 
-/// A scenario, or everything that is wrong with its file, in the order of the file.
+/// The result of reading a scenario file. The problems are in file order.
 struct ReadScenario {
   Scenario scenario;  // The scenario is valid only if there are no problems.
   std::vector<Problem> problems;
@@ -23,14 +23,14 @@ struct ReadScenario {
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
                            std::span<const std::string> settings = {});
 
-/// Returns the system in `systems` that `text` names, or the first system if it names none. Errors:
-/// invalid_argument.
+/// Returns the system that the `system` key in `text` selects, or the first of `systems` if the key
+/// is absent. Errors: invalid_argument.
 Result<const System*> system_of(std::span<const System* const> systems, std::string_view text);
 /// Errors: invalid_argument. The message suggests a name.
 Result<const System*> system_named(std::span<const System* const> systems, std::string_view name);
 
-/// Reports problems that no single value shows: names that do not exist, faults that hit nothing,
-/// and whatever the system rejects.
+/// Checks the scenario as a whole. Reports unknown names, faults without a target, and anything
+/// that the system rejects.
 void check_scenario(const Scenario& scenario, Problems& problems);
 /// Like check_scenario(), but for a scenario without a file.
 std::vector<Problem> problems_of(const Scenario& scenario);

@@ -39,6 +39,7 @@ std::string_view take_letters(std::string_view& text) {
   return letters;
 }
 
+/// Returns the fraction in lowest terms, or nothing if it exceeds 1 or does not fit a Ratio.
 std::optional<Ratio> exact(std::int64_t numerator, std::int64_t denominator) {
   if (denominator <= 0 || numerator > denominator) return std::nullopt;
   const std::int64_t divisor = std::gcd(numerator, denominator);
@@ -47,10 +48,11 @@ std::optional<Ratio> exact(std::int64_t numerator, std::int64_t denominator) {
                static_cast<std::uint32_t>(denominator / divisor)};
 }
 
-// Parses a percentage. A decimal such as "0.25" is read as the fraction 25/100 of a percent.
+// Parses a percentage without its '%' sign, with at most six decimals. "0.25" gives 1/400.
 std::optional<Ratio> parse_percent(std::string_view text) {
   const auto whole = take_number(text);
   if (!whole || *whole > 100) return std::nullopt;
+
   std::int64_t numerator = *whole;
   std::int64_t denominator = 100;
   if (text.starts_with('.')) {
@@ -74,6 +76,7 @@ std::optional<Duration> parse_duration(std::string_view text) {
   const bool negative = text.starts_with('-');
   if (negative) text.remove_prefix(1);
   if (text.empty()) return std::nullopt;
+
   std::int64_t total = 0;
   std::size_t next_unit = 0;
   while (!text.empty()) {
@@ -82,6 +85,7 @@ std::optional<Duration> parse_duration(std::string_view text) {
     const std::string_view name = take_letters(text);
     while (next_unit < units.size() && units[next_unit].name != name) ++next_unit;
     if (next_unit == units.size()) return std::nullopt;
+
     std::int64_t part = 0;
     if (__builtin_mul_overflow(*number, units[next_unit].nanoseconds, &part)) return std::nullopt;
     if (__builtin_add_overflow(total, part, &total)) return std::nullopt;
@@ -119,6 +123,7 @@ std::optional<Ratio> parse_ratio(std::string_view text) {
   if (text == "1") return Ratio{1, 1};
   if (text.ends_with('%')) return parse_percent(text.substr(0, text.size() - 1));
   if (text.empty()) return std::nullopt;
+
   const auto numerator = take_number(text);
   if (!numerator || !text.starts_with('/') || text.size() < 2) return std::nullopt;
   text.remove_prefix(1);

@@ -1,6 +1,6 @@
-// How durations, sizes and shares are written in a scenario: "250ms", "64KiB", "1/200". Units are
-// part of the text, so that nobody has to remember them. Shares are exact fractions, because
-// decisions must not depend on floating point.
+// Parses and formats the durations, sizes and ratios of a scenario, such as "250ms", "64KiB" and
+// "1/200". Units are part of the text, so that nobody has to remember them. Ratios are exact
+// fractions, because decisions must not depend on floating point.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace faultline::harness {
 /// Parses a duration such as "250ms", "-3s" or "1h30m". The units are d, h, m, s, ms, us and ns, in
 /// that order. Returns nothing if the text is invalid or the value overflows.
 std::optional<Duration> parse_duration(std::string_view text);
-/// Returns the shortest text that parse_duration() reads back, such as "1500ms" or "2m".
+/// Formats a duration in the largest unit that represents it exactly, such as "1500ms" or "2m".
 std::string format_duration(Duration duration);
 
 /// Parses a size such as "512", "64KiB", "1MiB" or "2GiB". Returns nothing if the text is invalid

@@ -102,6 +102,7 @@ class Statements {
     // The parser detects an unclosed array only in the next statement.
     if (first > 0 && !is_toml(between(0, first))) first = begin_of(first - 1);
     if (first > 0 && !is_toml(between(0, first))) return std::nullopt;
+
     const bool is_head = this->line(first).starts_with('[');
     std::size_t end = first + 1;
     // A table's values are removed with its header, because they would otherwise belong to the
@@ -109,6 +110,7 @@ class Statements {
     while (end < line_count() &&
            !(is_head ? this->line(end).starts_with('[') && begins(end) : begins(end)))
       ++end;
+
     bool any = false;
     for (std::size_t i = lines_[first]; i < lines_[end]; ++i) {
       if (text_[i] == '\n' || text_[i] == ' ') continue;
@@ -145,8 +147,9 @@ class Statements {
   std::vector<std::size_t> lines_;
 };
 
-// The most common mistake is a value without quotes, such as `every = 10ms`.
-std::string quotes_are_missing(std::string_view line) {
+// Returns a hint if the line has an unquoted value, such as `every = 10ms`, which is the most
+// common mistake. Otherwise returns an empty string.
+std::string missing_quotes_hint(std::string_view line) {
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos) return {};
   const std::string_view value =
@@ -189,7 +192,7 @@ ParsedToml parse_toml(std::string_view text) {
 
     auto& [at, message] = std::get<SyntaxError>(result);
     const std::size_t line = at.line == 0 ? 0 : at.line - 1;
-    if (line < statements.line_count()) message += quotes_are_missing(statements.line(line));
+    if (line < statements.line_count()) message += missing_quotes_hint(statements.line(line));
     const std::optional<std::size_t> first = statements.leave_out(line);
     if (first && *first < line) message += ", in what begins at line " + std::to_string(*first + 1);
     parsed.problems.push_back({at, {}, std::move(message)});

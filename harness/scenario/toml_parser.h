@@ -12,7 +12,7 @@ namespace faultline::harness {
 /// The parts of a file that are valid TOML.
 struct ParsedToml {
   Node root;
-  /// The syntax errors. Each stands for a statement that is missing from `root`.
+  /// The syntax errors. The statements that caused them are omitted from `root`.
   std::vector<Problem> problems;
 };
 

@@ -22,6 +22,8 @@ bool is_within_limits(const Source& source, std::int64_t number, const std::stri
   return false;
 }
 
+/// Flattens nested tables into settings with dotted names. A `one_of` table counts as a single
+/// value.
 void add_settings(const Source& source, const Node& table, const std::string& prefix,
                   std::vector<std::pair<std::string, Source>>& settings) {
   for (const Node::Entry& entry : table.entries) {
@@ -107,6 +109,7 @@ void read_value(const Source& source, std::string& value) {
     for (const std::string& item : items) value += (value.empty() ? "" : ", ") + item;
     return;
   }
+
   if (source.node.kind != Node::Kind::text) return source.expected("a text");
   value = source.node.text;
   if (!source.limits.names_rule) return;

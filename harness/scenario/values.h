@@ -31,8 +31,8 @@ struct Limits {
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
   bool required = false;
   bool names_rule = false;  // If true, the text is the name of a finding (checkers/rules.h).
-  /// The shrinker does not reset the value to its default, because the value is a name, a size, a
-  /// time or a check.
+  /// If true, the shrinker never resets the value to its default. This is used for names, sizes,
+  /// times and checks.
   bool fixed = false;
   /// If true, the text may be written as an array of texts, which are joined with commas.
   bool may_be_list = false;
@@ -67,7 +67,7 @@ std::string_view name_of(Enum value) {
   return "?";
 }
 
-/// The value that is written as `word`; nothing if there is none.
+/// Returns the enumerator whose name is `word`, or nothing if there is none.
 template <class Enum>
 std::optional<Enum> named(std::string_view word) {
   for (const auto& [value, name] : names_of(Enum{})) {
@@ -117,8 +117,8 @@ Node node_of(const ConfigText& value);
 
 class Fields;
 
-/// A struct that is a table of the file (fields.h). These come before the containers, which may
-/// hold such structs of any namespace.
+/// A struct that maps to a TOML table (fields.h). Its overloads are declared before those for
+/// containers, because a container may hold such a struct from any namespace.
 template <class T>
 concept Described = requires(Fields& fields, T& value) { describe(fields, value); };
 

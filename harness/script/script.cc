@@ -18,7 +18,8 @@ std::size_t count_tests(std::string_view text) {
   return count;
 }
 
-// The unnamed values of a pattern list exactly the errors that the response must have.
+// Moves the unnamed values of a pattern into its `errors` field. The response must have exactly
+// these errors.
 Value with_errors(Value pattern) {
   Value errors{Value::Kind::list};
   for (const Value& field : pattern.items) {
@@ -56,6 +57,7 @@ Test Test::sample(std::span<const File> files, std::span<const std::string> name
     for (std::size_t number = 1; number <= count; ++number) all.emplace_back(&file, number);
   }
   const auto [file, wanted] = all.at(random.below(all.size()));
+
   Test test;
   test.file_ = file->name;
   std::size_t number = 0;
@@ -104,6 +106,7 @@ Result<std::optional<Step>> Test::read(const Line& line) {
     variables[line.text.substr(let.size(), equals - let.size())] = line.text.substr(equals + 3);
     return std::optional<Step>();
   }
+
   const std::string text = TRY(expand(line.text)) + " ";
   const std::size_t verb_end = text.find(' ');
   const std::size_t arrow = std::min({text.find(" => "), text.find(" ~> "), text.size() - 1});

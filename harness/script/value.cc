@@ -82,6 +82,7 @@ class ValueParser {
       text += is_control ? static_cast<char>(rest_.front() - '@') : rest_.front();
       rest_.remove_prefix(1);
     }
+
     const std::optional<int> times = take('*') ? integer_value<int>(word()) : 1;
     if (!times) return Error(Errc::malformed, "expected a number after '*'");
     Value repeated = Value::of("");
@@ -159,6 +160,8 @@ bool matches(const Value& pattern, const Value& value, Variables& variables) {
     case Kind::capture: variables[pattern.text] = to_string(value); return true;
     default: break;
   }
+
+  // Any other pattern matches a list if it matches at least one item.
   if (value.kind == Kind::list)
     return std::ranges::any_of(
         value.items, [&](const Value& item) { return matches(pattern, item, variables); });

@@ -22,6 +22,7 @@ std::string fault_text(const Topology& topology, const FaultSpec& fault) {
   // The word "partition" alone would suggest a topic partition.
   const bool is_cut = fault.kind == harness::FaultKind::partition;
   std::string text = is_cut ? "network partition" : spoken(info.name);
+
   const bool of_all =
       fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::swizzle;
   if (info.takes_peer) {
@@ -30,6 +31,7 @@ std::string fault_text(const Topology& topology, const FaultSpec& fault) {
   } else if (!of_all) {
     text += " of " + node_text(topology, fault.node);
   }
+
   text += fault.when.empty() ? " at " : fmt::format(" at the first {} after ", fault.when);
   text += in_seconds(fault.at.low);
   return fault.lasts ? text + " for " + in_seconds(fault.lasts->low) : text;

@@ -11,8 +11,8 @@ namespace {
 
 std::size_t count_faults(const Scenario& scenario) { return scenario.faults.size(); }
 
-// `out` indexes the faults sorted by kind. The faults that cause a failure often have the same
-// kind, so this order finds a removable chunk sooner.
+// Removes the faults that `out` marks. `out` indexes the faults sorted by kind. The faults that
+// cause a failure often have the same kind, so this order finds a removable chunk sooner.
 Scenario without_faults(Scenario scenario, const std::vector<bool>& out) {
   std::vector<std::size_t> order(scenario.faults.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
@@ -49,6 +49,7 @@ class SettingWalk {
   std::vector<Setting> found;
 
  private:
+  // Visits the settings in `value`, and returns whether to keep its entry.
   bool stays(const std::string& owner, const std::string& key, Node& value) {
     if (value.kind == Node::Kind::table) {
       walk(owner.empty() ? key : owner + "." + key, value);
@@ -69,6 +70,7 @@ class SettingWalk {
     return true;
   }
 
+  // Records one setting, and returns whether it is marked for removal.
   bool goes(const std::string& owner, const std::string& key, const Node& value) {
     found.push_back({owner, key, plain_text(value)});
     return out_ != nullptr && (*out_)[found.size() - 1];

@@ -9,11 +9,11 @@
 
 namespace faultline::harness {
 
-/// Returns the divisions in the order in which they are worth trying, with faults first. They apply
-/// to sampled scenarios.
+/// Returns the kinds of parts (divisions) of a sampled scenario, in the order in which the shrinker
+/// tries them. Faults come first.
 std::vector<Division> divisions_of(const System& system);
 
-/// nullptr if there is none of that name.
+/// Returns the division called `name`, or nullptr.
 const Division* find_division(const std::vector<Division>& divisions, std::string_view name);
 
 /// A key of a scenario whose value differs from the default. In a list, each item is a separate
@@ -26,7 +26,8 @@ struct Setting {
   std::string value;  // The value without quotes.
 };
 
-/// All values that are not Limits::fixed, in the order of the division "settings".
+/// Returns all settings except those marked Limits::fixed, in the order that the "settings"
+/// division uses.
 std::vector<Setting> settings_of(const Scenario& scenario);
 
 }  // namespace faultline::harness

@@ -20,7 +20,7 @@ std::string list_of(const std::vector<std::string>& rules) {
   return fmt::format("{}", fmt::join(rules, ", "));
 }
 
-// Errors: not_found.
+// Chooses the rule whose failure the shrinker must preserve; see signature_of(). Errors: not_found.
 Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect& expect,
                                 const std::string& wanted) {
   if (!wanted.empty()) {

@@ -1,4 +1,4 @@
-// The reason of a failure: what two runs must have in common to fail in the same way.
+// Defines when two runs count as failing in the same way.
 //
 // A rule can be broken in several ways. For example, "no-progress" covers both a replica that never
 // gets back in sync and a partition that accepts no writes. The variant of a finding tells them
@@ -47,25 +47,25 @@ RunOutcome outcome_of(const harness::RunResult& result);
 RunOutcome outcome_of_run(const harness::Scenario& scenario, std::uint64_t seed);
 RunOutcome outcome_of_crash(std::string how);
 
-/// One failure of one run.
+/// Identifies the failure to preserve: a broken rule, and the outcome of the original run.
 struct Signature {
   std::string rule;
   RunOutcome first;
 
-  /// Returns whether `other` breaks the rule for the same reason, and without any cause that the
-  /// first run did not show.
+  /// Returns whether `other` breaks the rule for the same reason. The first rule that `other`
+  /// breaks must also be broken in the original run.
   bool matches(const RunOutcome& other) const;
   /// Returns whether `other` has the same impact, whatever the cause. All rules about lost records
-  /// count as one impact, because the readers determine which rule shows a loss.
+  /// count as one impact, because the rule that detects a loss depends on what the consumers read.
   bool same_impact(const RunOutcome& other) const;
 
  private:
   bool same_reason(const RunOutcome& other) const;
 };
 
-/// `wanted` names the rule. If it is empty, the function prefers findings that `expect` does not
-/// name: the first loss, or else the first finding. Without such findings it takes the rule that
-/// `expect` names. Errors: not_found.
+/// Returns the signature for the rule `wanted`. If `wanted` is empty, chooses the first unexpected
+/// data loss, or else the first unexpected finding, or else the rule in `expect`. Errors:
+/// not_found.
 Result<Signature> signature_of(const RunOutcome& outcome, const harness::Expect& expect,
                                const std::string& wanted);
 

@@ -19,13 +19,14 @@ using harness::Scenario;
 // At most this many scenarios are built at a time, because each is a full copy and a long run has
 // thousands of faults.
 constexpr std::size_t max_batch = 32;
-// A scenario gets as many seeds as the previous scenario needed to fail this many times. A scenario
-// with the same failure rate then passes by chance in 5% of cases.
+// The search counts the seeds that the current scenario needs to fail this many times, and gives
+// each candidate that many seeds. A candidate with the same failure rate then passes by chance in
+// 5% of cases.
 constexpr int measured_failures = 3;
 // The search shortens the workload in steps of 1/duration_parts of its length.
 constexpr int duration_parts = 8;
-// Shortening a time gets fewer seeds than removing a part, because there are many times and each
-// has many shorter values.
+// The maximum number of seeds for a candidate with a shorter duration. It is low, because a
+// scenario has many durations and each has many shorter values.
 constexpr std::uint64_t most_tries_for_times = 4;
 // The search spends about this many runs, with other seeds, on removing one more fault before it
 // shrinks anything else.
@@ -87,10 +88,11 @@ class Search {
     best_.tries = 1;
   }
 
-  // The workload now ends with its failure, so the causes are among the last faults. Reproducing a
-  // rare failure takes many seeds, and a run with only the last faults is short enough for that.
+  // Tries to drop all but the last faults. The workload now ends with its failure, so the causes
+  // are probably among them. Such a run is also short enough to try the many seeds that a rare
+  // failure needs.
   void begin_later() {
-    turn_to("the beginning of the workload", options_.max_tries);
+    begin_stage("the beginning of the workload", options_.max_tries);
     tries_ = options_.max_tries;
     const std::size_t count = best_.scenario.faults.size();
     for (std::size_t kept = last_faults; kept * 2 <= count; kept += kept / 2) {
@@ -98,8 +100,8 @@ class Search {
     }
   }
 
-  // Faults that undo each other can only be removed together. An example is two kills that move the
-  // leadership away and back.
+  // Tries to remove several consecutive faults, because faults that undo each other can only be
+  // removed together. An example is two kills that move the leadership away and back.
   bool leave_out_stretch() {
     const std::size_t count = best_.scenario.faults.size();
     if (count < many_faults) return false;
@@ -121,12 +123,12 @@ class Search {
     // Fewer clients make the runs faster.
     if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);
 
-    turn_to("faults, at other times", 1);
+    begin_stage("faults, at other times", 1);
     RandomStream random = RandomSource(first_seed_).stream("shrink: walk");
     Scenario here = best_.scenario;
     std::uint64_t seed = best_.seed;
-    std::uint64_t in_vain = 0;
-    while (in_vain < walk_runs_max() && !options_.stop()) {
+    std::uint64_t runs_without_progress = 0;
+    while (runs_without_progress < walk_runs_max() && !options_.stop()) {
       std::vector<Scenario> near(max_batch);
       std::vector<Candidate> candidates;
       for (Scenario& scenario : near) {
@@ -140,14 +142,14 @@ class Search {
       }
 
       const std::optional<std::size_t> failing = first_failing_(candidates);
-      in_vain += failing ? *failing + 1 : max_batch;
+      runs_without_progress += failing ? *failing + 1 : max_batch;
       if (!failing || !options_.same_cause(candidates[*failing])) continue;
 
       here = *candidates[*failing].scenario;
       seed = candidates[*failing].seed;
       if (here.faults.size() == best_.scenario.faults.size()) continue;
       go_on_with(here, seed);
-      in_vain = 0;
+      runs_without_progress = 0;
     }
   }
 
@@ -176,7 +178,8 @@ class Search {
     } while (steps_ != before && !options_.stop());
   }
 
-  void turn_to(std::string_view what, std::uint64_t most_tries) {
+  // Begins the stage that shrinks `what`, with at most `most_tries` seeds per candidate.
+  void begin_stage(std::string_view what, std::uint64_t most_tries) {
     tries_ = std::min(best_.tries, most_tries);
     what_ = what;
     options_.on_search(best_.scenario, what_);
@@ -184,7 +187,7 @@ class Search {
 
   // Cuts off the workload after the failure, which does not change any earlier event.
   void end_sooner() {
-    turn_to("the end of the workload", most_tries_for_times);
+    begin_stage("the end of the workload", most_tries_for_times);
     while (true) {
       std::vector<Scenario> sooner;
       for (int i = 1; i < duration_parts; ++i) {
@@ -196,8 +199,10 @@ class Search {
     }
   }
 
+  // Removes as many parts of `division` as possible, halving the chunk size whenever no chunk can
+  // be removed.
   void leave_out(const Division& division) {
-    turn_to(division.name, options_.max_tries);
+    begin_stage(division.name, options_.max_tries);
     std::size_t chunk = division.count(best_.scenario);
     // Large chunks have already been tried.
     if (tries_ > 1) chunk = std::min(chunk, std::max<std::size_t>(chunk / 4, 1));
@@ -219,6 +224,7 @@ class Search {
     std::vector<std::size_t> begins;
     for (std::size_t begin = 0; begin < count; begin += chunk) begins.push_back(begin);
     std::ranges::rotate(begins, std::ranges::lower_bound(begins, next));
+
     for (std::size_t done = 0; done < begins.size(); done += max_batch) {
       const std::span<const std::size_t> batch =
           std::span(begins).subspan(done, std::min(max_batch, begins.size() - done));
@@ -232,7 +238,7 @@ class Search {
 
   // A shorter time must not turn a failure that always occurs into a rare failure.
   void shorten_times() {
-    turn_to("times", most_tries_for_times);
+    begin_stage("times", most_tries_for_times);
     const bool always_fails = fails_with_new_seeds(best_.scenario);
     for (std::size_t i = 0; i < times_of(best_.scenario).size(); ++i) {
       while (shorten_time(i, always_fails)) {
@@ -247,6 +253,7 @@ class Search {
       times[index] = time;
       smaller.push_back(with_times(best_.scenario, times));
     }
+
     while (const std::optional<Found> found = find_failing(smaller)) {
       if (!always_fails || fails_with_new_seeds(smaller[found->position])) {
         go_on_with(std::move(smaller[found->position]), found->seed);

@@ -34,7 +34,8 @@ struct SearchOptions {
   /// such as "faults".
   std::function<void(const harness::Scenario& smallest, std::string_view what)> on_search =
       [](const auto&, auto) {};
-  /// Called for a smaller scenario that fails, before the search continues with it.
+  /// Returns whether a smaller scenario fails for the original cause. The search continues with it
+  /// only if so.
   std::function<bool(const Candidate& smaller)> same_cause = [](const Candidate&) { return true; };
 };
 

@@ -42,6 +42,8 @@ class ShrinkRuns {
     return first_failing(std::span(&candidate, 1)).has_value();
   }
 
+  // Runs the candidates in parallel, and returns the lowest index that fails with the wanted
+  // signature.
   std::optional<std::size_t> first_failing(std::span<const Candidate> candidates) {
     std::optional<std::size_t> failing;
     std::vector<bool> ended(candidates.size());
@@ -52,6 +54,7 @@ class ShrinkRuns {
       if (signature_.matches(failures) && (!failing || index < *failing)) failing = index;
     };
     const auto enough = [&] { return options_.stop() || (failing && settled > *failing); };
+
     const std::uint64_t runs_before = progress_.runs;
     run_all(candidates, rule() == failure::not_deterministic, take, enough);
     // Workers may also have run later candidates. Those runs are not counted, because their number
@@ -108,7 +111,7 @@ harness::Scenario tidied(harness::Scenario scenario) {
 
 using Remedy = harness::Scenario (*)(harness::Scenario scenario);
 
-harness::Scenario with_no_mistake(harness::Scenario scenario) {
+harness::Scenario without_known_bugs(harness::Scenario scenario) {
   scenario.bugs.clear();
   return scenario;
 }
@@ -118,12 +121,13 @@ harness::Scenario with_no_fault(harness::Scenario scenario) {
   return scenario;
 }
 
-// A change that makes the original run pass must also make each smaller run pass. For example, a
-// run with too few producers also misses a throughput bound, but that differs from the failure that
-// a fault caused. A safety rule cannot be violated by doing less.
+// Returns the changes that make the original run pass: removing its bugs, or its faults. They must
+// also make each smaller run pass, or that run fails for another reason. For example, a run with
+// too few producers misses a throughput bound even without faults. Safety rules need no check
+// without faults, because doing less cannot violate them.
 std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed,
                                 ShrinkRuns& runs) {
-  std::vector<Remedy> remedies{with_no_mistake};
+  std::vector<Remedy> remedies{without_known_bugs};
   if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate)
     remedies.push_back(with_no_fault);
   std::erase_if(remedies, [&](Remedy remedy) {
@@ -141,8 +145,8 @@ harness::Expect expectation_of(const RunOutcome& failures, const std::string& ru
   return expect;
 }
 
-// The shrunk scenario may be so small that some seeds acknowledge no record. The scenario must
-// still pass once the bug is fixed.
+// Makes the scenario tolerate vacuous runs. The shrunk scenario may be so small that some seeds
+// acknowledge no record, but it must still pass once the bug is fixed.
 void excuse_vacuity(harness::Scenario& scenario) {
   std::erase(scenario.expect.also, checkers::anomaly::vacuous);
   std::erase(scenario.tolerate, checkers::anomaly::vacuous);
@@ -168,6 +172,7 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
     };
     return std::ranges::all_of(remedies, helps) && !options.stop();
   };
+
   Smallest smallest = find_smallest(
       still_fails ? tidy : sampled, seed,
       [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
@@ -182,6 +187,7 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
   // findings differ for each seed. This is a single run, so a signal does not interrupt it.
   const RunOutcome left =
       TRY(runs.failures_of({&smallest.scenario, smallest.seed}, false, [] { return false; }));
+
   Shrunk shrunk;
   shrunk.needs = needs_of(smallest.scenario);
   shrunk.scenario = std::move(smallest.scenario);

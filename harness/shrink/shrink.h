@@ -29,7 +29,7 @@ struct ShrinkOptions {
   /// The rule that must keep failing. Defaults to the worst unexpected rule, or else to the rule
   /// that the scenario expects.
   std::string rule;
-  unsigned jobs = 1;             // processes
+  unsigned jobs = 1;             // The number of worker processes.
   std::uint64_t max_tries = 64;  // The maximum number of seeds to try for each smaller scenario.
   /// The shrinker calls this function several times a second.
   std::function<void(const ShrinkProgress&)> on_progress = [](const ShrinkProgress&) {};

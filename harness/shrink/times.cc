@@ -29,6 +29,7 @@ void change_times(harness::Scenario& scenario, Change change) {
   }
   scenario.duration =
       std::max<Duration>(now + change(scenario.duration - before), shortest_duration);
+
   for (harness::FaultSpec& fault : scenario.faults) {
     for (const auto member : stated_times) {
       std::optional<harness::Range<Duration>>& time = fault.*member;

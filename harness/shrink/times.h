@@ -11,8 +11,8 @@
 
 namespace faultline::harness {
 
-/// Returns the pause before each fault and after the last one, followed by the times that the
-/// faults state, such as how long they last and when a node restarts.
+/// Returns the pause before each fault and after the last one. These are followed by the faults'
+/// own time parameters, such as their duration and restart delay.
 /// Requires: `scenario` was sampled (harness/scenario/sampling.h).
 std::vector<Duration> times_of(const harness::Scenario& scenario);
 

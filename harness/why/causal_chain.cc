@@ -21,19 +21,23 @@ constexpr std::size_t notable_beside_trail = 2;
 constexpr std::size_t most_messages = 2;
 // The chain of a safety violation is filled with routine events until it has this many reactions.
 constexpr std::size_t least_reactions = 4;
-// If an event comes after the pivot, its distance from the pivot is multiplied by this factor.
+// Events after the pivot (see ChainMaker) are less likely causes, so their distance is multiplied
+// by this factor.
 constexpr int later_penalty = 3;
 // A node is assumed to finish handling a request within this time.
 constexpr Duration handling_time = 100ms;
-// Any action of a node within this time after a request's arrival counts as an effect of the
-// request, regardless of the subject.
+// If a node acts this soon after a request arrives, the action counts as an effect of the request,
+// whatever its subject.
 constexpr Duration immediately = 2ms;
 
+/// Selects the links of a causal chain. Events that directly concern the violation form the
+/// *trail*, and are chosen first. Other events are ranked by their distance from the *pivot*, the
+/// time at which the failure was probably decided.
 class ChainMaker {
  public:
   ChainMaker(std::span<const RunEvent> events, const Violation& violation) : violation_(violation) {
     const checkers::Rule* rule = checkers::find_rule(violation.rule);
-    of_safety_ = rule != nullptr && rule->severity == checkers::Severity::safety;
+    is_safety_violation_ = rule != nullptr && rule->severity == checkers::Severity::safety;
     if (violation.offset) followed_ = {*violation.offset};
     for (const RunEvent& event : events) {
       if (event.because_of && violation.offset && event.offsets == std::vector{*violation.offset} &&
@@ -46,17 +50,19 @@ class ChainMaker {
   std::vector<reports::Cause> make(std::optional<reports::Decision> decided) && {
     pivot_ = decided ? Time(decided->until) : first_alarm();
     choose_trail();
-    // The steps of an item alone do not say what the nodes did meanwhile.
-    const std::size_t least = least_reactions + (tells_witness() ? 0 : chosen_.size() / 2);
+    // A trail that only follows one item omits what the nodes did meanwhile, so a longer trail gets
+    // more reactions.
+    const std::size_t least = least_reactions + (has_witness() ? 0 : chosen_.size() / 2);
     choose(Weight::alarming, chosen_.size() + most_alarming, links_.size());
+
     // Once the subject has been affected, its later events are only consequences.
     const bool affected =
-        of_safety_ && !violation_.subjects.empty() && !tells_witness() && !chosen_.empty();
+        is_safety_violation_ && !violation_.subjects.empty() && !has_witness() && !chosen_.empty();
     const std::size_t end = affected && links_[*chosen_.rbegin()].event.at >= pivot_
                                 ? *chosen_.rbegin()
                                 : links_.size();
     choose(Weight::notable, std::max(most_reactions, chosen_.size() + notable_beside_trail), end);
-    choose(Weight::routine, of_safety_ ? least : most_reactions - 1, end);
+    choose(Weight::routine, is_safety_violation_ ? least : most_reactions - 1, end);
     choose_messages();
     choose_faults();
 
@@ -90,7 +96,7 @@ class ChainMaker {
   static bool is_message(const RunEvent& event) {
     return event.role == Role::late_request || event.role == Role::lost_response;
   }
-  bool tells_witness() const { return !violation_.witness.empty(); }
+  bool has_witness() const { return !violation_.witness.empty(); }
   Duration distance(const RunEvent& event) const {
     return event.at <= pivot_ ? pivot_ - event.at : (event.at - pivot_) * later_penalty;
   }
@@ -111,7 +117,8 @@ class ChainMaker {
   }
 
   bool is_of_interest(const RunEvent& event) const {
-    if (event.role == Role::step || (event.role == Role::stall && of_safety_)) return false;
+    if (event.role == Role::step || (event.role == Role::stall && is_safety_violation_))
+      return false;
     if (event.role == Role::fault || is_message(event) || event.subjects.empty()) return true;
     if (violation_.interests.empty()) return violation_.subjects.empty() || shares_subject(event);
     return std::ranges::any_of(violation_.interests, [&](const Interest& interest) {
@@ -154,11 +161,12 @@ class ChainMaker {
   // Without experiments, the pivot is the first alarming event during the witness. If there is
   // none, the pivot is the last alarming event before the witness.
   Time first_alarm() const {
-    const Time from = violation_.root && !of_safety_ ? violation_.root->at : violation_.from;
+    const Time from =
+        violation_.root && !is_safety_violation_ ? violation_.root->at : violation_.from;
     Time alarm = from;
     for (const Link& link : links_) {
       // A lack of progress is noticed only at the deadline, long after its cause.
-      if (!of_safety_ && from == violation_.at && link.event.role == Role::fault)
+      if (!is_safety_violation_ && from == violation_.at && link.event.role == Role::fault)
         alarm = link.event.at;
     }
     for (const Link& link : links_) {
@@ -184,8 +192,9 @@ class ChainMaker {
     }
   }
 
-  // Adds the reactions of one weight that are nearest to the pivot. Between two faults, a node has
-  // one link of each kind.
+  // Adds reactions of `weight`, nearest to the pivot first, until the chain has `up_to` links. Only
+  // links before the index `end` qualify. Between two faults, a node's repeated events of one kind
+  // count once.
   void choose(Weight weight, std::size_t up_to, std::size_t end) {
     std::map<std::tuple<std::size_t, bool, std::string, std::string>,
              std::pair<Duration, std::size_t>>
@@ -200,11 +209,12 @@ class ChainMaker {
       const std::pair entry(distance(event), index);
       auto& best =
           nearest
-              .try_emplace({faults, tells_witness() && event.at > pivot_, event.node, event.kind},
+              .try_emplace({faults, has_witness() && event.at > pivot_, event.node, event.kind},
                            entry)
               .first->second;
       best = std::min(best, entry);
     }
+
     std::set<std::pair<Duration, std::size_t>> ranked;
     for (const auto& [shape, entry] : nearest) ranked.insert(entry);
     take_first(ranked, up_to);
@@ -273,7 +283,7 @@ class ChainMaker {
 
   // Constant after construction.
   const Violation& violation_;
-  bool of_safety_ = false;
+  bool is_safety_violation_ = false;
   // The offset of the violation, and the offsets of the items that superseded its item.
   std::set<std::int64_t> followed_;
   std::vector<Link> links_;  // The events that may be chosen, in chronological order.

@@ -1,7 +1,7 @@
 // The causal chain consists of about a dozen events of a run that lead to one violation.
 //
-// It is a pure function of the typed fields of events, and knows no system. docs/testing/why.md has
-// its rules.
+// The chain depends only on the typed fields of the events, so it works for any system.
+// docs/testing/why.md describes the rules.
 #pragma once
 
 #include <optional>
@@ -13,8 +13,8 @@
 
 namespace faultline::harness {
 
-/// `events` are sorted by time. `decided` is what the branches of the run have shown, if they were
-/// run.
+/// Returns the chain for `violation`. `events` must be sorted by time. `decided` is the interval in
+/// which the failure was decided, if experiments have found it.
 std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events,
                                          const Violation& violation,
                                          std::optional<reports::Decision> decided = {});

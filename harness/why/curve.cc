@@ -30,6 +30,7 @@ class Curve {
       for (std::uint32_t i = point.as_planned.runs; i < count && at <= plan_.faults_until; ++i)
         branches.push_back({at, i + 1, false});
     }
+
     const std::vector<std::optional<bool>> failed = run_(branches);
     for (std::size_t i = 0; i < branches.size(); ++i) {
       if (!failed[i]) continue;
@@ -65,9 +66,11 @@ std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBran
     curve.add(injection);  // A branch starts before a fault at the same instant.
     curve.add(injection + finest_step);
   }
+
   // Start with few branches per instant, so that the whole curve is covered even if time runs out.
   for (std::uint32_t count = 1; count < plan.branches; count *= 4) curve.fill(count);
   curve.fill(plan.branches);
+
   for (int i = 0; i < most_halvings; ++i) {
     const std::optional<reports::Decision> step = decision_in(curve.measured());
     if (!step || step->until - step->from < 2 * finest_step) break;

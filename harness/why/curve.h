@@ -1,8 +1,8 @@
 // Finds when a failure was decided. The curve gives, for each instant, the probability of the
 // failure given the run up to that instant.
 //
-// Instants are spread evenly, and lie right before and after the faults. The steepest step is then
-// halved again and again.
+// The curve is measured at evenly spaced instants, and just before and after each fault. The
+// interval with the steepest rise is then bisected repeatedly.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +28,8 @@ struct CurvePlan {
 
 std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBranches& run);
 
-/// Returns the steepest step in the curve of the fault-free branches, or nothing if no step is a
-/// quarter or more.
+/// Returns the interval in which the failure rate of fault-free branches rises most. Returns
+/// nothing if no rise reaches 25 percentage points.
 std::optional<reports::Decision> decision_in(const std::vector<reports::Outlook>& curve);
 
 }  // namespace faultline::harness

@@ -26,7 +26,7 @@ class Experiments {
   Experiments(const Signature& signature, std::uint64_t seed, const InvestigateOptions& options)
       : signature_(signature), seed_(seed), options_(options) {}
 
-  void turn_to(std::string_view doing, WallClock::time_point deadline) {
+  void begin_stage(std::string_view doing, WallClock::time_point deadline) {
     doing_ = doing;
     deadline_ = deadline;
   }
@@ -56,6 +56,7 @@ class Experiments {
         variant.branches.push_back({.seed = streams});
       candidates.push_back({&variant, seed_});
     }
+
     std::vector<std::optional<bool>> failed(candidates.size());
     run_candidates(candidates, options_.jobs, outcome_of_run, into(failed));
     reports::Odds odds{.runs = count};
@@ -111,8 +112,8 @@ CurvePlan curve_plan(const harness::Scenario& sampled, const std::vector<reports
   return plan;
 }
 
-// A fault that makes the failure at least twice as likely stays in the chain, although a run can
-// fail without it.
+// Removes the events of faults that the failure does not need. Such a fault is still kept if it
+// makes the failure at least twice as likely.
 void forget_needless(std::vector<RunEvent>& events, const reports::Explanation& explanation) {
   const reports::Odds whole = explanation.whole;
   for (const reports::PartExperiment& part : explanation.parts) {
@@ -137,17 +138,19 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
   if (budget <= Duration{}) return explanation;
 
   Experiments experiments(signature, seed, options);
-  experiments.turn_to("running branches", started + budget / 2);
+  experiments.begin_stage("running branches", started + budget / 2);
   explanation.curve = measure_curve(
       curve_plan(sampled, explanation.chain, options.branches),
       [&](const std::vector<Branch>& branches) { return experiments.branch(sampled, branches); });
   // With only a few branches, a step in the curve may be random noise.
   if (experiments.complete()) explanation.decided = decision_in(explanation.curve);
-  experiments.turn_to("leaving out parts", started + budget);
+
+  experiments.begin_stage("leaving out parts", started + budget);
   PartExperiments tried =
       try_parts(sampled, options.branches, std::bind_front(&Experiments::odds, &experiments));
   explanation.whole = tried.whole;
   explanation.parts = std::move(tried.parts);
+
   std::vector<RunEvent> events = record.events;
   if (experiments.complete()) forget_needless(events, explanation);
   explanation.chain = causal_chain(events, violation, explanation.decided);

@@ -11,7 +11,7 @@
 
 namespace faultline::harness {
 
-/// Makes experiments for up to `budget`, and chooses the causal chain by their results.
+/// Runs experiments for up to `budget`, and uses their results to choose the causal chain.
 /// Requires: `record` comes from running `sampled` with `seed`, and `signature` belongs to that
 /// record.
 reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record,

@@ -1,5 +1,5 @@
-// An Explainer provides what causal chains and pages need from a system besides its events and
-// operations.
+// An Explainer supplies system-specific information for causal chains and report pages, beyond the
+// run's events and operations.
 //
 // The default Explainer works for any system. A system overrides a function to watch its servers
 // from the inside, to choose the events that can explain a finding, or to add panels and plots to
@@ -34,7 +34,7 @@ class Explainer {
   virtual reports::Decoder add_event_sources(RunOptions& options, const Scenario& sampled) const;
   /// Describes the finding in words, with its times and its subjects.
   virtual Violation violation_of(const checkers::Finding& finding, const RunResult& result) const;
-  /// Adds the witness, its spans and the interests to a violation whose root is already set.
+  /// Fills in the `witness`, `spans` and `interests` of `violation`. Its `root` is already set.
   /// `events` are all events of the run.
   virtual void focus_chain(Violation& violation, const checkers::Finding& finding,
                            const RunResult& result, std::span<const RunEvent> events) const;

@@ -29,6 +29,7 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
     return options.stop() || (options.shrinking == Shrinking::within_budget &&
                               std::chrono::steady_clock::now() >= deadline);
   };
+
   Result<Shrunk> shrunk = shrink(found.scenario, found.seed, search);
   // The shrunk scenario must end with the same status as the original scenario. So it expects its
   // finding only if the original does.
@@ -62,8 +63,8 @@ struct Recorded {
   Result<Signature> signature;
 };
 
-// Both versions of the scenario make the same run, event for event. They differ in what counts as a
-// failure.
+// Records the failing run. If nothing fails, records it again with data loss forbidden. Both runs
+// have the same events, and differ only in what counts as a failure.
 Result<Recorded> record_failure(const Failure& failure) {
   const auto record_of = [&](const Scenario& scenario) -> Result<Recorded> {
     Scenario sampled = sample(scenario, failure.seed).scenario;
@@ -104,6 +105,7 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
         {reports::Cause::Kind::violation, {}, {}, {}, "two runs of one seed differ", failure.rule}};
     explained = true;
   }
+
   if (explained && options.out.empty()) return failure;
   const Recorded recorded = TRY(record_failure(failure));
   if (recorded.record.outcome.crash.empty()) failure.recorded_hash = recorded.record.outcome.hash;

@@ -76,7 +76,7 @@ struct InvestigateOptions {
   /// This function is called several times a second. `doing` is a text such as "leaving out parts".
   std::function<void(std::string_view doing, std::uint64_t runs)> on_progress =
       [](std::string_view, std::uint64_t) {};
-  /// Whether to end now, with what is known.
+  /// Returns whether to stop now and report the results so far.
   std::function<bool()> stop = [] { return false; };
 };
 

@@ -33,12 +33,13 @@ class PartRemover {
     Out spare;
     for (std::size_t part = 0; part < parts_.size(); ++part) {
       const reports::Odds without = parts_[part].without = odds_without({part});
-      if (is_cured(without)) parts_[part].need = Need::necessary;
+      if (failure_is_gone(without)) parts_[part].need = Need::necessary;
       if (without.failed == 0) continue;
       parts_[part].need = Need::needless;
       spare.insert(part);
     }
-    find_stand_ins(spare);
+
+    find_alternatives(spare);
     std::erase_if(parts_,
                   [](const reports::PartExperiment& part) { return part.without.runs == 0; });
     return {whole_, std::move(parts_)};
@@ -53,27 +54,29 @@ class PartRemover {
     return parts_.back();
   }
 
-  bool is_cured(reports::Odds without) const {
+  // Returns whether none of these runs failed, and there are enough of them to rule out chance.
+  bool failure_is_gone(reports::Odds without) const {
     return without.failed == 0 && chance_of_none(whole_, without.runs) <= significance;
   }
 
-  // Returns false if time has run out.
+  // Runs one more batch and adds its results to `odds`. Returns false if time has run out.
   bool add_batch(reports::Odds& odds, const Scenario& scenario, std::uint32_t first) const {
     const std::optional<reports::Odds> more = measure_(scenario, first + odds.runs, batch_);
     if (more) odds = {odds.failed + more->failed, odds.runs + more->runs};
     return more.has_value();
   }
 
-  // Runs the whole scenario until the same number of runs without a failure would be statistically
-  // significant. The original run does not count, because it was selected for its failure.
+  // Measures the failure rate of the unchanged scenario. Stops once it has failed so often that an
+  // equal number of passing runs would be significant. The original run does not count, because it
+  // was selected for its failure.
   void measure_whole() {
-    while (whole_.runs < most_batches * batch_ && !is_cured({0, whole_.runs}) &&
+    while (whole_.runs < most_batches * batch_ && !failure_is_gone({0, whole_.runs}) &&
            add_batch(whole_, scenario_, 1)) {
     }
   }
 
-  // Stops after the first batch that has a failure. The result has no runs if the scenario is
-  // invalid without these parts, or if time has run out.
+  // Measures the failure rate without the parts in `out`, stopping after the first batch with a
+  // failure. The result has no runs if that scenario is invalid or time has run out.
   reports::Odds odds_without(const Out& out) const {
     const auto marks = [&](std::size_t first, std::size_t end) {
       std::vector<bool> marked;
@@ -93,35 +96,38 @@ class PartRemover {
 
     reports::Odds odds;
     if (!problems_of(smaller).empty()) return odds;
-    const std::uint32_t wanted = is_cured({0, whole_.runs}) ? whole_.runs : batch_;
+    const std::uint32_t wanted = failure_is_gone({0, whole_.runs}) ? whole_.runs : batch_;
     while (odds.failed == 0 && odds.runs < wanted && add_batch(odds, smaller, 0)) {
     }
     return odds;
   }
 
-  void find_stand_ins(const Out& spare) {
+  // Finds parts that can substitute for each other. Each part in `spare` is unnecessary alone, so
+  // they are removed cumulatively until the failure disappears.
+  void find_alternatives(const Out& spare) {
     Out out;
     for (const std::size_t part : spare) {
       out.insert(part);
       if (out.size() == 1) continue;
       const reports::Odds odds = odds_without(out);
       if (odds.failed > 0) continue;
-      if (is_cured(odds)) mark_stand_ins(part, out);
+      if (failure_is_gone(odds)) mark_alternatives(part, out);
       out.erase(part);
     }
   }
 
-  // Restores each part of `out` that does not bring the failure back. The failure needs at least
-  // one of the remaining parts.
-  void mark_stand_ins(std::size_t last, const Out& out) {
+  // Reduces `out` to a minimal group whose removal prevents the failure, and marks its members as
+  // alternatives. The failure needs at least one of them.
+  void mark_alternatives(std::size_t last, const Out& out) {
     Out group = out;
     for (const std::size_t part : out) {
       if (part == last) continue;
       group.erase(part);
       const reports::Odds odds = odds_without(group);
-      if (odds.failed == 0 && !is_cured(odds)) return;
+      if (odds.failed == 0 && !failure_is_gone(odds)) return;
       if (odds.failed > 0) group.insert(part);
     }
+
     for (const std::size_t part : group) {
       if (std::exchange(parts_[part].need, Need::either) == Need::either) continue;
       for (const std::size_t other : group) {

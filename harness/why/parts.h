@@ -1,8 +1,9 @@
-// Which parts of a scenario its failure needs: each fault, setting and client is left out in turn.
+// Finds which parts of a scenario are necessary for its failure, by removing each fault, setting
+// and client in turn.
 //
-// If the whole scenario rarely fails, passing runs without a part prove little. So the whole
-// scenario is measured first, with more runs for a rarer failure. A part is called necessary only
-// if Fisher's exact test rules out chance.
+// If the scenario rarely fails anyway, a few passing runs after a removal prove little. So the
+// unchanged scenario is measured first, with more runs for a rarer failure. A part counts as
+// necessary only if Fisher's exact test rules out chance.
 //
 // Removing single parts misses causes that can replace each other: either of two power losses may
 // be enough. So the parts that could be removed singly are then removed together. If the failure

@@ -85,17 +85,19 @@ RunRecord run_with_listeners(const Scenario& sampled, std::uint64_t seed,
   options.on_built = [&](sim::World& built, const auto&) {
     world = &built;
     const auto on_abandoned = [&](const reports::Message& message, bool is_request) {
-      // A request can outlive its sender, or be overtaken, without any delay.
+      // A request can be abandoned without being late, if its sender died or it was overtaken. Such
+      // requests are skipped.
       const bool on_time =
           is_request &&
           message.arrived <= message.sent + late_factor * sampled.network.latency.high;
       if (!on_time) listener(abandoned_event(message, is_request));
     };
-    // The world keeps the state of a capture alive.
+    // The capture keeps working after this scope, because the world keeps its state alive.
     const reports::Capture capture(
         built,
         {.decoder = decoder, .keeps = [](Time) { return false; }, .on_abandoned = on_abandoned});
   };
+
   options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
     EventLog(*world, listener)
         .add(fault_event(fault, node, Time(set_up_time + sampled.duration) - world->now()));
@@ -140,7 +142,7 @@ Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed) {
   while (const std::optional<SharedQueue::Message> message = queue.pop()) {
     RunEvent event;
     decode(message->text, event);
-    // A response is known to be lost only some time after it was sent.
+    // Insert by time, because a lost response is reported some time after it was sent.
     const auto iterator = std::ranges::upper_bound(record.events, event.at, {}, &RunEvent::at);
     record.events.insert(iterator, std::move(event));
     record.set_up_time = Duration(message->tag);

@@ -24,7 +24,7 @@ struct RunRecord {
   std::uint64_t trace_events = 0;  // The number of trace events that the simulator produced.
   std::string last_words;          // The stderr output of the process, if the process died.
 
-  /// nullptr if the rule is not broken.
+  /// Returns the first violation of `rule`, or nullptr if there is none.
   const Violation* violation_of(std::string_view rule) const;
 };
 

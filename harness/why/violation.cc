@@ -6,7 +6,7 @@
 namespace faultline::harness {
 namespace {
 
-// A finding may quote the whole state of a node.
+// Shortens a finding's text, which may quote the whole state of a node.
 std::string abridged(const std::string& text) {
   constexpr std::size_t longest = 200;
   return text.size() <= longest ? text : text.substr(0, text.rfind(' ', longest)) + " ...";
@@ -25,6 +25,7 @@ Violation plain_violation(const checkers::Finding& finding, const checkers::Name
       times.push_back(instant->at);
   }
   if (times.empty()) times.push_back(end);
+
   std::vector<Subject> subjects = finding.also_about;
   if (!finding.subject.empty()) subjects.insert(subjects.begin(), finding.subject);
   const auto [from, at] = std::ranges::minmax(times);

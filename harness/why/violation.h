@@ -1,5 +1,5 @@
-// A Violation is a finding together with the data that is needed to select the events of its causal
-// chain.
+// A `Violation` is a finding plus the data for building its causal chain: the events that explain
+// it.
 #pragma once
 
 #include <cstdint>
@@ -55,8 +55,9 @@ struct Violation {
 Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names,
                           std::vector<Time> witness_times, Time end);
 
-/// Sets the root of `violation`. A violation without subjects also gets the root's subjects.
-/// `earlier` holds the violations of the rules that come before its rule.
+/// Sets `violation.root` to the first violation in `earlier` that could have caused it. If
+/// `violation` has no subjects, it inherits those of the root. `earlier` holds the violations of
+/// the rules that rank before its rule.
 void find_root(Violation& violation, std::span<const Violation> earlier);
 
 }  // namespace faultline::harness

@@ -1,11 +1,11 @@
-// Known bugs: mistakes that other systems have shipped, and that a simulated run can put back into
-// this one. If a harness cannot find bugs that are known to have happened, it proves nothing by
-// finding none. The model is FoundationDB's SimBugInjector.
+// Known bugs are mistakes that other systems have shipped. A simulated run can enable ("arm") them
+// in this code to test the harness: a clean run means little unless the harness can find known
+// bugs. The design follows FoundationDB's SimBugInjector.
 //
-// A known bug is one statement of its own beside the correct rule, `if (bug(bugs::kafka_5600))
-// ...`. It is never part of the correct condition, and no function takes a parameter for it. Pure
-// cores have no Env, so the armed bugs belong to the thread. Only the harness and tests arm bugs.
-// The real runtime refuses to start while one is armed.
+// Each bug is a separate statement next to the correct code: `if (bug(bugs::kafka_5600)) ...`. It
+// is never mixed into the correct condition or passed as a parameter. The armed bugs are
+// thread-local, because pure state machines have no `Env`. Only the harness and tests arm bugs, and
+// the real runtime refuses to start while any is armed.
 //
 // Each system lists its bugs in a catalog of its own, such as broker/catalog/bugs.h.
 #pragma once
@@ -47,8 +47,7 @@ class ArmedBugs {
 
 inline bool any_bug_armed() { return ArmedBugs::current_ != nullptr; }
 
-/// Whether the code is to make this mistake. While no bug is armed, this costs one load and one
-/// branch.
+/// Returns whether the bug is armed. While no bug is armed, this costs one load and one branch.
 inline bool bug(const Bug& known) {
   return any_bug_armed() && ArmedBugs::current_->contains(known);
 }

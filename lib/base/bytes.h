@@ -1,5 +1,5 @@
-// Views of raw bytes. Everything that crosses the wire or the disk is one of these two spans;
-// ownership is in base/slice.h.
+// Non-owning views of raw bytes, used for all network and disk data. The owning types are in
+// base/slice.h.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// ClusterKey is the secret that shows that a node belongs to its cluster. quorum/auth proves to
-// other nodes that this node has the key.
+// ClusterKey is the shared secret of a cluster's nodes. The code in quorum/auth uses it to
+// authenticate them to each other.
 #pragma once
 
 #include <array>

@@ -1,4 +1,5 @@
-// Big-endian integers at any address, as everything on Kafka's wire and in its batches is written.
+// Unaligned loads and stores of big-endian integers, as used in Kafka's protocol and record
+// batches.
 #pragma once
 
 #include <bit>

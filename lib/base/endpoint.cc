@@ -13,6 +13,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos)
     return Error(Errc::malformed, "expected HOST:PORT, got '" + std::string(text) + "'");
+
   std::string_view host = text.substr(0, colon);
   const std::string_view port_text = text.substr(colon + 1);
   std::uint16_t port = 0;
@@ -22,6 +23,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
     return Error(Errc::malformed, "expected a port from 0 to 65535 after the last ':' in '" +
                                       std::string(text) + "'");
   }
+
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
   } else if (host.find(':') != std::string_view::npos) {

@@ -1,4 +1,4 @@
-// A Pause lets the caller of a long pure computation do other work in between.
+// A `Pause` is a callback through which a long computation periodically lets other work run.
 #pragma once
 
 namespace faultline {

@@ -1,11 +1,11 @@
-// Coverage probes. A branch that is rare, or that begins a phase sensitive to faults, calls
-// reachable(probes::...). The models are FoundationDB's CODE_PROBE and the reachability assertions
-// of Antithesis.
+// Coverage probes. Code calls reachable(probes::...) in rare branches and at the start of
+// fault-sensitive phases. The design follows FoundationDB's CODE_PROBE and the reachability
+// assertions of Antithesis.
 //
-// A hunt steers towards probes and lists those that it never reached. A fault can wait for a probe
-// (`when` in docs/testing/scenarios.md). Pure cores have no Env, so the listener belongs to the
-// thread, as the context of ENSURE does. Nothing flows back to the code that has the probe. Outside
-// a simulated run there is no listener.
+// A hunt (an automated search for failures) steers towards probes and lists those that it never
+// reached. A fault can wait for a probe (`when` in docs/testing/scenarios.md). The listener is
+// thread-local, because pure state machines have no `Env`. A probe returns nothing to its caller.
+// Outside a simulated run there is no listener.
 //
 // Each system lists its probes in a catalog of its own, such as broker/catalog/probes.h.
 #pragma once
@@ -32,8 +32,8 @@ void reachable(const Probe& probe, std::int32_t subject = -1);
 /// Returns: nullptr if no probe in `catalog` has that name.
 const Probe* find_probe(std::span<const Probe* const> catalog, std::string_view name);
 
-/// Receives the probes of its thread while it is the newest listener. `hear` is called inside
-/// decisions, so it must not suspend.
+/// The most recently created listener on a thread receives that thread's probes. `hear` is called
+/// in the middle of the probed code, so it must not suspend.
 class ProbeListener {
  public:
   using Hear = std::function<void(const Probe& probe, std::int32_t subject)>;

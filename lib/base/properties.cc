@@ -65,6 +65,7 @@ Result<> parse_numbered_properties(std::string_view file_name, std::string_view 
                                    const NumberedPropertyVisitor& visit) {
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+
   for (std::size_t lines_read = 0; !text.empty();) {
     const std::size_t line_number = ++lines_read;
     std::string joined(take_line(text));
@@ -73,6 +74,7 @@ Result<> parse_numbered_properties(std::string_view file_name, std::string_view 
       joined.pop_back();
       joined += take_line(text);
     }
+
     const Result<> visited = visit_line(joined, line_number, visit);
     if (visited) continue;
     return Error(

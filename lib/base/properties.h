@@ -1,7 +1,7 @@
 // Parses the subset of Java's properties format that Kafka's configuration uses. Each line is
-// "key=value", "key: value" or "key value". A comment runs from '#' or '!' to the end of the line,
-// and the file may start with a byte order mark. A backslash at the end of a line continues the
-// line. A backslash in a value escapes the next character.
+// "key=value", "key: value" or "key value". A line that begins with '#' or '!' is a comment, and
+// the file may start with a byte order mark. A backslash at the end of a line continues the line. A
+// backslash in a value escapes the next character.
 #pragma once
 
 #include <cstddef>

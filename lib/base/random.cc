@@ -22,6 +22,7 @@ constexpr std::uint64_t minus_ln_table_entry(unsigned index) {
     y <<= 1;
     ++shifts;
   }
+
   std::uint64_t log2_fraction = 0;  // This is log2(y / 2^62), in units of 1/2^24.
   for (int bit = 0; bit < 24; ++bit) {
     __extension__ using Wide = unsigned __int128;
@@ -32,6 +33,7 @@ constexpr std::uint64_t minus_ln_table_entry(unsigned index) {
       log2_fraction |= 1;
     }
   }
+
   const std::uint64_t minus_log2 = (shifts << 24) - log2_fraction;  // The unit is 1/2^24.
   constexpr std::uint64_t ln2 = 11629080;                           // The unit is 1/2^24.
   return ((minus_log2 * ln2) >> 24) * exponential_unit >> 24;
@@ -83,6 +85,7 @@ Duration RandomStream::exponential(Duration mean) {
     }
     units += ln256;
   }
+
   __extension__ using Wide = unsigned __int128;
   return Duration(static_cast<std::int64_t>(
       static_cast<Wide>(units) * static_cast<std::uint64_t>(mean.count()) / exponential_unit));

@@ -6,9 +6,8 @@
 // values, which makes replay and shrinking possible. Derive a stream once and keep it: deriving
 // hashes the name, while a value costs only a nanosecond.
 //
-// The streams of a simulated world also read its salt, which is 0 until the world branches
-// (sim::World::reseed). So one assignment gives new values to every stream, wherever the stream is
-// kept.
+// All streams of a simulated world also mix in a shared salt, which is 0 until sim::World::reseed()
+// changes it. That single assignment reseeds every stream, wherever it is stored.
 //
 // This code uses no floating point and no std distributions, because their results differ between
 // compilers and machines. Sample only one value per statement, because the evaluation order of
@@ -90,7 +89,7 @@ class RandomStream {
     return items[below(items.size())];
   }
 
-  /// Fisher-Yates.
+  /// Shuffles `items` uniformly with the Fisher-Yates algorithm.
   template <class T>
   void shuffle(std::span<T> items) {
     for (std::size_t i = items.size(); i > 1; --i) {

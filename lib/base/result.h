@@ -44,8 +44,8 @@ enum class Errc : std::uint8_t {
 /// Returns the lower-case name of `code`, as in the enum.
 std::string_view to_string(Errc code) noexcept;
 
-/// Every function that can fail handles errors in a dozen places. The functions of Error are cold,
-/// so that the compiler moves those places away from the code that runs when nothing fails.
+/// The constructors, assignments and destructor are marked cold, so that the compiler moves error
+/// handling out of the hot path.
 struct Error {
   Errc code = Errc::none;
   bool injected = false;  // Whether the simulator injected the error.
@@ -83,8 +83,8 @@ struct NoValue {};
 
 }  // namespace result_detail
 
-/// A T, or the E that says why there is none. It converts implicitly from either. Result<> holds no
-/// value when it succeeds.
+/// Holds either a value of type `T` or an error of type `E`, and converts implicitly from both.
+/// `Result<>` holds no value on success.
 ///
 /// Hundreds of types are wrapped in a Result, so this class is written to be cheap to compile
 /// (docs/internals/decisions/0025-build-time.md).

@@ -1,5 +1,5 @@
-// Slice: shared ownership of a run of bytes; Buffer: sole ownership of bytes that are still being
-// filled.
+// A `Slice` shares ownership of a range of bytes. A `Buffer` is the sole owner of bytes that are
+// still being written.
 //
 // A produce request is received into one Buffer, frozen, cut into Slices, and those same bytes go
 // to the disk and to consumers; nothing is copied on the way. A disk write keeps its Slices alive
@@ -71,7 +71,7 @@ class Slice {
   }  // NOLINT(google-explicit-constructor): a Slice is bytes
   std::uint8_t operator[](std::size_t index) const { return data_[index]; }
 
-  /// How much memory this keeps alive: the whole buffer of which the bytes are a part.
+  /// Returns the size of the whole underlying buffer, which this slice keeps in memory.
   std::size_t held_bytes() const { return block_ == nullptr ? 0 : block_->capacity; }
 
   /// Returns the part [offset, offset + count), sharing the bytes. Requires: the range lies within
@@ -124,7 +124,8 @@ class Buffer {
   std::size_t size() const { return size_; }
   MutableBytes bytes() { return {data(), size_}; }
 
-  /// Gives the first `count` bytes away as an immutable Slice. Requires: count <= size().
+  /// Consumes the buffer and returns its first `count` bytes as an immutable `Slice`. Requires:
+  /// count <= size().
   Slice freeze(std::size_t count) && {
     ENSURE(count <= size_);
     size_ = 0;

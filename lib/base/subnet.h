@@ -14,8 +14,7 @@ struct Subnet {
   std::size_t address_bits = 0;  // An IPv4 address has 32 bits, and an IPv6 address has 128.
   std::size_t prefix_bits = 0;
 
-  /// Whether the address of `host` is in this range. An IPv4 range has no IPv6 address, and the
-  /// other way round.
+  /// Returns whether the address of `host` is in this range. IPv4 and IPv6 never match each other.
   bool contains(const Subnet& host) const;
 };
 

@@ -12,9 +12,9 @@ namespace faultline {
 /// proportional to the product of the lengths.
 std::size_t edit_distance(std::string_view a, std::string_view b);
 
-/// The candidate with the smallest edit distance to `word`, or "" if none is near: when more than a
-/// third of the word's letters, and more than two, would have to change. Also "" for very long
-/// words.
+/// Returns the candidate with the smallest edit distance to `word`. The distance may be at most 2
+/// or a third of the word's length, whichever is greater. Returns "" if no candidate is that close,
+/// or if `word` is very long.
 std::string_view closest_word(std::string_view word, std::span<const std::string_view> candidates);
 
 }  // namespace faultline

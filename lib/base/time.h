@@ -1,6 +1,6 @@
-// Two kinds of time that never mix: Time is monotonic and orders what one node does, WallTime is
-// what goes into records. Neither type can read a clock; only Clock (runtime/env.h) can, so that no
-// code above the seam has an ambient "now".
+// Defines two incompatible time types. `Time` is monotonic and orders the events of one node.
+// `WallTime` is used for record timestamps. Neither has a now(), so all code must get the time from
+// a `Clock` (runtime/env.h), which can be simulated.
 #pragma once
 
 #include <chrono>

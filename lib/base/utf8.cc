@@ -11,6 +11,8 @@ std::size_t utf8_character_bytes(std::string_view text) {
   if (first >= 0xf0) length = 4;
   if (first < 0xc2 || first > 0xf4 || text.size() < length) return 0;
 
+  // Some lead bytes restrict the second byte, to exclude overlong forms, surrogates and code points
+  // above U+10FFFF.
   unsigned lowest = 0x80;
   if (first == 0xe0) lowest = 0xa0;
   if (first == 0xf0) lowest = 0x90;

@@ -1,5 +1,5 @@
-// Names from peers are bytes. Formats that require UTF-8, such as JSON and the text of Prometheus,
-// check them first.
+// Validates UTF-8. Names from peers are arbitrary bytes, so they must be checked before they are
+// written as JSON or Prometheus text.
 #pragma once
 
 #include <cstddef>
@@ -7,8 +7,8 @@
 
 namespace faultline {
 
-/// The length in bytes of the character with which `text` begins; 0 if it is empty, or does not
-/// begin with well-formed UTF-8 (RFC 3629: no overlong forms, no surrogates, nothing above
+/// Returns the length in bytes of the first character of `text`. Returns 0 if `text` is empty or
+/// that character is malformed (RFC 3629: no overlong forms, no surrogates, nothing above
 /// U+10FFFF).
 std::size_t utf8_character_bytes(std::string_view text);
 

@@ -40,6 +40,7 @@ std::string to_string(const Uuid& id) {
 Result<Uuid> parse_uuid(std::string_view text) {
   if (text.size() != text_length)
     return Error(Errc::malformed, "expected 22 letters for an id, got '" + std::string(text) + "'");
+
   Uuid id;
   std::uint32_t bits = 0;
   unsigned held = 0;
@@ -54,6 +55,7 @@ Result<Uuid> parse_uuid(std::string_view text) {
     held -= 8;
     id.bytes[filled++] = static_cast<std::uint8_t>(bits >> held);
   }
+
   if ((bits & ((1u << held) - 1)) != 0)
     return Error(Errc::malformed, "bits beyond the last byte of an id");
   return id;

@@ -33,9 +33,11 @@ Integer bits_of(const void* value) {
 
 /// Returns a lower bound on the encoded size of one value, which is used to check array counts.
 std::size_t bytes_min(const WireType& type, Format format) {
+  // The kinds up to `uuid` have a fixed size.
   if (type.kind <= WireKind::uuid) return type.size;
   // A length or a null marker takes at least one byte.
   if (type.kind != WireKind::structure) return 1;
+
   std::size_t sum = format.flexible ? 1 : 0;
   for (const Field& field : type.fields) {
     if (!field.exists(format.version) || field.is_tagged()) continue;
@@ -105,6 +107,8 @@ bool read_contents(Reader& reader, const WireType& type, void* value, std::size_
   return true;
 }
 
+/// Reads a length-prefixed value that is not optional. Only records may be null, and null then
+/// means empty.
 bool read_sized(Reader& reader, const WireType& type, void* value, Format format) {
   std::size_t length = 0;
   const Length kind = read_length(reader, type.kind, format, length);
@@ -166,10 +170,12 @@ bool read_bits(Reader& reader, void* value) {
   }
 }
 
+/// Reads one tagged field into the struct `value`, or skips the field if its tag is unknown.
 bool read_tagged_field(Reader& reader, const WireType& type, void* value, Format format) {
   std::uint32_t tag = 0;
   std::uint32_t size = 0;
   if (!reader.uvarint(tag) || !reader.uvarint(size)) return false;
+
   for (const Field& field : type.fields) {
     if (!field.is_tagged() || static_cast<std::uint32_t>(field.tag) != tag ||
         !field.exists(format.version))
@@ -194,6 +200,7 @@ bool read_struct(Reader& reader, const WireType& type, void* value, Format forma
       return false;
     }
   }
+
   if (!format.flexible) return true;
   std::uint32_t count = 0;
   if (!reader.uvarint(count)) return false;
@@ -216,7 +223,7 @@ void write_length(Encoder& encoder, WireKind kind, std::size_t length, Format fo
 /// Returns the prefix of `text` that fits in a string field, without splitting a character. In
 /// non-flexible messages, the length has 16 bits. Only a response that quotes a client's compact
 /// string can exceed this limit, and truncated text is better than no text.
-std::string_view what_fits(std::string_view text, Format format) {
+std::string_view fitting_prefix(std::string_view text, Format format) {
   if (format.flexible || text.size() <= INT16_MAX) return text;
   std::size_t end = INT16_MAX;
   const auto continues_character = [&] {
@@ -243,7 +250,7 @@ void write_sized(Encoder& encoder, const WireType& type, const void* value, Form
   } else {
     const Bytes bytes = type.kind == WireKind::blob
                             ? Bytes(as<Blob>(value))
-                            : as_bytes(what_fits(as<std::string>(value), format));
+                            : as_bytes(fitting_prefix(as<std::string>(value), format));
     write_length(encoder, type.kind, bytes.size(), format);
     encoder.bytes(bytes);
   }
@@ -286,10 +293,12 @@ void write_tagged_fields(Encoder& encoder, const WireType& type, const void* val
     return field.is_tagged() && field.exists(format.version) &&
            !equal_values(*field.type, part(value, field.offset), part(defaults, field.offset));
   };
+
   std::uint32_t count = 0;
   for (const Field& field : type.fields) count += is_written(field) ? 1u : 0u;
   encoder.uvarint(count);
   if (count == 0) return;
+
   for (const Field& field : type.fields) {
     if (!is_written(field)) continue;
     encoder.uvarint(static_cast<std::uint32_t>(field.tag));

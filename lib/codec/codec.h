@@ -1,6 +1,6 @@
-// Messages to bytes and back. M is a struct with a table of fields (schema.h). The templates here
-// only pass the address of a value and its WireType to the interpreter in codec.cc, so a message
-// adds a table to the program and almost no code.
+// Converts messages to bytes and back. A message type M is a struct with a table of fields
+// (schema.h). The templates here only pass a value's address and its `WireType` to the interpreter
+// in codec.cc. So each message adds a table to the program, but almost no code.
 #pragma once
 
 #include <string>
@@ -21,9 +21,9 @@ struct Format {
   bool flexible;
 };
 
-/// Requires: `version` is one of M's. A message that names its own `latest_version` begins at
-/// version 0 and is always flexible. For other messages, their protocol has a function `Format
-/// message_format(std::type_identity<M>, Version)` beside them.
+/// Returns the format of M in `version`. If M declares `latest_version`, it starts at version 0 and
+/// is always flexible. Otherwise its protocol must define `Format
+/// message_format(std::type_identity<M>, Version)` in M's namespace. Requires: M has this version.
 template <class M>
 Format format_of(Version version) {
   if constexpr (requires { M::latest_version; }) {

@@ -18,8 +18,8 @@ namespace faultline::codec {
 
 class Encoder {
  public:
-  /// Shorter pieces are copied: below about this size one more entry in a gathered write costs more
-  /// than the copy.
+  /// Shorter pieces are copied, because copying them costs less than an extra entry in a gathered
+  /// write.
   static constexpr std::size_t splice_bytes_min = 512;
 
   explicit Encoder(std::size_t capacity_hint = 256) : buffer_(capacity_hint) {}
@@ -51,7 +51,7 @@ class Encoder {
     if (++elements_ % elements_per_slice == 0) pause_();
   }
 
-  /// Bytes so far, spliced ones included.
+  /// Returns the number of bytes written so far, including spliced bytes.
   std::size_t size() const { return used_ + spliced_; }
 
   /// Returns the current position in the buffer, for patch() and insert_length().
@@ -60,8 +60,8 @@ class Encoder {
   /// Writes `value` over the four bytes at `mark`.
   void patch(std::size_t mark, std::int32_t value) { store_be(buffer_.data() + mark, value); }
 
-  /// Moves what was written since `mark` to make room for its length before it. Requires: no splice
-  /// since.
+  /// Prefixes the bytes written since `mark` with their length. Requires: nothing was spliced since
+  /// `mark`.
   void insert_length(std::size_t mark);
 
   /// Returns the encoded bytes in order.
@@ -95,8 +95,8 @@ class Encoder {
 /// The size of each frame's length prefix. The length does not include the prefix.
 inline constexpr std::size_t frame_length_bytes = 4;
 
-/// Writes the frame's length into its first `frame_length_bytes` bytes. Returns: the frame.
-/// Requires: the encoder began with that many bytes of room.
+/// Writes the frame's length into its first `frame_length_bytes` bytes, and returns the frame.
+/// Requires: the caller reserved those bytes first.
 std::vector<Slice> finish_frame(Encoder encoder);
 
 }  // namespace faultline::codec

@@ -6,11 +6,11 @@
 // invalid field ("topic_data.partition_data.records"), which is collected only while a failure
 // unwinds.
 //
-// Memory is bounded too. An array's count must fit the bytes that are left, and one message may
-// hold at most `max_array_elements` in all its arrays: a decoded element can be fifty times as
-// large as its bytes, and without that limit a 100 MiB frame of empty strings would become
-// gigabytes. Code that reads what this program has written can lift that limit. Tagged fields count
-// as elements. The bytes of all strings, which are copied, can be limited too.
+// Memory is bounded too. An array's count must fit the remaining bytes. All arrays and tagged
+// fields of a message may have at most `max_array_elements` elements in total. A decoded element
+// can be fifty times as large as its encoding, so without this limit a 100 MiB frame of empty
+// strings would take gigabytes. Callers can lift the limit for data that this program wrote. They
+// can also limit the total size of strings, which are copied.
 //
 // A reader is strict, unless it is told that the bytes come from a Kafka client. Kafka clients are
 // tested only against Kafka's decoder, and some depend on its leniency.
@@ -60,7 +60,8 @@ class Reader {
     return true;
   }
 
-  /// LEB128 of at most 32 bits: 5 bytes, the last at most 0x0f unless the reader is lenient.
+  /// Reads an unsigned LEB128 number of at most 32 bits (5 bytes). A strict reader rejects a fifth
+  /// byte above 0x0f.
   bool uvarint(std::uint32_t& value) {
     if (at_ != end_ && *at_ < 0x80) [[likely]] {
       value = *at_++;
@@ -105,7 +106,8 @@ class Reader {
     return bytes_.part(static_cast<std::size_t>(at_ - bytes_.data()), remaining());
   }
 
-  /// Charges `count` elements of at least `element_bytes_min` bytes each to this message.
+  /// Checks that `count` elements of at least `element_bytes_min` bytes fit the remaining input,
+  /// and counts them against the message's limit.
   bool begin_array(std::size_t count, std::size_t element_bytes_min);
 
   /// A scope limits the input to the next `count` bytes until end_scope() is called. A lenient
@@ -119,7 +121,7 @@ class Reader {
 
   /// Records a failure and returns false. Only the first failure is kept.
   bool fail(Errc code, std::string_view what = {});
-  /// Adds to the path of the failure: it happened inside `field`.
+  /// Prepends `field` to the path in the failure's error message.
   void failed_inside(std::string_view field);
   bool failed() const { return code_ != Errc::none; }
 

@@ -31,10 +31,10 @@ class Records {
   bool empty() const { return size_ == 0; }
   const std::vector<Slice>& parts() const { return parts_; }
 
-  /// All the bytes in one piece: the part itself if there is only one, else a copy.
+  /// Returns all bytes in one slice. They are copied only if there are several parts.
   Slice joined() const { return parts_.size() == 1 ? parts_.front() : concatenate(parts_); }
 
-  /// Equal bytes, however they are cut into parts.
+  /// Compares the bytes, regardless of how they are split into parts.
   friend bool operator==(const Records& a, const Records& b);
 
  private:

@@ -7,13 +7,14 @@
 //     since(13)));
 //   }
 //
-// The compiler turns this table into constant data, a WireType (tables.h). One decoder, one encoder
-// and one printer interpret that data for all messages (codec.cc), and so does the generator of the
-// property tests. The table is a template so that a header that is only included costs nothing.
+// The compiler turns this table into constant data, a `WireType` (tables.h). One decoder, one
+// encoder and one printer interpret that data for all messages (codec.cc), and so does the
+// generator of the property tests. The table is a template, so it is compiled only where it is
+// used.
 //
-// A field that does not exist in some version keeps its default member initializer when decoded and
-// is left out when encoded; a tagged field is left out while it equals that default. The C++ type
-// says the rest: std::optional is nullable.
+// If a version lacks a field, the encoder omits the field and the decoder leaves it at its default
+// value. A tagged field is also omitted if it equals its default. The member's C++ type determines
+// the rest of the encoding. For example, a std::optional is nullable.
 #pragma once
 
 #include <array>
@@ -124,7 +125,7 @@ struct Tagged {
 constexpr Since since(Version version) { return {version}; }
 /// Last version that has the field.
 constexpr Until until(Version version) { return {version}; }
-/// First version that can say null; before it, null is written as an empty value.
+/// The first version in which the field may be null. Earlier versions write an empty value instead.
 constexpr Nullable nullable(Version version) { return {version}; }
 /// Declares a tagged field with this tag, starting at `version`.
 constexpr Tagged tagged(int tag, Version version) { return {tag, version}; }

@@ -24,8 +24,8 @@ const std::uint8_t* read_long_varint(const std::uint8_t* at, const std::uint8_t*
 /// Reads a varint from [at, end). Returns: the end of the varint, or nullptr if it is truncated or
 /// longer than 64 bits.
 ///
-/// A broker reads seven of these per record that it accepts, almost all of them of one or two
-/// bytes.
+/// The fast paths matter: a broker reads seven varints per produced record, and almost all of them
+/// take one or two bytes.
 inline const std::uint8_t* read_varint(const std::uint8_t* at, const std::uint8_t* end,
                                        std::int64_t& value) {
   if (end - at >= 2) [[likely]] {

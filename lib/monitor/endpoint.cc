@@ -13,6 +13,8 @@ constexpr TracePoint endpoint_listening{"monitor.listening", TraceLevel::notice}
 // connections are accepted.
 constexpr Duration grace_time = 100ms;
 constexpr Duration pause_after_accept_error = 100ms;
+
+/// After building a metrics page, the endpoint sleeps this many times as long as the page took.
 constexpr int rest_per_work = 4;
 
 /// Errors: those of parse_http_request() except truncated; closed; those of Stream::read_some.
@@ -81,6 +83,7 @@ Result<> HttpEndpoint::accept_all() {
       TRY(sleep_until(after(env_.clock.now(), pause_after_accept_error)));
       continue;
     }
+
     TRY(make_space());
     const auto client =
         clients_.insert(clients_.end(), {.stream = *std::move(stream), .since = env_.clock.now()});
@@ -93,6 +96,8 @@ Result<> HttpEndpoint::accept_all() {
   }
 }
 
+/// Waits for a free connection slot. Evicts the oldest client that has not sent a request, or else
+/// the oldest client.
 Result<> HttpEndpoint::make_space() {
   while (clients_.size() >= connections_max) {
     const auto silent = std::ranges::find(clients_, false, &Client::has_asked);
@@ -168,6 +173,8 @@ HttpEndpoint::Response HttpEndpoint::wait_for_page(Client& client, Time deadline
                   server_ == nullptr ? without_server_ : "the metrics were not collected in time");
 }
 
+/// Evicts the oldest readers, except `newest`, until the responses being sent fit
+/// `sending_bytes_max`.
 void HttpEndpoint::limit_sending(const Client& newest) {
   std::size_t total = 0;
   for (const Client& client : clients_) total += client.sending_bytes;
@@ -204,8 +211,8 @@ Result<> HttpEndpoint::make_pages(const MonitoredServer& server) {
     }
     changed_.notify_all();
 
-    // The busy time includes what other fibers have done meanwhile. The limit keeps a loaded server
-    // from missing a scrape.
+    // The sleep is capped, because the busy time includes the work of other fibers. Otherwise a
+    // loaded server could miss a scrape.
     const Duration rest =
         std::min(rest_per_work * (env_.tasks.busy_time() - busy_before), timeout / 4);
     TRY(sleep_until(after(env_.clock.now(), rest)));

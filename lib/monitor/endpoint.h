@@ -33,13 +33,13 @@ struct CertificateExpiry {
   WallTime not_after;
 };
 
-/// What a node of a quorum has seen of other histories.
+/// The conflicts that a quorum node has seen between its own history and those of other nodes.
 struct Histories {
   std::size_t other_nodes = 0;
   bool is_left_out = false;
 };
 
-/// The server behind an endpoint.
+/// The callbacks through which an endpoint queries its server.
 struct MonitoredServer {
   /// Returns an empty string if the server is ready. Must not suspend.
   std::function<std::string()> why_not_ready;

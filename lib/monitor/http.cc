@@ -19,8 +19,10 @@ Result<HttpRequest> parse_http_request(std::string_view received) {
   if (error == http::error::need_more)
     return Error(head.size() == http_head_bytes_max ? Errc::too_large : Errc::truncated);
   if (error) return Error(Errc::malformed, "expected a request of HTTP: " + error.message());
+
   std::string_view target = parser.get().target();
-  // A server has to accept the form that clients send to a proxy (RFC 9112, section 3.2.2).
+  // A server must also accept an absolute URL, as clients send it to a proxy (RFC 9112, section
+  // 3.2.2).
   if (constexpr std::string_view scheme = "http://"; target.starts_with(scheme))
     target.remove_prefix(std::min(target.find('/', scheme.size()), target.size()));
   if (!target.starts_with('/')) return Error(Errc::malformed, "expected a path that begins with /");

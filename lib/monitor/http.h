@@ -33,8 +33,8 @@ enum class HttpStatus : std::uint16_t {
   unavailable = 503,
 };
 
-/// The status line and the headers of a response whose body is text. They tell the client that the
-/// connection ends after it.
+/// Returns the status line and the headers for a plain-text response, including "Connection:
+/// close".
 std::string http_response_head(HttpStatus status, std::size_t body_bytes);
 
 }  // namespace faultline::monitor

@@ -1,8 +1,8 @@
 // MetricsPage: the response to a scrape, in the text format of Prometheus, version 0.0.4.
 //
-// The format wants all samples of a metric together, but a server finds them partition by
-// partition. So each metric collects its own lines, and the page joins them at the end. The text is
-// kept in pieces, so that no step copies a large page.
+// The format requires all samples of a metric to be adjacent, but a server produces them partition
+// by partition. So each metric collects its own lines, and the page joins them at the end. The text
+// is kept in pieces, so that no step copies a large page.
 #pragma once
 
 #include <concepts>
@@ -42,7 +42,7 @@ class Metric {
   void add(std::integral auto value, const Labels& labels = {}) {
     add_line(std::to_string(+value), labels);
   }
-  /// Requires: also that `value` is finite.
+  /// Like add() above. Requires: `value` is finite.
   void add(double value, const Labels& labels = {});
 
  private:

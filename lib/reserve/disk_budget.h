@@ -2,11 +2,11 @@
 // it. The node's DiskReserve (disk_reserve.h) keeps the numbers up to date, so that a write only
 // compares them. Without a DiskReserve, every write is allowed.
 //
-//   spare bytes    reserve + headroom      below it, clients' records are refused: the disk counts
-//                                          as full
-//                  reserve + headroom / 2  below it, followers store no more of them
-//                  reserve / 2             below it, clients' topics get no new logs, and their
-//                                          followers no markers
+// Writes stop in stages as the spare bytes decrease:
+// - Below reserve + headroom, the disk counts as full, and clients' records are refused.
+// - Below reserve + headroom / 2, followers stop storing clients' records.
+// - Below reserve / 2, no new logs are created for clients' topics, and followers stop storing
+//   their transaction markers.
 //
 // Followers stop later than leaders, so that on disks of the same size they can store what the
 // leaders have accepted.
@@ -39,7 +39,8 @@ struct DiskBudget {
 
   std::int64_t full_below() const { return reserve_bytes + headroom_bytes; }
 
-  /// `unwritten_bytes` were accepted before, and are not on the disk yet.
+  /// Returns whether there is enough space for `use`. `unwritten_bytes` is the amount of accepted
+  /// data that is not on the disk yet.
   bool suffices_for(DiskUse use, std::int64_t unwritten_bytes) const {
     const std::int64_t left = spare_bytes - unwritten_bytes;
     if (use == DiskUse::produced) return !full && left >= full_below();

@@ -126,15 +126,18 @@ Result<> DiskReserve::measure() {
   const Result<DiskSpace> space = env_.disk.space(deadline());
   if (!space) return unless_cancelled(space.error());
   set_free(countable(space->free_bytes));
+
   // The space needed for the quorum's files is unknown until the node has started.
   const bool too_large = stop_ == nullptr && held_bytes_ > budget_->reserve_bytes;
   TRY(unless_cancelled(too_large ? drop_surplus() : refill()));
+
   // The node's own log file may be on this disk, and needs space for the line that reports the full
   // disk.
   if (!budget_->full && free_bytes_ == 0) {
     Need line{.claim = DiskClaim::notes, .bytes = 0, .releases_before = releases_};
     TRY(release(line));
   }
+
   check();
   // Other nodes may write to the same volume. With this interval, even eight nodes together cannot
   // exceed the remaining space.
@@ -143,6 +146,8 @@ Result<> DiskReserve::measure() {
   return {};
 }
 
+/// Updates the `full` flag and logs any change. Clearing the flag needs a quarter of the headroom
+/// as extra space, so that the flag does not flap.
 void DiskReserve::check() {
   const std::int64_t resumes_at = budget_->full_below() + budget_->headroom_bytes / 4;
   const bool full = budget_->spare_bytes < (budget_->full ? resumes_at : budget_->full_below());
@@ -153,6 +158,7 @@ void DiskReserve::check() {
                                            {"effect", "writes of clients are accepted again"}});
     return;
   }
+
   full_.set();
   // From now on, the measured space explains the failed writes, and will show when writes can
   // succeed again.
@@ -168,8 +174,8 @@ void DiskReserve::check() {
 
 // --- the file ---
 
-// Leaves some space free, because another node on this volume may have just released that space for
-// its own use.
+// Grows the reserve file towards its target size. Leaves some space free, because another node on
+// this volume may have just released that space for its own use.
 Result<> DiskReserve::refill() {
   const std::int64_t more =
       std::min(budget_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
@@ -210,7 +216,8 @@ Result<> DiskReserve::shorten(std::int64_t bytes) {
   return {};
 }
 
-/// Returns whether another attempt may succeed.
+/// Shrinks the reserve file to make room for `need`, unless another operation has released space
+/// since the last attempt. Returns whether a retry may succeed.
 Result<bool> DiskReserve::release(Need& need) {
   const Mutex::Guard guard = TRY(resizing_.lock());
   if (releases_ != need.releases_before) return true;
@@ -240,11 +247,13 @@ Result<bool> DiskReserve::release(Need& need) {
 
 // --- operations that find no space ---
 
-/// Returns whether the caller should try again.
+/// Handles a no_space error by releasing reserved space, or else by waiting if the operation may
+/// wait. Returns whether the caller should retry.
 Result<bool> DiskReserve::release_space(Need& need) {
   if (budget_ == nullptr) return false;
   note_no_space();
   if (TRY(release(need))) return true;
+
   const bool waits = stop_ == nullptr ? need.claim == DiskClaim::quorum : !stop_->is_set();
   if (!waits) return false;
   if (!std::exchange(need.has_waited, true)) {

@@ -1,13 +1,14 @@
 // DiskReserve keeps space on a node's disk for the work that must continue when the disk is full
 // (docs/internals/decisions/0024-full-disks.md).
 //
-// It does so in two ways. It measures the volume, and tells the logs when to refuse clients'
-// records (disk_budget.h): that leaves headroom on a disk that records fill. And it holds a file,
-// which it shortens when an operation finds no space: that leaves space on a disk that another
-// program fills. The file grows again when there is space.
+// It uses two mechanisms:
+// - It measures the volume, and tells the logs when to refuse clients' records (disk_budget.h).
+//   This keeps records from filling the disk.
+// - It keeps a reserve file, and shrinks the file when an operation runs out of space. This helps
+//   when another program fills the disk. The file grows again when there is space.
 //
-// The volume is measured once a second, and sooner when a part of what was left has been written. A
-// write only subtracts.
+// The volume is measured once a second, or sooner if writes have used a fraction of the remaining
+// space. Between measurements, each write only subtracts its size from the estimate.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +21,7 @@
 
 namespace faultline {
 
-// Both are warnings, so that a log which shows the beginning also shows the end.
+// Both events are warnings, so that any log level that shows the full disk also shows the recovery.
 inline constexpr TracePoint trace_disk_full{"disk.full", TraceLevel::warning};
 inline constexpr TracePoint trace_disk_has_space{"disk.has_room", TraceLevel::warning};
 
@@ -44,12 +45,14 @@ class DiskReserve {
   DiskReserve(Env& env, std::int64_t setting, Duration disk_timeout)
       : env_(env), setting_(setting), timeout_(disk_timeout) {}
 
-  /// Takes the reserve's file, and fills it if there is space. From now on `budget` is kept up to
-  /// date. Until node_started() every operation waits for space, unless `stop` is set. Suspends.
+  /// Opens the reserve file, and grows it if there is space. From now on `budget` is kept up to
+  /// date. Until node_started() is called, every operation waits for space unless `stop` is set.
+  /// Suspends.
   /// Requires: the data directory is locked. Errors: cancelled.
   Result<> open(DiskBudget& budget, const Event& stop);
   void node_started() { stop_ = nullptr; }
-  /// Whether there is a reserve: not if it is set to 0, nor on a volume without a limit.
+  /// Returns whether there is a reserve. There is none if the setting is 0 or the volume has no
+  /// size limit.
   bool is_kept() const { return kept_; }
   /// Measures the volume and refills the file, until it is cancelled. Requires: is_kept().
   Result<> run();

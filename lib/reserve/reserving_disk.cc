@@ -46,6 +46,8 @@ class ReservingFile final : public File {
       if (!synced && synced.error() == Errc::no_space) reserve_.note_no_space();
       return synced;
     }
+
+    // A failed sync may have dropped the data, so each retry repeats the unsynced writes first.
     const std::vector<Write> covered = std::exchange(unsynced_, {});
     bool failed_before = false;
     return reserve_.with_space(claim_, 0, deadline, [&](Time until) -> Result<> {

@@ -1,4 +1,4 @@
-// Companions are fibers that need each other. When one of them ends, the owner ends all the others.
+// `Companions` is a group of interdependent fibers. When one ends, the owner should end the rest.
 #pragma once
 
 #include <string_view>
@@ -14,7 +14,7 @@ class Companions {
  public:
   explicit Companions(Tasks& tasks) : fibers_(tasks) {}
 
-  /// Starts `body()`, which returns a Result<>. `name` must outlive the fiber: a literal.
+  /// Starts `body()`, which returns a Result<>. `name` must outlive the fiber, so pass a literal.
   template <class Body>
   void start(std::string_view name, Body&& body) {
     fibers_.spawn(name, [this, body = std::forward<Body>(body)] {
@@ -26,7 +26,7 @@ class Companions {
 
   /// Suspends until one of the fibers has ended. Errors: cancelled.
   Result<> wait() { return over_.wait(); }
-  /// The first error with which a fiber has ended, if there is one so far.
+  /// Returns the first error that a fiber has returned so far, if any.
   const Result<>& outcome() const { return outcome_; }
   /// Cancels the fibers that still run and waits for them.
   /// Returns: outcome() as it was before this call, because this cancellation is not an error.

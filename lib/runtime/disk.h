@@ -1,8 +1,8 @@
 // A node's view of its disk, with exactly the guarantees that real file systems give after a power
 // loss.
 //
-// - Data from write_at() may be lost, torn or kept until a sync() succeeds that was *issued after
-//   the write completed*.
+// - Data from write_at() may be lost, torn or kept until a later sync() succeeds. That sync must
+//   *begin after the write has completed*.
 // - Creating, renaming or removing a name may be undone until sync_dir() on its directory succeeds.
 // - A rename replaces the target atomically, so the name always refers to either the old or the new
 //   file. The new file's data is durable only if that file was synced.
@@ -51,12 +51,11 @@ class File {
  public:
   virtual ~File() = default;
 
-  /// Reads up to `count` bytes from `offset`; fewer only at the end of the file, where it may be
-  /// none.
+  /// Reads `count` bytes at `offset`. The result is shorter, or empty, only at the end of the file.
   /// Errors: io_error, timed_out, cancelled.
   virtual Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) = 0;
 
-  /// Writes all pieces, in order, from `offset`; a gap before it reads as zeros.
+  /// Writes all pieces in order, starting at `offset`. A gap before `offset` reads as zeros.
   /// Errors: no_space, io_error, read_only (any part may have been written); timed_out (may be
   /// written later); cancelled.
   virtual Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) = 0;
@@ -77,9 +76,10 @@ class File {
   /// Returns the current size, which may not be durable yet. Errors: io_error, cancelled.
   virtual Result<std::uint64_t> size() = 0;
 
-  /// Checks that the next start would find this file where it was opened: writes and syncs succeed
-  /// also after another process has removed or moved it, or a directory above it. A disk that no
-  /// other process can reach has nothing to check. Does not suspend.
+  /// Checks that the file is still at its original path, so that the next start will find it.
+  /// Writes and syncs keep succeeding even if another process removes or moves the file or a parent
+  /// directory. The default implementation is for disks that no other process can access. Does not
+  /// suspend.
   /// Errors: io_error.
   virtual Result<> check_in_place() { return {}; }
 };
@@ -123,7 +123,8 @@ class Disk {
   /// Returns the size and free space of the volume that holds the data directory.
   /// Errors: io_error, timed_out, cancelled.
   virtual Result<DiskSpace> space(Time deadline) = 0;
-  /// Takes the data directory for this process alone. Errors: locked, io_error, cancelled.
+  /// Locks the data directory for exclusive use by this process. Errors: locked, io_error,
+  /// cancelled.
   virtual Result<std::unique_ptr<DirectoryLock>> lock() = 0;
 };
 
@@ -131,15 +132,16 @@ class Disk {
 /// Errors: as create_directory, except already_exists.
 Result<> create_directories(Disk& disk, std::string_view path, Time deadline);
 
-/// Removes a directory and all in it. Errors: as remove.
+/// Removes a directory and its contents. Errors: as remove.
 Result<> remove_tree(Disk& disk, std::string_view path, Time deadline);
 
 /// Reads the whole file. Errors: as open and read_at; too_large if the file has more than `limit`
 /// bytes.
 Result<Slice> read_whole(Disk& disk, std::string_view path, std::size_t limit, Time deadline);
 
-/// Replaces the file at `path` with `content` so that after a power cut it holds the old or the new
-/// content, whole: write path + ".tmp", sync, rename, sync the directory. Durable when it returns.
+/// Atomically and durably replaces the file at `path`. After a power loss, the file has either its
+/// complete old content or `content`. The function writes and syncs `path` + ".tmp", renames it,
+/// and syncs the directory.
 /// Errors: as write_at, sync, rename, sync_dir.
 Result<> replace_file(Disk& disk, std::string_view path, const Slice& content, Time deadline);
 

@@ -1,7 +1,7 @@
-// The seam. Every interaction of a node with the outside world goes through an Env. Each node has
-// one Env, which is passed to constructors. There are two implementations, the simulator (sim/) and
-// the real world (runtime/asio/), and code cannot ask which one it runs on. A class that only
-// stores data takes Disk&, and a class that only waits takes Clock&. Take the whole Env only to
+// `Env` is the seam between a node and the outside world: every interaction goes through it. Each
+// node has one `Env`, which is passed to constructors. The simulator (sim/) and the real runtime
+// (runtime/asio/) both implement it, and code cannot tell them apart. A class that only stores data
+// should take Disk&, and a class that only waits should take Clock&. Take the whole `Env` only to
 // pass it on.
 #pragma once
 

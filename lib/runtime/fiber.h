@@ -59,7 +59,8 @@ class Fiber {
   friend Wake park_uncancellable();
 
   enum class State : std::uint8_t { ready, running, parked, finished };
-  /// Whether the stack was used since the last two calls of Tasks::trim_idle_stacks().
+  /// Tracks idleness for Tasks::trim_idle_stacks(). One call marks a used stack as resting, and a
+  /// later call trims it unless the fiber has run since.
   enum class Stack : std::uint8_t { used, resting, trimmed };
   enum class Drop : std::uint8_t {
     none,
@@ -97,7 +98,7 @@ class Fiber {
   /// The time at which the armed timer fires, which may be earlier than deadline_.
   Time timer_at_ = no_deadline;
   std::uint32_t timer_index_ = not_armed;
-  Duration served_{};  // Orders the fibers that have yielded. It grows while the fiber runs.
+  Duration served_{};  // The run time charged to this fiber, which orders yielded fibers.
   Duration run_time_{};
   /// The links in the list of all fibers of tasks_, which is in spawn order.
   Fiber* older_ = nullptr;
@@ -111,9 +112,9 @@ class Fiber {
   void* sanitizer_ = nullptr;  // AddressSanitizer's fake stack, or ThreadSanitizer's fiber handle.
 };
 
-/// Parks the running fiber until wake(), the deadline or cancellation; at once if it is cancelled
-/// already. There are no spurious returns, but after a timeout or cancellation the caller must
-/// remove itself from the queue in which it waited.
+/// Parks the running fiber until wake(), the deadline or cancellation. Returns at once if the fiber
+/// is already cancelled. There are no spurious returns. After a timeout or cancellation, the caller
+/// must remove itself from any wait queue.
 Wake park(Time deadline = no_deadline);
 
 /// Like park(), but ignores cancellation. Used to join children, which must not outlive their

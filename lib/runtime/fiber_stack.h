@@ -1,10 +1,10 @@
 // A pool of fiber stacks with guard pages.
 //
-// One mapping holds many stacks, each with an inaccessible page below it. So ten thousand fibers
-// stay far below the kernel's limit on mappings, and a fork copies few of them. The guard is
-// MADV_GUARD_INSTALL where the kernel has it (6.13), which needs no mapping of its own, and
-// mprotect elsewhere. A stack keeps the pages it has touched until it is trimmed; the pool keeps
-// some warm and trims the rest.
+// One mapping holds many stacks, each with an inaccessible guard page below it. Ten thousand fibers
+// thus stay far below the kernel's limit on mappings, and a fork has few mappings to copy. Guards
+// use MADV_GUARD_INSTALL (Linux 6.13), which needs no extra mapping. Older kernels fall back to
+// mprotect. A stack keeps the pages that it has touched until it is trimmed. The pool trims all
+// free stacks except the most recently used.
 #pragma once
 
 #include <cstddef>
@@ -37,8 +37,8 @@ class FiberStackPool {
   /// Requires: no fiber runs on the stack any more.
   void give_back(FiberStack stack);
 
-  /// Address space per stack. Only touched pages cost memory; sanitizers put much larger frames on
-  /// it.
+  /// The address space reserved for each stack. It allows for the much larger frames of sanitizer
+  /// builds, and only touched pages cost memory.
   static constexpr std::size_t default_bytes = 256 * 1024;
 
  private:

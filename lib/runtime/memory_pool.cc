@@ -63,6 +63,7 @@ Result<> MemoryCharge::grow(std::size_t bytes, std::size_t to_come) {
       account.pool_->wake_next();
     }
   };
+
   for (bool granted = try_grow(bytes, to_come); !granted;) {
     ENSURE(account_->waiter_ == nullptr);
     account_->waiter_ = Fiber::current();

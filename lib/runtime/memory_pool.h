@@ -1,14 +1,12 @@
 // MemoryPool: a budget of bytes that many peers share, each through a MemoryAccount. Peers that use
 // much memory wait, and peers that use little do not.
 //
-//   - The first bytes of an account are its own: they are always granted, and do not count against
-//     the pool.
-//   - An account that takes more has to leave a multiple of what it holds free for the others (the
-//     dynamic thresholds of Choudhury and Hahne, 1998). Of those that wait, the one with the least
-//     need goes first.
-//   - A charge that grows in steps names what is still to come, and gets a step only while all of
-//     that would fit (the banker's rule). So charges never wait for each other in a circle.
-//   - A charge that is too large for these rules is granted when the pool has no other.
+// - The first `own_bytes` of an account are always granted, and do not count against the pool.
+// - Beyond that, an account must leave a multiple of its own usage free for other accounts (the
+//   dynamic thresholds of Choudhury and Hahne, 1998). The waiter with the smallest need goes first.
+// - A charge that grows in steps declares its remaining need. A step is granted only if the whole
+//   remainder would fit (the banker's rule), so charges cannot deadlock.
+// - A charge that is too large for these rules is granted once it is the pool's only charge.
 #pragma once
 
 #include <cstdint>

@@ -35,6 +35,7 @@ Result<> PendingWrite::write_all(Stream& stream, Time deadline) {
       if (!piece.empty()) window[count++] = piece;
     }
     if (count == 0) return {};
+
     std::size_t written =
         TRY(stream.write_some(std::span<const Bytes>(window.data(), count), deadline));
     written_ += written;

@@ -1,8 +1,8 @@
 // The network as a node sees it: TCP, with all of its failures.
 //
-// One fiber may read and another write the same stream at the same time; two readers or two writers
-// may not. Destroying a Stream or Listener releases it at once, without waiting: unread data or a
-// pending write makes it a reset, as in TCP.
+// A stream supports one reading fiber and one writing fiber at a time. Destroying a Stream or
+// Listener releases it without waiting. As in TCP, the connection is reset if it has unread data or
+// a pending write.
 #pragma once
 
 #include <cstddef>
@@ -33,9 +33,8 @@ class Stream {
   /// Writes at least one byte of the pieces, in order. Suspends while the peer's window is full.
   /// Requires: the pieces hold at least one byte; they stay unchanged until it returns.
   /// Returns:  bytes written.
-  /// Errors:   connection_reset, timed_out (nothing was written; the stream stays usable), closed
-  ///           (after shutdown_write),
-  /// cancelled.
+  /// Errors: connection_reset, timed_out (nothing was written; the stream stays usable), closed
+  /// (after shutdown_write), cancelled.
   virtual Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) = 0;
 
   /// Sends end-of-stream after what was written. Reading goes on. Errors: connection_reset, closed,
@@ -46,7 +45,7 @@ class Stream {
   /// calls return `closed`.
   virtual void reset() = 0;
 
-  /// Whether the peer's end-of-stream or reset has arrived, also if bytes before it are still
+  /// Returns whether the peer's end-of-stream or reset has arrived, even if earlier bytes are still
   /// unread. Does not suspend.
   virtual bool peer_has_ended() = 0;
 
@@ -85,7 +84,7 @@ class Network {
   /// cancelled.
   virtual Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) = 0;
 
-  // Only supervised programs use UDP, so only the simulator has these two.
+  // Only supervised programs use UDP, so only the simulator implements the next two functions.
 
   /// The datagram may be lost, or overtaken by a later one. Does not suspend. Errors: unsupported,
   /// unreachable, cancelled.

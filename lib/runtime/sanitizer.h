@@ -30,8 +30,8 @@
 #include <sanitizer/tsan_interface.h>
 #endif
 
-// `fiber` and `loop` are the word that each side keeps for its sanitizer: AddressSanitizer's fake
-// stack or ThreadSanitizer's fiber.
+// `fiber` and `loop` hold the sanitizer state of the fiber and of the event loop:
+// AddressSanitizer's fake stack, or ThreadSanitizer's fiber handle.
 namespace faultline::sanitizer {
 
 #if defined(FAULTLINE_ASAN)
@@ -91,8 +91,8 @@ inline void forget_stack(const void*, std::size_t) {}
 
 #endif
 
-/// Trims below the stack pointer of a parked fiber. `sp` comes from the saved context, which lies
-/// at the very end of its stack use.
+/// Releases the unused pages of a parked fiber's stack. `sp` points to the saved context, which is
+/// at the lowest address in use.
 inline void trim(const FiberStack& stack, const std::byte* sp) {
   /// The System V ABI lets a leaf function use this many bytes below its stack pointer.
   constexpr std::size_t red_zone_bytes = 128;

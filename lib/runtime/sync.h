@@ -34,10 +34,10 @@ class WaitQueue {
   WaitQueue(const WaitQueue&) = delete;
   WaitQueue& operator=(const WaitQueue&) = delete;
 
-  /// Suspends until woken. A fiber that was woken is no longer in the queue; one that timed out or
-  /// was cancelled has left it.
+  /// Suspends until the fiber is woken, times out or is cancelled. In all cases, it has left the
+  /// queue on return.
   Wake wait(Time deadline = no_deadline);
-  /// Wakes the longest waiter. Returns: whether there was one.
+  /// Wakes the fiber that has waited longest. Returns false if the queue is empty.
   bool wake_one();
   void wake_all();
   bool empty() const { return first_ == nullptr; }
@@ -89,8 +89,8 @@ class Condition {
   WaitQueue queue_;
 };
 
-/// Permits, which waiting fibers get in order of arrival, so that a large request is not starved by
-/// later small ones.
+/// A counting semaphore. Waiting fibers get permits in order of arrival, so that later small
+/// requests cannot starve a large request.
 class Semaphore {
  public:
   explicit Semaphore(std::uint64_t permits) : available_(permits) {}

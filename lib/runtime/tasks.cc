@@ -51,16 +51,20 @@ void wake(Fiber& fiber) { fiber.tasks().make_ready(fiber, Wake::ready); }
 
 Tasks::~Tasks() { ENSURE(fiber_count_ == 0); }
 
+/// Takes a stack, and constructs the Fiber at its top. Space for the callable is reserved directly
+/// below the Fiber.
 Fiber& Tasks::place_fiber(std::string_view name, std::size_t callable_bytes, void (*body)(Fiber&)) {
-  // A dropped fiber may go on after a wait that cannot be cancelled. It ends here, before it starts
-  // children that it would wait for.
+  // A dropped fiber may continue after an uncancellable wait. It is unwound here, so that it cannot
+  // start children and then wait for them.
   Fiber* const parent = Fiber::current_;
   if (parent != nullptr && parent->drop_ == Fiber::Drop::pending) unwind(*parent);
+
   const FiberStack stack = stacks_.take();
   auto top = reinterpret_cast<std::uintptr_t>(stack.high);
   top = (top - sizeof(Fiber)) & ~(stack_alignment - 1);
   void* fiber_location = reinterpret_cast<void*>(top);
   top = (top - callable_bytes) & ~(stack_alignment - 1);
+
   auto* fiber = new (fiber_location) Fiber(*this, name, next_id_++, stack);
   fiber->callable_ = reinterpret_cast<void*>(top);
   fiber->body_ = body;
@@ -121,8 +125,8 @@ Wake Tasks::park_current(Time deadline, bool cancellable) {
   }
 
   switch_to_loop(fiber);
-  // While all fibers are dropped, the last child still wakes a parent that joins it. The parent
-  // must go on with its destructors.
+  // During drop_all(), a parent in an uncancellable join is not unwound here. Its last child has
+  // woken it, and it must continue with its destructors.
   if (fiber.is_dropped() && cancellable) [[unlikely]]
     unwind(fiber);
   return fiber.wake_;
@@ -134,6 +138,7 @@ Wake Tasks::yield_current() {
     unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);
   if (fiber.cancelled_) return Wake::cancelled;
+
   fiber.deadline_ = no_deadline;
   fiber.state_ = Fiber::State::parked;
   make_ready(fiber, Wake::ready);
@@ -152,11 +157,13 @@ void Tasks::maybe_yield(Duration expected) {
     if (schedule_ != nullptr && schedule_->chance({1, 8})) yield_current();
     return;
   }
+
   Fiber& fiber = *Fiber::current_;
   if (fiber.is_dropped()) unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);
   const Time now = stopwatch_->now();
   if (now - turn_began_ < turn_length && (in_shared_turn_ || yielded_.empty())) return;
+
   fiber.state_ = Fiber::State::ready;
   const Duration ran = now - resumed_at_;
   yielded_.emplace(fiber.served_ + ran + std::max(ran, expected), &fiber);
@@ -164,8 +171,8 @@ void Tasks::maybe_yield(Duration expected) {
   if (fiber.is_dropped()) unwind(fiber);
 }
 
-// A short request passes through several fibers. So ready fibers go first, but for no longer than a
-// turn.
+// Runs the yielded fibers for one turn. Ready fibers have priority, because a short request passes
+// through several of them, but they delay the yielded fibers by at most one turn.
 void Tasks::resume_yielded() {
   turn_began_ = stopwatch_->now();
   if (!ready_.empty() && turn_began_ - last_shared_turn_ < turn_length) return;
@@ -244,6 +251,7 @@ void Tasks::finish(Fiber& fiber) {
   (fiber.newer_ != nullptr ? fiber.newer_->older_ : newest_) = fiber.older_;
   --fiber_count_;
   if (fiber.group_ != nullptr) fiber.group_->remove(fiber);
+
   const FiberStack stack = fiber.stack_;
   sanitizer::destroy(fiber.sanitizer_);
   fiber.~Fiber();

@@ -1,9 +1,9 @@
 // Tasks: the fibers of one node, and the loop that runs them. TaskGroup: fibers that are cancelled
 // and joined together.
 //
-// A world derives from Tasks. It learns when the first fiber becomes ready and when an earlier
-// timer is armed, and calls run_ready() and fire_timers() when it wants to. Everything else about
-// fibers is the same in both worlds.
+// The real world and the simulated world each derive from Tasks. The subclass is notified when the
+// first fiber becomes ready and when an earlier timer is armed. It decides when to call run_ready()
+// and fire_timers(). Everything else about fibers is the same in both worlds.
 //
 // TaskGroup provides structured concurrency. It is the last member of the object that owns the
 // work, and its destructor cancels the children and waits for them. After a crash there is nothing
@@ -36,8 +36,8 @@ class Tasks {
   Tasks(const Tasks&) = delete;
   Tasks& operator=(const Tasks&) = delete;
 
-  /// Starts a fiber without a group: the first one of a node. It runs at the next run_ready().
-  /// `name` must outlive the fiber: a literal.
+  /// Starts a node's first fiber, which has no group. It runs at the next run_ready(). `name` must
+  /// outlive the fiber, so use a string literal.
   template <class Body>
   void spawn_root(std::string_view name, Body&& body) {
     make_fiber(name, nullptr, std::forward<Body>(body));
@@ -71,8 +71,8 @@ class Tasks {
   /// Queues the running fiber after all ready fibers; see yield() in runtime/sync.h.
   Wake yield_current();
 
-  /// From now on fibers are timed by `stopwatch`, which outlives them. A world in which code takes
-  /// no time sets none.
+  /// Measures the fibers' run times with `stopwatch`, which must outlive them. A world in which
+  /// code takes no time does not call this.
   void set_stopwatch(const Clock& stopwatch) { stopwatch_ = &stopwatch; }
   /// See maybe_yield() in runtime/sync.h.
   void maybe_yield(Duration expected);
@@ -124,9 +124,10 @@ class Tasks {
   bool dropping_ = false;
   bool announced_ = false;  // Whether on_ready() has been called and run_ready() is still pending.
   const Clock* stopwatch_ = nullptr;
-  /// The key is the fiber's expected served time after its next step.
+  /// The fibers suspended in maybe_yield(), keyed by their expected Fiber::served_ after the next
+  /// step.
   std::multimap<Duration, Fiber*> yielded_;
-  /// A fiber that was idle starts from this value, so it cannot save up time.
+  /// The baseline for Fiber::served_. It keeps an idle fiber from accumulating unlimited credit.
   Duration served_floor_{};
   Duration busy_time_{};
   Time turn_began_{};
@@ -148,8 +149,8 @@ class TaskGroup {
   TaskGroup(const TaskGroup&) = delete;
   TaskGroup& operator=(const TaskGroup&) = delete;
 
-  /// Starts `body()` as a fiber; in a cancelled group it starts cancelled. `name` must outlive the
-  /// fiber: a literal.
+  /// Starts `body()` as a fiber. If the group is cancelled, the fiber starts cancelled. `name` must
+  /// outlive the fiber, so use a string literal.
   template <class Body>
   void spawn(std::string_view name, Body&& body) {
     tasks_.make_fiber(name, this, std::forward<Body>(body));

@@ -27,8 +27,8 @@ struct CertificateRequest {
 /// Errors: invalid_argument.
 Result<Identity> make_authority(Secrets& secrets, const CertificateRequest& request);
 
-/// A new key with a certificate that is good for a server and for a client. Errors:
-/// invalid_argument.
+/// Creates a key and a certificate signed by `authority`, for both server and client
+/// authentication. Errors: invalid_argument.
 Result<Identity> issue_certificate(Secrets& secrets, const Identity& authority,
                                    const CertificateRequest& request);
 

@@ -44,6 +44,7 @@ Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
       return refusal(fmt::format(
           "cipher suite '{}' is not supported; expected a name such as TLS_AES_128_GCM_SHA256",
           suite));
+    // OpenSSL uses the standard name for a TLS 1.3 suite, but its own name for an older suite.
     std::string& suites = name == suite ? suites_13 : suites_12;
     suites += (suites.empty() ? "" : ":") + name;
   }
@@ -71,10 +72,13 @@ Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
   return {};
 }
 
+/// Loads the private key and the certificate chain. The certificate that matches the key is moved
+/// to the front.
 Result<> set_identity(Material& material) {
   const Settings& settings = material.settings;
   if (!settings.key.is_given() || !settings.chain.is_given())
     return refusal("expected both a private key and its certificate");
+
   const Owned<EVP_PKEY> key = TRY(read_key(*material.library, settings.key));
   Certificates& chain = material.chain = TRY(read_certificates(*material.library, settings.chain));
   const auto own = std::ranges::find_if(
@@ -84,6 +88,7 @@ Result<> set_identity(Material& material) {
         fmt::format("the certificate of {} is for another key", subject_of(*chain.front())));
   std::rotate(chain.begin(), own, own + 1);
   ERR_clear_error();
+
   SSL_CTX* const context = material.context.get();
   bool is_set = SSL_CTX_use_certificate(context, chain.front().get()) == 1 &&
                 SSL_CTX_use_PrivateKey(context, key.get()) == 1;
@@ -94,6 +99,7 @@ Result<> set_identity(Material& material) {
                              take_error_reason()));
 }
 
+/// Returns whether the material's own trust store accepts its certificate at time `at`.
 bool trusts_itself(const Material& material, WallTime at) {
   const Owned<X509_STORE_CTX> check(X509_STORE_CTX_new_ex(material.library->get(), nullptr),
                                     X509_STORE_CTX_free);
@@ -111,6 +117,7 @@ bool trusts_itself(const Material& material, WallTime at) {
 Result<> check_succession(const Material& present, const Material& next, WallTime now) {
   if (present.chain.empty()) return {};
   if (next.chain.empty()) return refusal("the new settings have no certificate");
+
   const X509& before = *present.chain.front();
   const X509& after = *next.chain.front();
   if (X509_cmp(&before, &after) != 0 && (now < start_of(after) || now >= expiry_of(after)))
@@ -121,6 +128,7 @@ Result<> check_succession(const Material& present, const Material& next, WallTim
         "the new certificate is of {}, and the present one of {} (ssl.allow.dn.changes)",
         subject_of(after), subject_of(before)));
   }
+
   for (const std::string& host : hosts_of(before)) {
     if (!next.settings.allows_host_change && !hosts_of(after).contains(host))
       return refusal(
@@ -143,6 +151,7 @@ Result<std::unique_ptr<Context>> Context::open(const Env& env, Role role,
   return context;
 }
 
+/// Validates the settings for this role, and returns them with the contents of their files loaded.
 Result<Settings> Context::with_contents(Settings settings) const {
   if (role_ == Role::server && !settings.key.is_given())
     return refusal("a server needs a key store with its key and certificate");
@@ -151,11 +160,13 @@ Result<Settings> Context::with_contents(Settings settings) const {
   if (role_ == Role::server && settings.client_auth != ClientAuth::none &&
       !settings.trust.is_given())
     return refusal("a server that asks for certificates of clients needs a trust store");
+
   const bool connects = role_ == Role::client || settings.is_between_nodes;
   for (const char* const path : machine_authorities) {
     if (connects && !settings.trust.is_given() && env_.secrets.read_file(path))
       settings.trust.path = path;
   }
+
   for (Source* const source : {&settings.key, &settings.chain, &settings.trust})
     *source = TRY(with_content(env_.secrets, *source));
   return settings;

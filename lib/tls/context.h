@@ -1,5 +1,5 @@
-// Context: the certificate, the trusted authorities and the rules of one end of TLS connections, as
-// a server, a client, or both.
+// Context: the certificate, trusted authorities and rules of a TLS endpoint, which may be a server,
+// a client, or both.
 //
 // There are no session tickets and no session cache. Kafka's connections live long, a resumed
 // session would outlive a change of the trust store, and a ticket holds the machine's time, which a
@@ -24,9 +24,9 @@ inline constexpr Duration refresh_interval = 3s;
 
 class Context {
  public:
-  /// Reads the files that `settings` name, which takes some milliseconds. The clock, tasks, trace
-  /// and secrets of `env` outlive this and its streams. Errors: invalid_argument, with the file or
-  /// the key and what is wrong with it.
+  /// Reads the files listed in `settings`, which takes a few milliseconds. The clock, tasks, trace
+  /// and secrets of `env` must outlive the context and its streams. Errors: invalid_argument; the
+  /// message identifies the file or key and the problem.
   static Result<std::unique_ptr<Context>> open(const Env& env, Role role, const Settings& settings);
 
   /// Wraps `stream` in the server side of TLS, and returns the wrapper, which `stream` now owns.
@@ -42,8 +42,8 @@ class Context {
   /// current certificate has.
   Result<> check(const Settings& settings) const;
   /// Reads the files again. If the files or the settings have changed and pass check(), new
-  /// connections use them. Open connections are not affected. A change is logged with `owner`, and
-  /// so is a refusal, but only once.
+  /// connections use them. Open connections are not affected. Changes and refusals are logged under
+  /// the name `owner`; a repeated refusal is logged only once.
   void refresh(const Settings& settings, std::string_view owner);
 
   const Settings& settings() const;

@@ -17,7 +17,7 @@ namespace {
 
 constexpr TracePoint handshake_failed{"tls.handshake_failed", TraceLevel::warning};
 
-// Most handshake flights fit in this many bytes.
+// Most handshake flights (the messages that one side sends in a row) fit in this many bytes.
 constexpr std::size_t flight_bytes = 4096;
 // A flight takes about this long with X25519 and P-256. The client chooses the curve, and P-384
 // takes seven times as long.
@@ -35,6 +35,7 @@ int note_refusal(int is_good, X509_STORE_CTX* check) {
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   const X509& certificate = *X509_STORE_CTX_get0_cert(check);
   const int code = X509_STORE_CTX_get_error(check);
+
   std::string why = X509_verify_cert_error_string(code);
   const bool is_self_signed = code == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN ||
                               code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
@@ -43,6 +44,7 @@ int note_refusal(int is_good, X509_STORE_CTX* check) {
   } else if (code == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || is_self_signed) {
     why = "its authority is not in the trust store";
   }
+
   auto* const refusal = static_cast<std::string*>(SSL_get_app_data(session));
   if (refusal != nullptr)
     *refusal =
@@ -58,6 +60,7 @@ bool advance(SSL* session, std::string& refusal) {
   const int result = SSL_do_handshake(session);
   SSL_set_app_data(session, nullptr);
   if (result == 1 || SSL_get_error(session, result) == SSL_ERROR_WANT_READ) return result == 1;
+
   // OpenSSL reports the peer's alerts in a separate range of reason codes.
   const int alert = ERR_GET_REASON(ERR_peek_error()) - SSL_AD_REASON_OFFSET;
   const std::string reason = take_error_reason();
@@ -118,6 +121,7 @@ Result<> TlsStream::exchange(Time deadline, const Charge& charge) {
     std::string refusal;
     const Time begin = clock_.now();
     const bool is_done = advance(session_, refusal);
+    // A server updates its moving average of the cost of one flight.
     if (!server_)
       estimate += (std::min(clock_.now() - begin, step_cost_max) -
                    (is_new_flight ? estimate : Duration{})) /
@@ -156,7 +160,8 @@ Result<> TlsStream::establish(Time deadline, const Charge& charge) {
   if (!server_) {
     // No session is created until the client sends something.
     if (!TRY(wire_->receive(flight_bytes, deadline))) return Error(Errc::closed);
-    // Read as a frame length, the first bytes of a handshake would mean 369 MB.
+    // The first byte distinguishes TLS from plaintext: read as a frame length, the start of a
+    // handshake would mean 369 MB.
     is_plaintext_ =
         wire_->input().front() != SSL3_RT_HANDSHAKE && material_->settings.allows_plaintext;
     if (!is_plaintext_ && wire_->input().front() != SSL3_RT_HANDSHAKE)
@@ -182,6 +187,7 @@ Result<> TlsStream::handshake(Time deadline, const Charge& charge) {
   const Result<> established = establish(deadline, charge);
   is_broken_ = !established;
   if (established) return {};
+
   Error error = established.error();
   if (error == Errc::timed_out && error.detail.empty())
     error.detail = "the TLS handshake takes too long";

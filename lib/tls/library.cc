@@ -85,6 +85,7 @@ Result<std::shared_ptr<Library>> Library::open(Secrets& secrets) {
   };
   if (OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ATEXIT, nullptr) != 1)
     return failed();
+
   auto library = std::make_shared<Library>();
   OSSL_LIB_CTX* const context = library->context_ = OSSL_LIB_CTX_new();
   if (context == nullptr || OSSL_PROVIDER_add_builtin(context, seam_name, start_provider) != 1)
@@ -92,6 +93,7 @@ Result<std::shared_ptr<Library>> Library::open(Secrets& secrets) {
   library->algorithms_ = OSSL_PROVIDER_load(context, "default");
   library->randomness_ = OSSL_PROVIDER_load(context, seam_name);
   if (library->algorithms_ == nullptr || library->randomness_ == nullptr) return failed();
+
   static_cast<SeamProvider*>(OSSL_PROVIDER_get0_provider_ctx(library->randomness_))->secrets =
       &secrets;
   if (RAND_set_DRBG_type(context, seam_name, nullptr, nullptr, nullptr) != 1) return failed();

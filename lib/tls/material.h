@@ -18,7 +18,7 @@ struct Material {
   /// This side's certificate comes first. The chain is empty for a client that has no key.
   Certificates chain;
   Owned<ssl_ctx_st> context;
-  /// A server keeps here the moving average of the time that one handshake flight takes.
+  /// A server's moving average of the time that one handshake flight takes.
   mutable Duration flight_cost{};
 };
 

@@ -55,6 +55,7 @@ std::string attribute_text(const X509_NAME_ENTRY* entry) {
     const int size = ASN1_STRING_to_UTF8(&bytes, value);
     if (size >= 0) return fmt::format("{}={}", keyword, escaped(take_bytes(bytes, size)));
   }
+
   std::array<char, 256> oid{};
   OBJ_obj2txt(oid.data(), oid.size(), type, 1);
   const int size = i2d_ASN1_PRINTABLE(value, &bytes);

@@ -16,7 +16,7 @@ std::string subject_of(const x509_st& certificate);
 /// Returns the subject's alternative names: hosts, addresses, URIs and e-mail addresses.
 std::set<std::string> hosts_of(const x509_st& certificate);
 
-/// Whether `host` is an address of IPv4 or IPv6, and not a name.
+/// Returns whether `host` is an IPv4 or IPv6 address rather than a name.
 bool is_address(const std::string& host);
 
 WallTime start_of(const x509_st& certificate);

@@ -31,10 +31,12 @@ Result<Settings> settings_of(const Properties& properties) {
   settings.trust = {first_of({"ssl.truststore.location", "ssl.ca.location"}),
                     first_of({"ssl.truststore.certificates", "ssl.ca.pem"}),
                     first_of({"ssl.truststore.password"})};
+
   if (first_of({"ssl.keystore.type"}) == "PEM")
     settings.key.password = first_of({"ssl.key.password"});
   // In librdkafka, "probe" selects the machine's certificate authorities.
   if (settings.trust.path == "probe") settings.trust.path.clear();
+
   settings.protocols = first_of({"ssl.enabled.protocols"}, settings.protocols);
   settings.cipher_suites = first_of({"ssl.cipher.suites"});
   settings.principal_rules = first_of({"ssl.principal.mapping.rules"}, settings.principal_rules);
@@ -52,6 +54,7 @@ Result<Settings> settings_of(const Properties& properties) {
     if (!settings.verifies_host && !algorithm->second.empty() && algorithm->second != "none")
       return expected(algorithm->first, "https, none or nothing");
   }
+
   if (first_of({"enable.ssl.certificate.verification"}, "true") != "true")
     return expected("enable.ssl.certificate.verification",
                     "true, and the server's authority in ssl.ca.location");

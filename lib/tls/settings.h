@@ -12,8 +12,8 @@
 
 namespace faultline::tls {
 
-/// Keys or certificates: in a file, as PEM or PKCS12, or in the setting itself, as PEM. The content
-/// tells the format.
+/// A source of keys or certificates: either a PEM or PKCS12 file, or PEM text in the setting
+/// itself. The format is detected from the content.
 struct Source {
   std::string path = {};
   std::string text = {};      // The text is used if there is no path.
@@ -49,8 +49,8 @@ struct Settings {
   // --- reload settings ---
   bool allows_subject_change = false;
   bool allows_host_change = false;
-  /// The peers are nodes with the same trust store. So if the trust store trusted the old
-  /// certificate, it must trust the new one.
+  /// True if the peers are nodes with the same trust store. If that store trusted the old
+  /// certificate, it must then also trust the new one.
   bool is_between_nodes = false;
 
   bool operator==(const Settings&) const = default;

@@ -106,8 +106,8 @@ Result<std::size_t> TlsStream::read_some(MutableBytes buffer, Time deadline) {
   }
 }
 
-/// Small pieces are gathered into full records, since each record costs as much as a kilobyte of
-/// its data.
+/// Gathers small pieces into full records, because the fixed cost of a record equals that of a
+/// kilobyte of data.
 Result<std::size_t> TlsStream::encrypt(std::span<const Bytes> pieces) {
   std::size_t total = 0;
   for (const Bytes piece : pieces) total = std::min(total + piece.size(), transfer_bytes_max);

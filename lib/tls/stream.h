@@ -4,9 +4,9 @@
 // fiber may read while another writes. The buffers exist only while they hold bytes, or while a
 // read waits.
 //
-// A record that was encrypted has to be sent. If the deadline of a write comes before all of its
-// records have left, the write counts them as written, and a fiber of the stream sends the rest.
-// The next write waits for that fiber.
+// Once a record is encrypted, it must be sent. If a write reaches its deadline first, it still
+// reports the records as written, and a background fiber sends the rest. The next write waits for
+// that fiber.
 #pragma once
 
 #include <functional>
@@ -42,12 +42,13 @@ class TlsStream final : public Stream {
   /// (the peer has closed the connection during the handshake); closed (a client has closed it
   /// without a byte); those of Stream and of `charge`.
   Result<> handshake(Time deadline, const Charge& charge = {});
-  /// The name that the principal rules give to the client's certificate, if it has shown one.
+  /// Returns the name that the principal rules derive from the client's certificate, if the client
+  /// presented one.
   const std::optional<std::string>& client_name() const { return client_name_; }
 
-  /// A record that fails its check is a connection_reset. An end of the inner stream between two
-  /// records is an orderly end: many clients send no close_notify, and our protocols notice a frame
-  /// that is cut off.
+  /// A record that fails verification causes connection_reset. If the inner stream ends between two
+  /// records, that counts as a normal end. Many clients send no close_notify, and our protocols
+  /// detect a truncated frame.
   Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override;
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override;
   Result<> shutdown_write() override;

@@ -105,9 +105,11 @@ Result<> Wire::send(Time deadline, bool is_last) {
     sent_.notify_all();
     return written;
   };
+
   Result<> written = write_output(deadline);
   if (written || (written.error() != Errc::timed_out && written.error() != Errc::cancelled))
     return finish(std::move(written));
+
   // The fiber has no TaskGroup, because a stream's destructor does not wait. The destructor resets
   // the inner stream, which ends the fiber.
   tasks_.spawn_root("tls sender", [self = shared_from_this(), finish] {

@@ -22,8 +22,8 @@ class Wire : public std::enable_shared_from_this<Wire> {
   /// the BIO, and this Wire must outlive it.
   bio_st* make_bio();
 
-  /// Reads up to `bytes_max` from the inner stream, unless there is input. Returns: false at its
-  /// end. Errors: as Stream.
+  /// Reads up to `bytes_max` from the inner stream, unless input is already buffered. Returns false
+  /// at the end of the stream. Errors: as Stream.
   Result<bool> receive(std::size_t bytes_max, Time deadline);
   /// Like receive(), but reads into the caller's `scratch` and overwrites it. This costs a copy,
   /// but needs no memory while waiting.

@@ -21,7 +21,7 @@ struct Capture::State {
   };
   struct Direction {
     std::vector<std::uint8_t> pending;
-    std::uint64_t decoded = 0;  // bytes
+    std::uint64_t decoded = 0;  // The number of bytes decoded so far.
     std::deque<InFlight> in_flight;
   };
   struct Conversation {
@@ -47,6 +47,7 @@ struct Capture::State {
     while (diagram.lanes.size() < world.node_count())
       diagram.lanes.push_back(
           {world.name_of(sim::NodeId(static_cast<sim::NodeId::rep>(diagram.lanes.size()))), true});
+
     const std::vector<sim::FaultEvent>& faults = world.faults().events();
     for (std::size_t i = diagram.faults.size(); i < faults.size(); ++i) {
       diagram.faults.push_back({std::string(to_string(faults[i].kind)),
@@ -55,6 +56,7 @@ struct Capture::State {
                                 {}});
       lasting.push_back(i);
     }
+
     for (const std::size_t i : lasting)
       diagram.faults[i].end = in_diagram(std::min(faults[i].end, world.now()));
     std::erase_if(lasting, [&](std::size_t i) { return faults[i].end <= world.now(); });
@@ -106,6 +108,9 @@ struct Capture::State {
       auto& [end, position, watched] = in_flight.front();
       if (position) diagram.messages[*position].arrived = in_diagram(world.now());
       if (!watched || !flow.to_server) continue;
+
+      // A request is abandoned if its client has closed the connection, or if a later request of
+      // its kind has overtaken it.
       Time& newest =
           newest_arrived.try_emplace({flow.from, flow.to, watched->content.kind}, watched->sent)
               .first->second;
@@ -150,7 +155,7 @@ struct Capture::State {
   sim::World& world;
   const CaptureOptions options;
   Diagram diagram{};
-  std::vector<std::size_t> lasting{};  // faults
+  std::vector<std::size_t> lasting{};  // The indexes of the faults that are still active.
   std::map<std::uint32_t, Conversation> conversations{};
   // The send time of the newest request that has arrived, for each (client, server, kind).
   std::map<std::tuple<sim::NodeId, sim::NodeId, std::string>, Time> newest_arrived{};

@@ -1,5 +1,5 @@
-// Capture: records a simulated world with any system for a report. Recording does not affect the
-// run.
+// Capture: records the events of a simulated world for a report. It works with any system, and does
+// not affect the run.
 //
 //   reports::Capture capture(world, {.decoder = decode});      // before the world runs
 //   world.run_for(10s);
@@ -26,9 +26,9 @@ struct Decoded {
   Content content{};
 };
 
-/// Reads the first message of `pending`, the bytes of `flow` that were written and are not decoded
-/// yet. Returns: nothing if the message is not complete. Each connection gets a copy of its own for
-/// both directions, so a decoder can remember requests.
+/// Decodes the first message in `pending`, which holds the undecoded bytes of `flow`. Returns
+/// nothing if the message is incomplete. Each connection gets its own copy of the decoder, shared
+/// by both directions, so a decoder can remember requests.
 using Decoder = std::function<std::optional<Decoded>(const sim::Flow& flow, Bytes pending)>;
 
 /// For an unknown protocol: each write is a message, shown in hexadecimal.
@@ -40,10 +40,10 @@ struct CaptureOptions {
   /// Decides whether to keep a message that is sent at this diagram time. The messages of a long
   /// run do not all fit into memory.
   std::function<bool(Time)> keeps = [](Time) { return true; };
-  /// Called for each message, kept or not, that a client has given up on: a request that arrives
-  /// after the client has closed the connection or after a later request of its kind, and a
-  /// response that has not arrived when the client closes the connection. Routine requests, their
-  /// responses, and errors are left out.
+  /// Called for each message that a client has abandoned, regardless of `keeps`. A request is
+  /// abandoned if it arrives after the client has closed the connection, or after a later request
+  /// of its kind. A response is abandoned if the client closes the connection before it arrives.
+  /// Routine requests, their responses, and errors are excluded.
   std::function<void(const Message& message, bool is_request)> on_abandoned{};
 };
 

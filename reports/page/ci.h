@@ -32,8 +32,8 @@ TestCase test_case_of(const Summary& summary);
 /// `seconds` is the wall time of all cases together.
 std::string junit_xml(std::string_view suite, std::span<const TestCase> cases, double seconds = 0);
 
-/// Returns one line for each of the first ten errors and the first ten warnings about a loss.
-/// GitHub shows no more for one step.
+/// Returns one annotation line for each of the first ten errors and the first ten warnings, which
+/// is GitHub's limit for one step.
 std::string github_annotations(std::string_view suite, std::span<const TestCase> cases);
 
 }  // namespace faultline::reports

@@ -49,13 +49,14 @@ struct LogBatch {
 
   Time appended{};
   std::optional<Time> removed{};  // The time at which a leader was found to lack the batch.
-  std::int64_t first = 0;         // offsets
+  std::int64_t first = 0;         // `first` and `last` are the offsets of the batch's records.
   std::int64_t last = 0;
   Kind kind = Kind::plain;
   std::int64_t producer = -1;
   std::int16_t epoch = -1;  // The producer's epoch.
-  /// These fields identify the history's transaction that sent the batch, and the outcome that its
-  /// client saw. They are empty if the history has no such transaction.
+  /// These fields describe the transaction that sent the batch: its client, its index in the
+  /// history, and the outcome that the client saw. They are empty if the history has no such
+  /// transaction.
   std::string sender{};
   std::optional<std::uint32_t> operation{};
   checkers::Outcome told = checkers::Outcome::indefinite;
@@ -71,7 +72,7 @@ struct LeaderOffsets {
   bool operator==(const LeaderOffsets&) const = default;
 };
 
-/// A poll of the witness.
+/// A poll that is part of a finding's witness.
 struct OffendingRead {
   Time at{};
   std::string reader{};

@@ -14,11 +14,12 @@ namespace {
 
 // If a witness has more operations than this, only the latest are marked.
 constexpr std::size_t max_offending = 16;
-// All detailed instants share the page's size budgets, so each additional fault leaves less detail
-// for the others.
+// The page shows details around at most this many faults. They share the page's size budgets, so
+// each additional fault leaves less detail for the others.
 constexpr std::size_t max_detailed_faults = 8;
 constexpr std::size_t max_link_bytes = 300;
 
+/// Returns the diagram's lanes that occur in a list such as "a, b".
 std::vector<std::string> lanes_among(const Diagram& diagram, std::string_view list) {
   const std::string names = ", " + std::string(list) + ",";
   std::vector<std::string> lanes;
@@ -36,12 +37,14 @@ std::string gist_of(const checkers::LogHistory& history, std::uint32_t index,
   const bool sends = done.kind == checkers::OperationKind::send;
   if (partitions != 1 || done.told() != checkers::Outcome::ok) return {};
   if (!sends && done.kind != checkers::OperationKind::poll) return {};
+
   const std::span<const checkers::LogRecord> records = history.records_of(done);
   const auto jumps = [](const auto& one, const auto& next) {
     return next.offset <= one.offset || next.offset - 1 != one.offset;
   };
   if (records.front().offset < 0 || std::ranges::adjacent_find(records, jumps) != records.end())
     return {};
+
   const std::string offsets =
       records.size() == 1
           ? fmt::format("offset {}", records.front().offset)
@@ -83,6 +86,7 @@ void set_operations(Diagram& diagram, std::vector<Operation> operations,
                     std::span<const std::uint32_t> witness) {
   for (const std::uint32_t index : witness.last(std::min(witness.size(), max_offending)))
     operations.at(index).offending = true;
+
   std::set<std::string> known;
   for (const Lane& lane : diagram.lanes) known.insert(lane.name);
   if (diagram.begin == diagram.end && !operations.empty())

@@ -1,9 +1,9 @@
-// Diagram: all that a report draws, as plain data: lanes, what happened on and between them, logs
-// of replicas, plots.
+// Diagram holds everything that a report draws, as plain data: the lanes, the events on and between
+// them, the replicas' logs, and the plots.
 //
-// It holds no positions: they follow from time and lane, as in Lamport's space-time diagrams
-// (1978). Every part is optional: a Kafka run, a user's own system and a recorded history fill in
-// what they have, and the page shows what is there.
+// It holds no coordinates. They follow from time and lane, as in Lamport's space-time diagrams
+// (1978). Every part is optional, because a Kafka run, a user's own system and a recorded history
+// provide different data. The page shows the parts that are present.
 #pragma once
 
 #include <cstdint>
@@ -135,7 +135,7 @@ struct Lifetime {
   bool offending = false;  // Whether the finding is about this object.
 };
 
-/// A record that a program should have written. All three are text for people.
+/// A record that a program should have written. All fields are human-readable text.
 struct MissingRecord {
   std::string topic;
   std::string key;
@@ -187,16 +187,17 @@ std::vector<Operation> operations_of(const checkers::LogHistory& history, bool h
 void set_operations(Diagram& diagram, std::vector<Operation> operations,
                     std::span<const std::uint32_t> witness);
 
-/// The offending operations as a chain, for a failure of which nothing else is known.
+/// Builds a causal chain from the offending operations, for a failure that has no other
+/// explanation.
 std::vector<Cause> witness_chain(const Diagram& diagram);
 
 /// Returns the times of the chain's links and of the offending operations, ascending. If there are
 /// none, returns the end of the run.
 std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Cause> chain);
 
-/// Returns the instants around which the page of a long run keeps its details, ascending. They are
-/// the `decisive` instants, which must be ascending, and the few start times in `faults` that are
-/// nearest to them.
+/// Returns the instants around which the page of a long run keeps details, in ascending order.
+/// These are the `decisive` instants and the few fault start times closest to them. Requires:
+/// `decisive` is sorted.
 std::vector<Time> detailed_instants(std::span<const Time> decisive, std::vector<Time> faults);
 
 /// Returns the distance between the interval from `begin` to `end` and the nearest of `instants`,

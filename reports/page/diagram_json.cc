@@ -30,13 +30,14 @@ double in_seconds(Duration time) { return std::chrono::duration<double>(time).co
 double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
 std::string embeddable(const Json& json) { return script_json(json_text(json)); }
 
-// Returns the nearest items that fit in `budget` bytes, in their original order. "reach" is the
-// distance up to which no item is missing.
+// Keeps the items with the smallest `distances` that fit in `budget` bytes, in their original
+// order. The result's "reach" is the distance of the nearest omitted item.
 Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item,
              std::size_t budget) {
   std::vector<std::pair<Duration, std::size_t>> order;
   for (std::size_t i = 0; i < distances.size(); ++i) order.emplace_back(distances[i], i);
   std::ranges::sort(order);
+
   Json result{{"reach", in_seconds(Duration::max())}, {"items", Json::array()}};
   std::map<std::size_t, Json> kept;
   for (const auto& [distance, index] : order) {
@@ -116,7 +117,8 @@ class DiagramWriter {
     return nearest(distances, [&](std::size_t index) { return of(items[index]); }, budget);
   }
 
-  // A history may have a process for each operation.
+  // Limits the lanes without a displayed operation, because a history may have a separate process
+  // for each operation.
   Json lanes(const Json& operations) const {
     std::set<std::string> busy;
     for (const Json& operation : operations) busy.insert(operation["lane"].get<std::string>());
@@ -128,6 +130,8 @@ class DiagramWriter {
     return json;
   }
 
+  // An item's distance is its priority in list(): nearer items are kept first. Offending items get
+  // -1ns, so they precede all others.
   Duration distance(const Message& it) const {
     return distance_to(detailed_, it.sent, it.arrived.value_or(it.sent));
   }
@@ -169,12 +173,14 @@ class DiagramWriter {
     if (responses_.contains(&it)) json["tone"] = "offending";
     return json;
   }
+
   static Json of(const Operation& it) {
     return {{"lane", it.lane},           {"begin", in_seconds(it.begin)},
             {"end", in_seconds(it.end)}, {"text", shortened(it.text, max_text_bytes)},
             {"gist", it.gist},           {"outcome", to_string(it.outcome)},
             {"subjects", it.subjects},   {"offending", it.offending}};
   }
+
   static Json of(const Mark& it) {
     constexpr std::array kinds{"event", "election", "isr", "loss", "phase"};
     return {{"at", in_seconds(it.at)},
@@ -183,6 +189,7 @@ class DiagramWriter {
             {"text", shortened(it.text, max_text_bytes)},
             {"subject", it.subject}};
   }
+
   Json of(const checkers::FaultInterval& it) const {
     return {{"name", it.name},
             {"target", shortened(it.target, max_text_bytes)},
@@ -190,6 +197,7 @@ class DiagramWriter {
             {"end", in_seconds(std::min(it.end, diagram_.end))},
             {"lanes", affected_lanes(diagram_, it)}};
   }
+
   static Json of(const Lifetime& it) {
     return {{"group", it.group},
             {"name", it.name},
@@ -198,6 +206,7 @@ class DiagramWriter {
             {"text", shortened(it.text, max_text_bytes)},
             {"offending", it.offending}};
   }
+
   static Json of(const Leadership& it) {
     return {{"at", in_seconds(it.at)},
             {"leader", it.leader},
@@ -205,6 +214,7 @@ class DiagramWriter {
             {"replicas", it.replicas},
             {"isr", it.isr}};
   }
+
   static Json of(const Snapshot& it) {
     constexpr std::array roles{"down", "follower", "leader"};
     Json replicas = Json::array();
@@ -224,17 +234,20 @@ class DiagramWriter {
     }
     return {{"at", in_seconds(it.at)}, {"replicas", replicas}};
   }
+
   static Json of(const Ownership& it) {
     return {{"partition", it.partition},   {"member", it.member},
             {"generation", it.generation}, {"begin", in_seconds(it.begin)},
             {"end", in_seconds(it.end)},   {"offending", it.offending}};
   }
+
   static Json of(const GroupOffset& it) {
     return {
         {"partition", it.partition},        {"member", it.member},   {"generation", it.generation},
         {"at", in_seconds(it.at)},          {"offset", it.offset},   {"operation", it.operation},
         {"outcome", to_string(it.outcome)}, {"fetched", it.fetched}, {"offending", it.offending}};
   }
+
   static Json of(const LogBatch& it) {
     constexpr std::array kinds{"plain", "transactional", "commit", "abort"};
     Json json{{"appended", in_seconds(it.appended)},
@@ -250,6 +263,7 @@ class DiagramWriter {
           {{"sender", it.sender}, {"operation", *it.operation}, {"told", to_string(it.told)}});
     return json;
   }
+
   // Returns the batches around the finding's offset and around its marker, and the leader's offsets
   // at each instant.
   Json of(const TransactionTimeline& it) const {
@@ -282,6 +296,7 @@ class DiagramWriter {
     for (const OffendingRead& read : it.reads) json["reads"].push_back(of(read, json["batches"]));
     return json;
   }
+
   // Lists only the first and last offset that the read returned from each of `batches`, because a
   // final read returns a whole log.
   static Json of(const OffendingRead& it, const Json& batches) {
@@ -293,6 +308,7 @@ class DiagramWriter {
     }
     return {{"at", in_seconds(it.at)}, {"reader", it.reader}, {"ranges", ranges}};
   }
+
   static Json of(const checkers::CycleNode& it) {
     Json json{{"name", it.name},
               {"origin", shortened(it.origin, max_text_bytes)},
@@ -305,6 +321,7 @@ class DiagramWriter {
     if (it.left_at) json["leftAt"] = *it.left_at;
     return json;
   }
+
   static Json of(const Plot& it) {
     Json rows = Json::array();
     for (const Plot::Row& row : it.rows) {

@@ -14,7 +14,7 @@ namespace faultline::reports {
 /// UTF-8, become U+FFFD.
 std::string markup(std::string_view text);
 
-/// <tag>text</tag>
+/// Returns <tag>text</tag>, with `text` escaped.
 std::string element(std::string_view tag, std::string_view text);
 
 /// Formats `facts` as the terms and values of a <dl>.
@@ -25,9 +25,8 @@ std::string shortened(std::string_view text, std::size_t bytes);
 
 using Slots = std::map<std::string_view, std::string>;
 
-/// `pattern` with each {{name}} replaced by its slot, which is markup already. What lies between
-/// {{#name}} and {{/name}} is left out if that slot is empty. Requires: there is a slot for each
-/// name.
+/// Replaces each {{name}} in `pattern` with its slot, which must already be escaped. A section from
+/// {{#name}} to {{/name}} is omitted if that slot is empty. Requires: every name has a slot.
 std::string fill_slots(std::string_view pattern, const Slots& slots);
 
 }  // namespace faultline::reports

@@ -82,6 +82,7 @@ std::string histogram_html(const Distribution& distribution) {
   std::vector<std::uint64_t> runs(static_cast<std::size_t>(bins));
   for (const auto& [value, count] : distribution.runs)
     runs[static_cast<std::size_t>(value / width)] += count;
+
   const std::uint64_t most = std::ranges::max(runs);
   std::string bars;
   for (std::int64_t bin = 0; bin < bins; ++bin) {
@@ -89,6 +90,7 @@ std::string histogram_html(const Distribution& distribution) {
     bars += fmt::format(R"(<i style="height:{}%" title="from {}: {}"></i>)",
                         percent_of(count, most), distribution.text(bin * width), runs_text(count));
   }
+
   return fmt::format(
       R"(<figure>{}<div class="histogram">{}</div><p class="axis"><span>0</span>{}</p>{}</figure>)",
       element("h3", distribution.label), bars,

@@ -19,7 +19,7 @@ namespace faultline::reports {
 struct FailureGroup {
   std::string folder{};              // The folder of the representative report.
   std::set<std::string> symptoms{};  // The rules that any failure in the group violated.
-  /// counts the failures by the first rule that each broke
+  /// The number of failures, by the first rule that each failure broke.
   std::map<std::string, std::uint64_t> failures{};
 };
 
@@ -33,8 +33,8 @@ struct Overview {
   bool warns = false;
   Facts conditions{};  // The conditions that the runs tested.
   Facts facts{};       // Other facts about what the runs covered.
-  /// This command repeats a run, and has the word SEED for its seed. It is empty for a hunt, whose
-  /// runs need more than a seed.
+  /// The command that repeats a run, with SEED as a placeholder for the seed. It is empty for a
+  /// hunt, because a seed alone cannot repeat a hunt's run.
   std::string command{};
   /// The system's own rules. A rule that is in no RuleSet is listed as not counted.
   std::vector<std::string> own_rules{};

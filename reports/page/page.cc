@@ -29,13 +29,14 @@ std::string list_items(std::span<const std::string> items) {
 std::string chain_html(const Explanation& explanation, const Diagram& diagram) {
   constexpr std::array kinds{"fault", "reaction", "violation"};
   const std::optional<Decision>& decided = explanation.decided;
-  // The last link within the interval in which the odds of failure jump.
+  // Find the last link of the chain within the interval where the failure became likely.
   const Cause* decisive = nullptr;
   for (const Cause& cause : explanation.chain) {
     if (decided && cause.at >= decided->from && cause.at <= decided->until &&
         cause.kind != Cause::Kind::violation)
       decisive = &cause;
   }
+
   std::string html;
   for (const Cause& cause : explanation.chain) {
     html += fmt::format("<li class=\"{}\">{} <span>{}{}</span></li>\n",
@@ -59,8 +60,8 @@ std::string parts_html(const Summary& summary) {
   return html;
 }
 
-// Returns the text from `open` up to `close`. Both markers begin with '<', which is always escaped
-// in a page's text.
+// Returns the text from `open` up to `close`. The markers cannot occur in the page's content,
+// because they begin with '<', which is always escaped there.
 Result<std::string_view> part_of_page(std::string_view page, std::string_view open,
                                       std::string_view close) {
   const std::size_t begin = page.find(open);
@@ -112,8 +113,8 @@ std::string entry_html(const IndexEntry& entry, std::string_view more) {
       markup(summary.command));
 }
 
-// A cause is listed once. Other reports with one of its symptoms, from shards or earlier hunts, are
-// links in its entry.
+// Each cause gets one entry. Reports from other shards or earlier hunts that share a symptom with
+// the cause become links in that entry.
 std::string entries_html(std::span<const IndexEntry> entries, std::span<const Overview> overviews) {
   std::vector<FailureGroup> causes;
   for (const Overview& overview : overviews)
@@ -221,6 +222,7 @@ std::string index_html(std::string_view title, std::span<const IndexEntry> entri
                         "<details class=\"campaign\"><summary>{} {}</summary>\n{}</details>\n",
                         verdict_html(overview), markup(overview.headline), overview_html(overview));
   }
+
   std::string headline = fmt::format("{} report{}", entries.size(), entries.size() == 1 ? "" : "s");
   if (overviews.size() > 1) headline = fmt::format("{} campaigns, {}", overviews.size(), headline);
   return fill_slots(assets::index_html,

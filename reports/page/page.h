@@ -27,7 +27,7 @@ struct IndexEntry {
   Summary summary;
 };
 
-/// The page of a folder: the campaigns or the hunt that have filled it, and its reports.
+/// Returns a folder's index page, which summarizes its campaigns or its hunt and lists its reports.
 std::string index_html(std::string_view title, std::span<const IndexEntry> entries,
                        std::span<const Overview> overviews);
 

@@ -36,6 +36,8 @@ struct PictureRow {
   std::string from{};  // The lane that an arrow comes from.
 };
 
+/// Adds rows for the log's milestones, such as elections and ISR changes, that are closest to
+/// `instants`.
 void add_milestones(std::vector<PictureRow>& rows, const Diagram& diagram,
                     std::span<const Time> instants) {
   std::vector<PictureRow> more;
@@ -58,15 +60,16 @@ std::vector<PictureRow> picture_rows(const Diagram& diagram, std::span<const Cau
   constexpr std::string_view colours[] = {"#b45f06", "#2b62c9", "#cf2f27"};
   std::vector<PictureRow> rows;
   for (const Operation& operation : diagram.operations) {
-    const auto tells_it = [&](const Cause& cause) {
+    const auto describes_operation = [&](const Cause& cause) {
       return Time(cause.at) == operation.end && cause.node == operation.lane;
     };
-    if (!operation.offending || std::ranges::any_of(chain, tells_it)) continue;
+    if (!operation.offending || std::ranges::any_of(chain, describes_operation)) continue;
     const Message* response = response_to(diagram, operation);
     rows.push_back({operation.end, operation.lane,
                     operation.gist.empty() ? operation.text : operation.gist, 0, colours[2],
                     response == nullptr ? "" : response->from});
   }
+
   for (std::size_t i = 0; i < chain.size(); ++i)
     rows.push_back({Time(chain[i].at), chain[i].node, chain[i].text, i + 1,
                     colours[static_cast<std::size_t>(chain[i].kind)]});
@@ -163,6 +166,7 @@ class Picture {
       return fmt::format(R"(<text x="{}" y="{}"{}>{}</text>)", text_left(), baseline, style,
                          markup(shortened(text, line_bytes)));
     };
+
     const std::string time =
         fmt::format(R"(<text x="{}" y="{}" text-anchor="end" font-size="12"{}>{}</text>)",
                     time_width - 8, y + 4, aside, moment_text(diagram_, row.at));

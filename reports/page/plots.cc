@@ -14,6 +14,8 @@ constexpr Duration shortest_part = 200ms;
 
 double in_ms(Duration time) { return std::chrono::duration<double, std::milli>(time).count(); }
 
+/// Divides a diagram's time span into the buckets ("steps") of a plot. Steps near the `detailed`
+/// instants are subdivided.
 class Steps {
  public:
   Steps(const Diagram& diagram, std::span<const Time> detailed) {
@@ -35,7 +37,7 @@ class Steps {
                                     edges_.begin() - 1);
   }
   Time end(std::size_t step) const { return edges_[step + 1]; }
-  /// Adds `count` things that happened at `at` to a series that counts them per second.
+  /// Adds `count` events at time `at` to a series of per-second rates.
   void add_rate(Plot& plot, std::size_t series, Time at, double count) const {
     const std::size_t step = of(at);
     plot.rows[step].values[series] += count * 1000.0 / in_ms(end(step) - edges_[step]);
@@ -80,8 +82,8 @@ Plot latency(const Diagram& diagram, const Steps& steps) {
   return plot;
 }
 
-// A wait begins with a write and ends with the next acknowledgement of any write to the same
-// subject.
+// Records the longest wait in each step. A wait lasts from the start of a write to the next
+// acknowledgement of any write to the same subject.
 void add_waits(Plot& plot, const Steps& steps, const std::vector<const Operation*>& writes) {
   std::vector<Time> ends;
   Time last = Time::min();
@@ -91,6 +93,7 @@ void add_waits(Plot& plot, const Steps& steps, const std::vector<const Operation
   }
   ends.push_back(last);
   std::ranges::sort(ends);
+
   for (const Operation* write : writes) {
     const Time until = *std::ranges::lower_bound(ends, std::min(write->begin, last));
     for (std::size_t step = steps.of(write->begin); step <= steps.of(until); ++step) {
@@ -124,7 +127,8 @@ Plot traffic(const Diagram& diagram, const Steps& steps) {
   return plot;
 }
 
-// Plots the largest distance in each step, so that a short transaction is not missed.
+// Plots the gap between the high watermark and the last stable offset. Each step shows its maximum,
+// so that a short transaction is not missed.
 Plot unstable_records(const TransactionTimeline& timeline, const Steps& steps) {
   Plot plot = steps.filled(
       {"Last stable offset of " + timeline.partition,
@@ -151,6 +155,7 @@ std::vector<Plot> client_plots(const Diagram& diagram, std::span<const Time> det
   std::vector<Plot> plots;
   if (!diagram.transactions.partition.empty())
     plots.push_back(unstable_records(diagram.transactions, steps));
+
   if (diagram.operations.empty()) {
     if (!diagram.messages.empty() && diagram.message_reach == Duration::max())
       plots.push_back(traffic(diagram, steps));

@@ -9,11 +9,12 @@
 
 namespace faultline::reports {
 
-/// Plots throughput, write latency and unavailability. Unavailability is the time for which a
-/// partition that receives writes has acknowledged nothing. A diagram without operations gets a
-/// plot of its messages, if all were recorded. A diagram without a clock gets no plots. A
-/// TransactionTimeline adds a plot of its last stable offset. In a long run, the steps are shorter
-/// around the `detailed` instants, which must be ascending.
+/// Plots throughput, write latency and unavailability, which is how long a partition's writers have
+/// waited without any acknowledgement. In a long run, the resolution is higher around the
+/// `detailed` instants, which must be ascending. Special cases:
+/// - A diagram without a clock gets no plots.
+/// - A diagram without operations gets a plot of its messages, if all were recorded.
+/// - A `TransactionTimeline` adds a plot of the last stable offset.
 std::vector<Plot> client_plots(const Diagram& diagram, std::span<const Time> detailed = {});
 
 }  // namespace faultline::reports

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t losses_shown = 3;
 
-// The loss of an offset that the finding names takes priority over all other losses.
+// Returns the times at which a replica's log shrank, keeping only the few closest to `instants`. If
+// the finding's offset was ever lost, only those losses count.
 std::vector<Time> nearest_losses(const LogTimeline& log, std::span<const Time> instants) {
   std::vector<Time> losses;
   std::vector<Time> named;
@@ -21,6 +22,7 @@ std::vector<Time> nearest_losses(const LogTimeline& log, std::span<const Time> i
     if (!log.offsets.empty() && state.end <= log.offsets.front() && log.offsets.front() < before)
       named.push_back(state.at);
   }
+
   if (!named.empty()) losses = std::move(named);
   std::ranges::sort(losses, {}, [&](Time at) { return distance_to(instants, at, at); });
   losses.resize(std::min(losses.size(), losses_shown));
@@ -42,6 +44,7 @@ std::vector<Snapshot> snapshots_of(const LogTimeline& log, std::span<const Time>
   std::set<Time> times(instants.begin(), instants.end());
   for (const Time at : nearest_losses(log, instants)) times.insert(at);
   times.insert(log.states.back().at);
+
   std::vector<Snapshot> snapshots;
   std::map<std::string, Snapshot::Replica> replicas;
   auto next = log.states.begin();

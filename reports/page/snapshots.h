@@ -1,4 +1,5 @@
-// The logs of all replicas at a few instants, and what each has lost since the instant before.
+// Snapshots of all replicas' logs at a few instants. Each includes the offsets that a replica has
+// lost since the previous snapshot.
 #pragma once
 
 #include <span>

@@ -16,10 +16,12 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
   summary.sentence = finding_text(finding, history);
   summary.promise = rule.promise;
   summary.source = rule.source;
+
   const std::vector<Cause>& chain = summary.explanation.chain;
   constexpr std::size_t max_headline_bytes = 120;
   std::string told = chain.empty() ? "" : chain.back().text;
-  // A finding about a program consists of the impact, a colon, and an explanation.
+  // A finding about a program has the form "IMPACT: it ...". Only the impact goes into the
+  // headline.
   if (rule.checker == "program") told.resize(std::min(told.size(), told.find(": it ")));
   summary.headline = !told.empty() && told.size() <= max_headline_bytes
                          ? told
@@ -32,6 +34,7 @@ void set_impact(Summary& summary, const checkers::Impact& impact,
   summary.impact_as_found = as_found;
   const checkers::Impact& whole = as_found && as_found->any() ? *as_found : impact;
   if (!whole.any()) return;
+
   if (summary.sentence.empty() && summary.verdict != "valid") summary.sentence = summary.headline;
   summary.headline = impact_text(whole);
   summary.headline.front() = static_cast<char>(std::toupper(summary.headline.front()));
@@ -77,6 +80,7 @@ std::string head_text(const Summary& summary, std::string_view prefix) {
     std::ranges::replace(value, '\n', ' ');
     if (!value.empty()) text += fmt::format("{}{:<10}{}\n", prefix, name, value);
   };
+
   row(summary.seed ? "scenario" : "history", summary.name);
   row("origin", summary.origin);
   row("settings", summary.settings.empty() ? "the defaults"
@@ -94,7 +98,8 @@ std::string head_text(const Summary& summary, std::string_view prefix) {
 std::string summary_text(const Summary& summary) {
   std::string text = head_text(summary) + summary.headline + "\n" +
                      (summary.caveat.empty() ? "\n" : summary.caveat + "\n\n");
-  // The chain of a history is its witness, which the details list.
+  // The causal chain is printed only for simulated runs. For a history file it would repeat the
+  // witness in the details.
   if (summary.seed) {
     for (const Cause& cause : summary.explanation.chain)
       text += fmt::format("{:>14}  {}\n", checkers::seconds_text(Time(cause.at)), cause.text);

@@ -1,6 +1,6 @@
-// Summary: all the text of a report. It is saved as report.json, is embedded in report.html, and is
-// the source of the text and JUnit formats. So a different build can convert, index and rerun a
-// page. The format is in docs/testing/reports.md.
+// Summary: all the text of a report. It is saved as report.json and embedded in report.html, so
+// that a different build can convert, index and rerun the report. The text and JUnit outputs are
+// derived from it. The format is in docs/testing/reports.md.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,7 @@ struct Summary {
   std::string details{};        // All findings in prose.
   std::string findings = "[]";  // A JSON array of findings, as reports/finding.h formats them.
   checkers::Impact impact{};
-  /// the impact in the original run, before shrinking
+  /// The impact in the original run, before shrinking.
   std::optional<checkers::Impact> impact_as_found{};
   std::string caveat{};  // A note that the reader needs to interpret the numbers in the headline.
   // These fields describe the run.
@@ -47,7 +47,7 @@ struct Summary {
   std::vector<std::string> settings{};
   std::vector<std::string> mistakes{};  // The planted bugs.
   std::string origin{};                 // "Shrunk from 12 faults to 3."
-  std::vector<std::string> needs{};     // The parts of a shrunk scenario.
+  std::vector<std::string> needs{};     // The parts of the scenario that remained after shrinking.
   std::string command{};
   Facts service{};  // The quality of service that the clients experienced.
   Facts covered{};

@@ -29,7 +29,7 @@ void add_senders(TransactionTimeline& timeline, const checkers::LogHistory& hist
       if (history.partition_name(record.partition) != timeline.partition) continue;
       for (auto [it, end] = by_first_offset.equal_range(record.offset); it != end; ++it) {
         LogBatch& batch = *it->second;
-        // After a truncation, several batches have had this offset.
+        // A truncation lets several batches use the same offset, so match by time too.
         if (batch.appended < done.invoked || batch.appended > end_of(done)) continue;
         batch.sender = history.names.process(done.process);
         batch.operation = index;
@@ -65,6 +65,7 @@ TransactionTimeline transaction_timeline(TransactionTimeline observed,
   const std::int64_t record = finding.subject.name == observed.partition
                                   ? record_of(finding, history)
                                   : checkers::no_offset;
+
   const auto is_transactional = [](const LogBatch& batch) {
     return batch.kind != LogBatch::Kind::plain;
   };
@@ -74,7 +75,8 @@ TransactionTimeline transaction_timeline(TransactionTimeline observed,
   const bool by_rule = is_rule_of_transactions(finding.anomaly) &&
                        std::ranges::any_of(observed.batches, is_transactional);
   if (!by_rule && std::ranges::none_of(observed.batches, has_record)) return {};
-  // No transaction is open in this partition.
+
+  // A finding without a record needs an open transaction to point at.
   if (record == checkers::no_offset && leader->last_stable == leader->end) return {};
   observed.offset = record == checkers::no_offset ? leader->last_stable : record;
   add_senders(observed, history);
@@ -90,6 +92,8 @@ std::optional<std::size_t> marker_of(const TransactionTimeline& timeline, std::s
     if (batch.removed && marker.appended >= *batch.removed) break;
     const bool is_marker =
         marker.kind == LogBatch::Kind::commit_marker || marker.kind == LogBatch::Kind::abort_marker;
+    // The marker must share the batch's fate: either both survive, or the same truncation removed
+    // both.
     if (is_marker && marker.producer == batch.producer && marker.removed == batch.removed)
       return later;
   }

@@ -1,5 +1,5 @@
-// The timeline of the transactions in a partition: what the leaders appended, joined with what the
-// clients were told.
+// The timeline of a partition's transactions. It matches the batches that the leaders appended with
+// the outcomes that the clients received.
 #pragma once
 
 #include <cstddef>
@@ -19,8 +19,7 @@ TransactionTimeline transaction_timeline(TransactionTimeline observed,
                                          const checkers::LogHistory& history,
                                          const checkers::Finding& finding, Time at);
 
-/// Returns the index of the marker that ended the transaction of the batch at index `index`, or
-/// nothing if there is no such marker.
+/// Returns the index of the commit or abort marker for batch `index`, or nullopt if there is none.
 std::optional<std::size_t> marker_of(const TransactionTimeline& timeline, std::size_t index);
 
 /// Returns the leader's offsets at `at`, or nullptr before the first leader.

@@ -12,7 +12,7 @@
 namespace faultline::reports {
 namespace {
 
-// Each column shows this many rows around each link of the chain.
+// Each column shows this many rows around each event ("link") of the causal chain.
 constexpr std::size_t rows_before_link = 4;
 constexpr std::size_t rows_after_link = 2;
 
@@ -22,7 +22,7 @@ struct TranscriptRow {
   bool follows_gap = false;  // Whether earlier rows of the same column were omitted.
 };
 
-/// Rows of one instant keep their order.
+/// Returns the rows stably sorted by time.
 std::vector<TranscriptRow> by_time(const std::vector<TranscriptRow>& rows) {
   std::vector<TranscriptRow> sorted;
   for (const TranscriptRow& row : rows)

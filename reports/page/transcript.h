@@ -1,6 +1,6 @@
-// The parts of a page about an unmodified program: its requests beside its printed lines, and the
-// records that it has not written. Both are rows of a table in plain HTML, and are empty for any
-// other run.
+// Builds two HTML tables for the report on an unmodified program. One shows the program's requests
+// next to its printed output. The other lists the records that it failed to write. The functions
+// return the table rows, or an empty string for a run without a program.
 #pragma once
 
 #include <span>
@@ -10,8 +10,8 @@
 
 namespace faultline::reports {
 
-/// The requests and lines that are nearest in time to the links of the chain, with the faults of
-/// the chain between them.
+/// Returns the requests and output lines around each event of the causal `chain`, interleaved with
+/// the chain's faults.
 std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain);
 
 std::string missing_records_html(const Diagram& diagram);

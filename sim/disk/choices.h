@@ -22,10 +22,9 @@ class Choices {
   virtual std::uint64_t choose(Kind kind, std::uint64_t count) = 0;
 };
 
-/// Chooses at random. A real power loss often destroys either everything that was not synced, or
-/// nothing. If each page were sampled independently, both cases would almost never happen. So this
-/// class first samples a Mood (durable, newest or mixed) for each kind of question, and keeps it
-/// for the whole power loss.
+/// Chooses at random. A real power loss often destroys either all unsynced data or none of it,
+/// which independent choices per page would almost never produce. So this class first samples a
+/// bias (`Mood`) for each kind of decision, and keeps it for the whole power loss.
 class RandomChoices final : public Choices {
  public:
   explicit RandomChoices(RandomStream& random);

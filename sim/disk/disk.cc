@@ -95,7 +95,10 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
   return slot;
 }
 
+/// Waits for the operation in `slot`. After a success the caller must release the slot. After a
+/// timeout or a cancellation, the operation continues in the background.
 Result<> SimDisk::await(std::uint32_t slot, Time deadline) {
+  // A timeout counts as injected only if a fault-free operation would have met the deadline.
   const bool waited_long_enough = deadline - kernel_.now >= longest_fault_free_;
   const Wake wake = park(deadline);
   Operation& operation = operations_[slot];
@@ -105,6 +108,7 @@ Result<> SimDisk::await(std::uint32_t slot, Time deadline) {
     release(slot);
     return error;
   }
+
   operation.waiter = nullptr;
   operation.waited_for = false;
   if (operation.done) release(slot);
@@ -229,6 +233,7 @@ void SimDisk::process_ended() {
     if (operation.done) operation.dead = true;
     interrupt(operation);
   }
+
   for (std::uint32_t slot = 0; slot < operations_.size(); ++slot) {
     if (operations_[slot].in_use && operations_[slot].done) release(slot);
   }
@@ -258,7 +263,8 @@ void SimDisk::power_lost(Choices& choices) {
   catch_up_all();
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done) continue;
-    // An operation on the page cache either has just happened or never happens.
+    // A pending write, truncation or rename may still reach the page cache. All other pending
+    // operations are dropped.
     const bool harmless = operation.kind == Kind::write || operation.kind == Kind::truncate ||
                           operation.kind == Kind::rename;
     if (!operation.dead && harmless) perform(operation);
@@ -287,13 +293,14 @@ void SimDisk::power_lost(Choices& choices) {
 }
 
 void SimDisk::process_starts() {
-  // A process ends and releases its lock only when the kernel has finished the process's
-  // operations. So no old operation can change files that the next process has taken over.
+  // First complete the previous process's pending operations. A real kernel finishes them before it
+  // releases that process's lock, so they never race with the next process.
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done || operation.dead) continue;
     perform(operation);
     operation.dead = true;
   }
+
   for (const std::shared_ptr<Inode>& file : names_->files()) {
     file->cache.evict([&](std::uint32_t) { return random_.eviction.below(2) == 0; });
   }
@@ -311,6 +318,7 @@ bool SimDisk::rot(std::string_view path) {
     return file->path.find(path) == std::string::npos || file->cache.size() == 0;
   });
   if (files.empty()) return false;
+
   Inode& inode = *files[random_.rot.below(files.size())];
   catch_up(inode);
   const std::uint64_t offset = random_.rot.below(inode.cache.size());
@@ -319,6 +327,7 @@ bool SimDisk::rot(std::string_view path) {
   if (!inode.cache.is_clean(page) || !damage_allowed(inode, FaultKind::bit_rot) ||
       !inode.cache.flip_bit(offset, bit))
     return false;
+
   kernel_.fault(FaultKind::bit_rot, host_.id, no_node, kernel_.now,
                 inode.path + " at byte " + std::to_string(offset));
   return true;

@@ -1,9 +1,9 @@
-// SimDisk: a node's disk. Operations take time, and can fail, stall, lie, and outlive their
-// callers.
+// SimDisk simulates a node's disk. Operations take time, and can fail, stall, falsely report
+// success, or outlive their callers.
 //
-// An operation takes effect when its time is up, not when it is submitted. If a caller times out,
-// is cancelled or is killed, the kernel still has the operation, and it may happen later. What the
-// operations do is in page_cache.h (content) and names.h (names).
+// An operation takes effect when it completes, not when it is submitted. So it may still take
+// effect after its caller has timed out, been cancelled or been killed. See page_cache.h for file
+// contents and names.h for the directory tree.
 #pragma once
 
 #include <cstdint>
@@ -71,9 +71,11 @@ class SimDisk final : public Disk {
   bool rot(std::string_view path);
   void process_ended();
   void power_lost();
-  /// Decides what a power cut leaves, by `choices`; for tests that want every outcome.
+  /// Simulates a power loss in which `choices` decides what survives. Tests use this to enumerate
+  /// every outcome.
   void power_lost(Choices& choices);
-  /// A new process starts: the page cache may have been emptied meanwhile.
+  /// Call this when a new process starts. The page cache may have been evicted since the previous
+  /// process ended.
   void process_starts();
   /// Erases the whole disk.
   void wipe();

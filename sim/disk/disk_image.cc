@@ -11,7 +11,7 @@ void add_entries(const Inode& directory, const std::string& prefix, DiskImage& i
       image.entries.push_back({prefix + name, std::nullopt});
       add_entries(*inode, prefix + name + "/", image);
     } else {
-      // The cache may change its pages in place.
+      // Copy the bytes, because the cache may later change its pages in place.
       image.entries.push_back(
           {prefix + name, Slice::copy_of(inode->cache.read(0, inode->cache.size()).bytes())});
     }

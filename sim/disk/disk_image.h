@@ -1,4 +1,4 @@
-// DiskImage: all files of a disk at one instant, as a snapshot of its file system has them.
+// DiskImage is a point-in-time snapshot of all files on a disk.
 #pragma once
 
 #include <optional>

@@ -33,6 +33,7 @@ void SimDisk::perform(Operation& operation) {
     catch_up_names();
     names_dirty_since_ = std::min(names_dirty_since_, kernel_.now);
   }
+
   switch (operation.kind) {
     case Kind::open: return perform_open(operation);
     case Kind::read: return perform_read(operation);
@@ -113,6 +114,7 @@ void SimDisk::perform_write(Operation& operation) {
     }
   }
 
+  // A write to part of a page must read the page first, which fails if it is unreadable.
   const std::uint64_t last = operation.offset + (operation.count > 0 ? operation.count - 1 : 0);
   const bool partial = operation.offset % page_bytes != 0 || (last + 1) % page_bytes != 0;
   if (partial &&
@@ -130,6 +132,7 @@ void SimDisk::perform_truncate(Operation& operation) {
   if (read_only_) return fail(operation, Errc::read_only, FaultKind::metadata_error, inode.path);
   if (fails(options_.metadata_error, random_.metadata_error))
     return names_fail(operation, FaultKind::metadata_error);
+
   const std::uint64_t size = inode.cache.size();
   if (operation.offset > size && operation.offset - size > free_bytes())
     return fail(operation, Errc::no_space, FaultKind::no_space, inode.path);

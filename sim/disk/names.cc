@@ -47,11 +47,13 @@ Result<std::shared_ptr<Inode>> Names::create(std::string_view path, bool directo
 Result<> Names::rename(std::string_view from, std::string_view to) {
   if (to.starts_with(std::string(from) + "/"))
     return Error(Errc::invalid_argument, std::string(to) + " lies in " + std::string(from));
+
   const Location source = TRY(location_of(from));
   const Location target = TRY(location_of(to));
   const auto entry = source.directory->entries.find(source.name);
   if (entry == source.directory->entries.end()) return Error(Errc::not_found, std::string(from));
   const std::shared_ptr<Inode> inode = entry->second;
+
   const auto old = target.directory->entries.find(target.name);
   if (old != target.directory->entries.end()) {
     if (old->second == inode) return {};
@@ -61,6 +63,7 @@ Result<> Names::rename(std::string_view from, std::string_view to) {
       return Error(Errc::not_a_directory, std::string(to));
     if (!old->second->entries.empty()) return Error(Errc::directory_not_empty, std::string(to));
   }
+
   change(
       {Edit{source.directory, source.name, nullptr}, Edit{target.directory, target.name, inode}});
   inode->path = std::string(to);
@@ -123,6 +126,8 @@ bool Names::adds_to(const Inode& directory, std::uint64_t version) const {
 }
 
 void Names::settle(const Inode& directory, std::uint64_t version) {
+  // Going from newest to oldest, select the changes to `directory` and the earlier changes that
+  // they depend on.
   std::vector<bool> wanted(pending_.size(), false);
   for (std::size_t i = pending_.size(); i-- > 0;) {
     const Change& later = pending_[i];
@@ -146,8 +151,8 @@ void Names::settle(const Inode& directory, std::uint64_t version) {
   }
   pending_.resize(kept);
 
-  // Changes inside a directory whose removal is durable cannot be undone any more, and its space is
-  // free.
+  // Drop the pending changes inside durably removed directories. They can no longer be undone, so
+  // their space is freed.
   std::erase_if(pending_, [&](const Change& change) {
     return std::all_of(change.edits.begin(), change.edits.end(), [&](const Edit& edit) {
       return std::find(gone.begin(), gone.end(), edit.directory) != gone.end();
@@ -168,6 +173,8 @@ std::shared_ptr<Inode> Names::removed_by(const Change& change) {
   return entry == edit.directory->durable.end() ? nullptr : entry->second;
 }
 
+/// Chooses which pending changes survive a power loss, and returns the number lost. A change is
+/// always lost if an earlier change to the same name was lost.
 std::size_t Names::decide(Choices& choices) {
   std::vector<const Change*> lost;
   for (const Change& change : pending_) {
@@ -185,6 +192,7 @@ std::size_t Names::decide(Choices& choices) {
   return count;
 }
 
+/// Like decide(), but for a journal, where only a prefix of the changes survives.
 std::size_t Names::decide_in_order(Choices& choices) {
   const std::size_t count = pending_.size();
   pending_.resize(count == 0 ? 0 : choices.choose(Choices::Kind::name, count + 1));

@@ -51,7 +51,7 @@ class Names {
   explicit Names(std::uint64_t& used)
       : used_(used), root_(std::make_shared<Inode>(0, true, "", used)) {}
 
-  /// Errors: not_found, not_a_directory (something on the way is a file).
+  /// Errors: not_found, not_a_directory (an intermediate path component is a file).
   Result<std::shared_ptr<Inode>> find(std::string_view path) const;
   Result<std::shared_ptr<Inode>> create(std::string_view path, bool directory);
   Result<> rename(std::string_view from, std::string_view to);
@@ -60,7 +60,7 @@ class Names {
 
   /// Returns the number of the newest change.
   std::uint64_t version() const { return version_; }
-  /// Makes the changes up to `version` that touch `directory` durable, and the earlier ones that
+  /// Makes durable all changes to `directory` up to `version`, along with the earlier changes that
   /// they depend on.
   void settle(const Inode& directory, std::uint64_t version);
   /// Makes every change durable.

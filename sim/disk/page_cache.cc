@@ -309,12 +309,14 @@ void PageCache::decide_length(Choices& choices, Loss& loss) {
     least = std::min(least, change.size);
     most = std::max(most, change.size);
   }
+
   std::uint64_t chosen = least;
   if (most > least) {
     const bool growing = size_ >= durable_size_;
     const std::uint64_t response = choices.choose(Choices::Kind::length, most - least + 1);
     chosen = growing ? least + response : most - response;
   }
+
   loss.length = chosen != size_;
   used_ += chosen - size_;
   size_ = chosen;
@@ -335,8 +337,8 @@ void PageCache::undo_from(std::uint64_t version) {
   }
 }
 
-// The journal holds the size changes up to some moment, and the disk holds the data of those
-// changes. This function does not decide which overwrites survive.
+// Chooses how many size changes the journal committed before the power loss, and makes their data
+// durable. Overwrites are left to decide_page().
 void PageCache::decide_journal(Choices& choices) {
   const std::vector<SizeChange> changes = std::exchange(size_changes_, {});
   const std::span<const SizeChange> committed(
@@ -382,6 +384,7 @@ PageCache::Loss PageCache::power_loss(Choices& choices, bool is_ordered) {
   }
   unsettled_.clear();
   decide_length(choices, loss);
+
   // When the file grows again, the bytes past the old end must read as zeros.
   const std::size_t pages = static_cast<std::size_t>((size_ + page_bytes - 1) / page_bytes);
   if (pages_.size() > pages) pages_.resize(pages);
@@ -391,6 +394,7 @@ PageCache::Loss PageCache::power_loss(Choices& choices, bool is_ordered) {
     std::memset(pages_.back().content.writable().data() + rest, 0, page_bytes - rest);
     pages_.back().filled = static_cast<std::uint16_t>(rest);
   }
+
   if (any_unreadable_) {
     for (Page& page : pages_) page.cached = !page.unreadable;
   }

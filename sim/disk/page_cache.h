@@ -1,14 +1,14 @@
 // PageCache: the content of one file as the kernel caches it, and how it differs from the content
 // on the disk.
 //
-// Only the newest content is stored. Each page remembers, oldest first, how to undo the writes that
-// are not durable; what the disk holds is the content with all of them undone. A sync forgets undo
-// records and copies nothing, an append of 100 bytes copies 100 bytes, and a write of whole pages
-// shares the writer's bytes. Undoing the newest few gives every intermediate version.
+// Only the newest content is stored. Each page keeps undo records for its non-durable writes,
+// oldest first. Undoing all of them gives the content on disk, and undoing only the newest ones
+// gives an intermediate version. This keeps copying cheap: a sync just drops undo records, a
+// 100-byte append copies 100 bytes, and a write of whole pages shares the writer's buffer.
 //
-// A page with undo records is either dirty (a sync will write it) or clean and lost: the disk
-// silently holds something else. That second state is what a failed sync, a lost write and a
-// misdirected write leave behind (after Rebello et al., "Can Applications Recover from fsync
+// A page with undo records is either dirty or lost. The next sync writes a dirty page. A lost page
+// looks clean, although the disk holds different content. Pages become lost through failed syncs,
+// lost writes and misdirected writes (after Rebello et al., "Can Applications Recover from fsync
 // Failures?", ATC'20).
 #pragma once
 
@@ -26,7 +26,7 @@ inline constexpr std::size_t sector_bytes = 512;
 
 class PageCache {
  public:
-  /// Bytes on the disk are added to and taken from `used`.
+  /// `used` counts the bytes in use on the disk, and is updated as the file grows or shrinks.
   explicit PageCache(std::uint64_t& used) : used_(used) {}
   ~PageCache() { used_ -= size_; }
   PageCache(const PageCache&) = delete;
@@ -51,8 +51,8 @@ class PageCache {
   /// Records that the page has not reached the disk, although the kernel believes it has. The page
   /// is clean, and still reads as the new content.
   void lose_page(std::uint32_t page, std::uint64_t version);
-  /// The disk's copy of `victim` is overwritten with the content of `page`, unnoticed. Returns:
-  /// false if victim is not clean.
+  /// Silently overwrites the on-disk copy of `victim` with the content of `page`. Returns: false if
+  /// `victim` is not clean.
   bool misdirect(std::uint32_t page, std::uint32_t victim);
 
   // --- at rest ---
@@ -62,8 +62,8 @@ class PageCache {
   void make_unreadable(std::uint32_t page);
   /// Whether a page of the range cannot be read from the disk and is not cached either.
   bool is_unreadable(std::uint64_t offset, std::uint64_t count) const;
-  /// Evicts clean pages from the cache, so lost pages now read as the disk holds them. A page stays
-  /// cached if `spare(page)` returns true.
+  /// Evicts clean pages from the cache, so reads of lost pages now return the on-disk content. A
+  /// page stays cached if `spare(page)` returns true.
   template <class Spare>
   std::size_t evict(Spare&& spare);
 
@@ -72,9 +72,9 @@ class PageCache {
     std::size_t torn = 0;
     bool length = false;
   };
-  /// Power loss: `choices` decides about everything that is not durable. What is left is durable.
-  /// `is_ordered`: appended data reaches the disk before the new length, as with data=ordered
-  /// (ext4(5)).
+  /// Simulates a power loss. `choices` decides which non-durable changes survive, and those become
+  /// durable. If `is_ordered` is true, appended data reaches the disk before the new length, as
+  /// with data=ordered (ext4(5)).
   Loss power_loss(Choices& choices, bool is_ordered);
 
   std::size_t page_count() const { return pages_.size(); }

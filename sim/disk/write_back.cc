@@ -1,13 +1,13 @@
-// The kernel writes dirty data to the disk by itself, so that a power loss takes only the last half
-// minute.
+// Simulates the kernel's background write-back, which limits the effect of a power loss to about
+// the last 30 seconds of writes.
 //
 // Linux wakes its flusher every five seconds (vm.dirty_writeback_centisecs). The flusher writes all
 // dirty pages of each file that has been dirty for vm.dirty_expire_centisecs, 30 s by default.
 // Changes of names follow the same rule here; ext4 commits them sooner. Source:
 // Documentation/admin-guide/sysctl/vm.rst.
 //
-// No event is scheduled for this. The disk catches up with a file before the next operation on it,
-// and before the disk stalls, becomes read-only or loses power.
+// Write-back is applied lazily instead of by scheduled events. It happens before the next operation
+// on a file, and before the disk stalls, becomes read-only or loses power.
 #include "sim/disk/disk.h"
 #include "sim/hash.h"
 #include "sim/node.h"
@@ -19,6 +19,7 @@ constexpr Duration flusher_period = 5s;
 
 }  // namespace
 
+/// Returns whether the flusher has run since data dirtied at `dirty_since` expired.
 bool SimDisk::is_written_back(Time dirty_since) const {
   const Time expires = after(dirty_since, options_.write_back_after);
   if (kernel_.now < expires || read_only_ || kernel_.now < stalled_until_) return false;

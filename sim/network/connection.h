@@ -1,12 +1,13 @@
 // The state of one simulated TCP connection: two halves, one per machine, and two pipes, one per
 // direction.
 //
-// A pipe is a queue of bytes with three marks, taken <= arrived <= written: the reader has consumed
-// up to `taken`, may read up to `arrived`, and the rest is on the wire, cut into segments that
-// arrive in order. The writer may be at most a window ahead of `acknowledged`, which follows
-// `taken` unless the way back is blocked. A connection stays in its pool slot until neither machine
-// has state of it and nothing is on the wire. Then the slot is reused, and its generation tells
-// events of the earlier connection from those of the new one.
+// A pipe is a byte queue with three positions, taken <= arrived <= written. The reader has consumed
+// the bytes up to `taken` and may read up to `arrived`. The remaining bytes are in flight, as
+// segments that arrive in order. The writer may be at most one window ahead of `acknowledged`,
+// which tracks `taken` unless the reverse link is blocked.
+//
+// A connection keeps its pool slot until both machines have dropped it and nothing is in flight.
+// The slot is then reused with a new generation, so that stale events can be recognised.
 #pragma once
 
 #include <array>
@@ -64,7 +65,7 @@ struct Pipe {
   bool acknowledgement_held = false;
   std::uint32_t holds = 0;  // The number of holds that delay the pipe's segments (hold.h).
   Time last_arrival{};
-  Fiber* reader = nullptr;  // suspended
+  Fiber* reader = nullptr;  // The fiber suspended in a read, if any.
   Fiber* writer = nullptr;
   Ring<Segment> segments;
   ByteRing bytes;

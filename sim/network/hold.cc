@@ -18,12 +18,14 @@ void Internet::apply_holds(Connection& connection, std::span<const Bytes> pieces
     const Bytes part = piece.first(std::min(piece.size(), HoldRule::head_bytes - head.size()));
     head.insert(head.end(), part.begin(), part.end());
   }
+
   const auto found = std::ranges::find_if(awaited_, [&](const auto& awaited) {
     const HoldRule& rule = awaited.second;
     return std::ranges::count(rule.senders, connection.half[0].host) > 0 &&
            std::ranges::count(rule.receivers, connection.half[1].host) > 0 && rule.is_chosen(head);
   });
   if (found == awaited_.end()) return;
+
   const auto [hold, rule] = std::move(*found);
   awaited_.erase(found);
   const std::size_t side = rule.holds_response ? 1 : 0;

@@ -14,9 +14,11 @@
 namespace faultline::sim {
 
 struct HoldRule {
-  std::vector<NodeId> senders;  // The senders of the request, which have opened the connection.
+  /// The nodes that may send the request, on a connection that they opened.
+  std::vector<NodeId> senders;
   std::vector<NodeId> receivers;
-  /// Gets the first bytes of a write, at most `head_bytes`.
+  /// Decides whether a write is the request to hold. `head` is its first `head_bytes` bytes, or
+  /// fewer.
   std::function<bool(Bytes head)> is_chosen;
   bool holds_response = false;
   /// Called in the sender's turn, when the request is written. The callback may only schedule later

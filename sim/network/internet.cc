@@ -72,6 +72,7 @@ void Internet::process_ended(NodeId id, bool injected) {
   Host& ended = host(id);
   ended.listeners.clear();
   ended.inbox.reset();
+
   for (Connection& connection : connections_) {
     if (!connection.in_use) continue;
     for (std::size_t side = 0; side < 2; ++side) {
@@ -138,6 +139,7 @@ void Internet::unblock(NodeId from, NodeId to) {
   Link& opened = link(from, to);
   ENSURE(opened.blocks > 0);
   if (--opened.blocks > 0) return;
+
   for (Connection& connection : connections_) {
     if (!connection.in_use) continue;
     for (std::size_t side = 0; side < 2; ++side) {
@@ -158,6 +160,7 @@ void Internet::retransmit(Connection& connection, std::size_t side) {
   const Duration longest = std::max<Duration>({lost_for, 200ms, options.latency.min});
   const Time arrives =
       kernel_.now + pipe.random.retransmission.between(options.latency.min, longest);
+
   for (std::size_t i = 0; i < pipe.segments.size(); ++i) {
     Segment& segment = pipe.segments.at(i);
     segment.arrives = std::max(segment.arrives, arrives);

@@ -64,7 +64,8 @@ class Internet {
   Link& link(NodeId from, NodeId to);
   void block(NodeId from, NodeId to);
   void unblock(NodeId from, NodeId to);
-  /// Breaks every connection between two nodes, or makes the network forget them.
+  /// These functions break every connection between two nodes. The first resets the connections.
+  /// The second silently drops their traffic, which leaves them half-open.
   void reset_connections(NodeId a, NodeId b);
   void forget_connections(NodeId a, NodeId b);
 

@@ -128,12 +128,14 @@ Result<std::unique_ptr<Listener>> SimNetwork::listen(const Endpoint& local) {
   if (refused(host_)) return Error(Errc::cancelled);
   if (!internet_.is_own_name(host_, local.host))
     return Error(Errc::unreachable, "no local address '" + local.host + "'");
+
   Endpoint bound = local;
   if (bound.port == 0) bound.port = internet_.free_port(host_);
   const bool taken =
       std::any_of(host_.listeners.begin(), host_.listeners.end(),
                   [&](const SimListener* other) { return other->local().port == bound.port; });
   if (taken) return Error(Errc::address_in_use, to_string(bound));
+
   auto listener = std::make_unique<SimListener>(internet_, host_, bound);
   host_.listeners.push_back(listener.get());
   internet_.kernel().record(host_.id, TraceKind::listen, bound.port);
@@ -145,6 +147,7 @@ Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time d
   const NodeId server = internet_.resolve(host_.id, peer.host);
   if (server == no_node)
     return Error(Errc::unreachable, "unknown host '" + peer.host + "'", host_.disturbed);
+
   Connection& connection = internet_.open_connection(host_, server, peer);
   connection.connector = Fiber::current();
   const Wake wake = park(deadline);
@@ -152,6 +155,7 @@ Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time d
   if (wake == Wake::ready && connection.failure == Errc::none) {
     return std::unique_ptr<Stream>(std::make_unique<SimStream>(internet_, connection, 0));
   }
+
   Error error(Errc::cancelled);
   if (wake == Wake::ready)
     error = Error(connection.failure, to_string(peer), connection.failure_injected);

@@ -22,14 +22,14 @@ struct Flow {
   NodeId to = no_node;
 };
 
-/// Each function may be empty. None may change the world.
+/// The observer's callbacks. Each is optional, and must not change the world.
 struct Tap {
   std::function<void(const Flow& flow, Bytes bytes)> on_write{};
-  /// The first `bytes` of all that were written have reached the other machine.
+  /// Called when data reaches the receiving machine. `bytes` is the flow's total so far.
   std::function<void(const Flow& flow, std::uint64_t bytes)> on_arrival{};
-  /// The sender of `flow` has closed or aborted its socket. What it wrote before may still arrive.
+  /// Called when the sender of `flow` closes or aborts its socket. Earlier writes may still arrive.
   std::function<void(const Flow& flow)> on_close{};
-  /// The fibers of `node` have run, and are suspended again.
+  /// Called after the fibers of `node` have run and are suspended again.
   std::function<void(NodeId node)> after_turn{};
 };
 

@@ -93,6 +93,7 @@ void Internet::schedule_delivery(Connection& connection, std::size_t side) {
              connection.slot * 2 + static_cast<std::uint32_t>(side), connection.generation);
 }
 
+/// Delivers the due segments of one pipe. `target` identifies the pipe as slot * 2 + side.
 void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
   Connection& connection = connections_[target / 2];
   if (!connection.in_use || connection.generation != generation) return;
@@ -138,6 +139,8 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
   }
 }
 
+/// Applies an arriving segment at the receiver. Returns false if the pipe was cleared, so that
+/// delivery must stop.
 bool Internet::apply(Connection& connection, std::size_t side, const Segment& segment) {
   Pipe& pipe = connection.pipe[side];
   Half& to = connection.half[1 - side];
@@ -190,6 +193,7 @@ std::size_t Internet::read(Connection& connection, std::size_t side, MutableByte
     count = 1 + pipe.random.short_read.below(count - 1);
     kernel_.faults.count(FaultKind::short_read);
   }
+
   pipe.bytes.take(buffer.first(count));
   pipe.taken += count;
   kernel_.record(connection.half[side].host, TraceKind::read, connection.serial, count);
@@ -205,7 +209,8 @@ void Internet::acknowledge(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
   pipe.acknowledgement_held = false;
   pipe.acknowledged = pipe.taken;
-  // As on Linux, a writer is woken when a good part of the window is free, not for every byte.
+  // As on Linux, a writer is not woken for every free byte. It waits until half of the window is
+  // free.
   if (pipe.writer != nullptr && pipe.free_bytes() * 2 >= pipe.window) wake(*pipe.writer);
 }
 
@@ -254,6 +259,7 @@ void Internet::close(Connection& connection, std::size_t side, bool injected) {
   release_if_done(connection);
 }
 
+/// Returns whether an injected fault could explain a timeout on this connection.
 bool Internet::path_is_bad(const Connection& connection) const {
   if (connection.forgotten) return true;
   for (const Pipe& pipe : connection.pipe) {
@@ -264,6 +270,8 @@ bool Internet::path_is_bad(const Connection& connection) const {
   return false;
 }
 
+/// Discards the data in flight. Unless `keep_arrived` is set, also discards data that has arrived
+/// but is unread.
 void Internet::clear_pipe(Pipe& pipe, bool keep_arrived) {
   pipe.segments.clear();
   pipe.held = false;
@@ -284,6 +292,7 @@ void Internet::release_if_done(Connection& connection) {
     if (pipe.delivery_due) return;
     if (!pipe.segments.empty() && !connection.forgotten) return;
   }
+
   connection.in_use = false;
   ++connection.generation;
   for (Pipe& pipe : connection.pipe) pipe = Pipe{};

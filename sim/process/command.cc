@@ -64,6 +64,7 @@ void normalize_environment() {
                                        "XDG_SESSION_", "DBUS_SESSION_",  "GNOME_TERMINAL_",
                                        "VSCODE_",      "INVOCATION_ID=", "JOURNAL_STREAM=",
                                        "CCACHE_",      "NINJA_"});
+
   std::size_t count = 0;
   while (environ[count] != nullptr) ++count;
   const auto removed =
@@ -73,6 +74,7 @@ void normalize_environment() {
       });
   count -= removed.size();
   environ[count] = nullptr;
+
   std::ranges::sort(std::span(environ, count), {},
                     [](std::string_view variable) { return variable; });
 }

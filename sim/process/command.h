@@ -7,14 +7,14 @@
 
 namespace faultline::sim::process {
 
-/// Replaces this process, a fresh child, by the command. It reads from /dev/null and writes to the
-/// two descriptors. `last_step` runs just before. If the command cannot be started, the exit status
-/// is the value of errno.
+/// Replaces this newly forked process with the command. Its stdin is /dev/null, its stdout is
+/// `output` and its stderr is `errors`. `last_step` runs just before the exec. If the command
+/// cannot be started, the exit status is the value of errno.
 [[noreturn]] void execute(const Command& command, int output, int errors, void (*last_step)());
 
-/// Removes the variables that differ from one terminal to the next, and sorts the others. Even a
-/// variable that a program never reads moves its stack and its next garbage collection, so a seed
-/// would not repeat in another terminal.
+/// Removes the environment variables that differ between terminals, and sorts the rest. Otherwise a
+/// seed would not reproduce in another terminal: even an unused variable shifts the program's stack
+/// and the timing of its garbage collection.
 void normalize_environment();
 
 /// Returns the value that a program would inherit for this variable, or nullptr.

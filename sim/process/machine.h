@@ -1,9 +1,9 @@
 // Machine: runs an unmodified Linux program on a node of the simulated world. This is the public
 // interface of sim/process.
 //
-//   const auto machine = TRY(Machine::supervised({.command = {{"python3", "app.py"}}, .hosts =
-//   {"app-0", "broker-0"}})); world.add_node("app-0", {"app-0"}, [&](Env& env) {
-//   (void)machine->run(env, print_line); });
+// Example:
+// const auto machine = TRY(Machine::supervised(options));
+// world.add_node("app-0", {"app-0"}, [&](Env& env) { (void)machine->run(env, print_line); });
 //
 // The program gets its clocks, random bytes and TCP connections from the node's Env, so every fault
 // of the node affects it. Its files last as long as the Machine, and no other program sees them.
@@ -66,7 +66,7 @@ struct Exit {
   bool succeeded() const { return status == 0 && signal == 0; }
 };
 
-/// What the supervisor has noticed, in all starts of the program.
+/// The supervisor's observations, accumulated over all starts of the program.
 struct MachineNotes {
   std::uint64_t written_bytes = 0;  // The number of bytes written to the data directory.
   /// Counts the files of the data directory that were mapped for writing. No fault reaches their
@@ -76,9 +76,8 @@ struct MachineNotes {
   /// The names that the program failed to resolve, and the unknown addresses that it tried to
   /// connect to.
   std::set<std::string> unknown_hosts{};
-  /// How the data directory differed from what the program had written, at the most recent start
-  /// with a difference.
-  /// For example: "log/1 had 512 bytes in place of 700".
+  /// The most recent damage to the data directory that was found at a start of the program, such as
+  /// "log/1 had 512 bytes instead of 700".
   std::vector<std::string> damage{};
 };
 
@@ -95,28 +94,29 @@ class Machine {
 
   virtual ~Machine() = default;
 
-  /// Starts the program, and returns when its first process has ended. Its other processes are
-  /// killed then, and also when the node is killed. Requires: called from a fiber of the node, and
-  /// not twice at a time.
-  /// Errors: not_found: it cannot be started; unsupported: its wait cannot be simulated; timed_out:
-  /// it computes without end.
+  /// Starts the program, and returns when its first process has exited. Any remaining processes are
+  /// then killed, as they are when the node is killed. Requires: called from a fiber of the node,
+  /// and not concurrently.
+  /// Errors: not_found (the program cannot be started), unsupported (it waits in a way that cannot
+  /// be simulated), timed_out (it computes endlessly).
   virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
-  /// Runs another command among the program's files, as `docker exec` does. Its variables are added
-  /// to the program's. It may run beside the program and on another node, unless the machine has a
-  /// disk. Errors: as run(); unsupported in real time.
+  /// Runs another command in the program's container, as `docker exec` does. The command's
+  /// environment variables are added to the program's. Unless the machine has a disk, the command
+  /// may run concurrently with the program, and on another node. Errors: as run(); unsupported in
+  /// real time.
   virtual Result<Exit> exec(Env& /*env*/, const Command& /*command*/, const OnLine& /*on_line*/) {
     return Error(Errc::unsupported, "in real time no other command runs beside the program");
   }
 
-  /// Removes a file that the program has written into `shared_directory`. Returns: its first bytes;
-  /// nothing if there is none.
+  /// Removes a file that the program has written to `shared_directory`. Returns up to `bytes_max`
+  /// bytes of its content, or an empty string if it does not exist.
   virtual std::string take_file(const std::string& /*name*/, std::size_t /*bytes_max*/) {
     return {};
   }
 
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
-  /// The next start finds none of the files that earlier ones have written, as in a new container.
+  /// Discards all files that the program has written, so that it next starts in a fresh container.
   /// Errors: unsupported in real time; as supervised().
   virtual Result<> erase_files() {
     return Error(Errc::unsupported, "in real time the program has the machine's own files");
@@ -127,8 +127,8 @@ class Machine {
     return Error(Errc::unsupported, "in real time the program has the machine's own resolver");
   }
   virtual MachineNotes notes() const { return {}; }
-  /// Slows the world to the pace of the wall clock. In real time, a node that no fault hits must
-  /// run this function.
+  /// Slows the world to the pace of the wall clock. In real time, this function must run on a node
+  /// that is exempt from faults.
   virtual void keep_pace(Env& /*env*/) {}
 };
 

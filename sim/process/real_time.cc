@@ -31,6 +31,7 @@ Result<Descriptor> listen_on_loopback(const Endpoint& endpoint) {
                       .sin_addr = {htonl(INADDR_LOOPBACK)},
                       .sin_zero = {}};
   ::inet_pton(AF_INET, endpoint.host.c_str(), &address.sin_addr);
+
   Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   constexpr int on = 1;
   ::setsockopt(listener.number(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
@@ -38,6 +39,7 @@ Result<Descriptor> listen_on_loopback(const Endpoint& endpoint) {
   if (::bind(listener.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
       ::listen(listener.number(), 64) == 0)
     return listener;
+
   return Error(Errc::address_in_use,
                fmt::format("cannot listen on {}: {}. Stop the server that has this port: in real "
                            "time the program would reach it, and write into it",
@@ -58,19 +60,22 @@ bool is_taken_on_ipv6(std::uint16_t port) {
          errno == EADDRINUSE;
 }
 
-/// The process group of one start. A second child kills the group as soon as this process closes a
-/// pipe, or dies.
+/// The process group of one execution of the program. A watcher process kills the group as soon as
+/// this process closes the `lifeline_` pipe, or dies.
 class ProcessGroup {
  public:
   ProcessGroup(const Command& command, const Terminal& output, const Terminal& errors)
       : leader_(::fork()) {
     if (leader_ == 0) execute(command, output.slave.number(), errors.slave.number(), [] {});
+
     int ends[2];
     if (leader_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0) return;
     const Descriptor watched(ends[0]);
     lifeline_ = Descriptor(ends[1]);
     watcher_ = ::fork();
     if (watcher_ != 0) return;
+
+    // The rest runs in the watcher process.
     ::setsid();
     ::dup2(ends[0], STDIN_FILENO);
     ::close_range(1, ~0u, 0);

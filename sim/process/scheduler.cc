@@ -13,8 +13,8 @@ namespace {
 constexpr std::int64_t calls_per_step = 5000;
 constexpr std::int64_t clock_reads_per_step = 100;
 constexpr Ratio preemption{1, 4};
-// While other threads are busy, a wait for an object that the supervisor cannot see is retried
-// after this many of their calls.
+// The supervisor cannot observe some objects that threads wait for. Such a wait is retried after
+// other threads have made this many calls.
 constexpr std::uint64_t resumes_per_retry = 64;
 // A thread that keeps signalling itself lets the others run after this many turns.
 constexpr int signalled_turns_max = 16;
@@ -26,6 +26,7 @@ bool takes_signal(const Thread& thread, SignalSet pending, const Wait& wait) {
   return unblocked != 0 && (unblocked & ~thread.tracee.ignored_signals()) != 0;
 }
 
+/// Returns the progress of a partly completed call, or else `result`.
 std::optional<long> progress_or(const Thread& thread, std::optional<long> result) {
   return thread.call && thread.call->progress > 0 ? static_cast<long>(thread.call->progress)
                                                   : result;
@@ -208,8 +209,8 @@ Time Scheduler::next_deadline() const {
   return next;
 }
 
-// Like Linux, this function prefers the oldest thread. It chooses one thread, and checks again
-// after that thread's turn.
+// Chooses one thread to receive a pending signal, and checks again after that thread's turn. Like
+// Linux, it prefers the oldest thread.
 void Scheduler::wake_by_signals() {
   using enum Thread::State;
   if (!std::exchange(expects_signals_, false)) return;

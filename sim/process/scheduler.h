@@ -1,5 +1,5 @@
-// Scheduler: the threads of one start of a program, their waits, and the program's clocks. All
-// handlers of calls share it.
+// Scheduler: manages the threads, waits and clocks of one execution of a program. All system call
+// handlers share it.
 //
 // One thread runs at a time, and the seed chooses it. A waiting thread stays stopped at the
 // beginning of its call, so no thread ever blocks in the kernel.

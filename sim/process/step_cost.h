@@ -1,10 +1,10 @@
 // StepCost computes how much simulated time a program's work takes. It counts steps, and never
 // measures real time.
 //
-// A step is a system call that deals with another thread or with the world. While the program gets
-// work done, a step costs about what it costs on Linux. But a program may also poll without rest
-// until an outage of minutes is over, and no machine can run that step by step. So steps that
-// achieve nothing cost more and more.
+// A step is a system call that interacts with another thread or with the world. While the program
+// does useful work, a step costs about as much as on Linux. But a program may also busy-poll
+// through an outage of several minutes, which would take too long to simulate. So the cost of
+// unproductive steps keeps growing.
 #pragma once
 
 #include <algorithm>

@@ -11,8 +11,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// The program's clock runs ahead of the node's while it works. Beyond this lead, the world catches
-// up.
+// While the program works, its clock runs ahead of the node's clock. If the lead exceeds this
+// limit, the supervisor sleeps until the simulation has caught up.
 constexpr Duration lead_max = 100us;
 // This delay lets data that the program wrote just before its exit leave the machine.
 constexpr Duration linger_time = 1ms;
@@ -34,7 +34,7 @@ Supervisor::Supervisor(Env& env, Container& container, const OnLine& on_line, st
 
 Supervisor::~Supervisor() noexcept(false) { handlers_.processes.kill_all(); }
 
-// The fibers of sockets and syncs end here, because the destructor runs where it must not suspend.
+// The fibers for sockets and syncs are stopped here, because the destructor must not suspend.
 Result<Exit> Supervisor::run(const Command* other) {
   Result<Exit> end = run_to_end(other);
   handlers_.relay.close();
@@ -81,7 +81,8 @@ Result<Exit> Supervisor::run_to_end(const Command* other) {
   return *scheduler_.end;
 }
 
-// Returns: whether the network has changed a file meanwhile.
+// Waits in virtual time until a thread may be able to run. Returns: whether the network has changed
+// a file meanwhile.
 Result<bool> Supervisor::idle() {
   scheduler_.cost().reset();
   const std::uint64_t changes = handlers_.relay.changes();
@@ -89,6 +90,8 @@ Result<bool> Supervisor::idle() {
 
   Time deadline = std::min(scheduler_.next_deadline(), handlers_.timers.next_deadline());
   const Duration length = scheduler_.now() - silence_.began;
+  // The program counts as polling if it has woken more than twice per `polling_interval` during a
+  // long silence.
   const bool is_polling = ++silence_.sleeps * polling_interval > 2 * length && length > silence_min;
   if (is_polling) silence_.is_polling = true;
   if (silence_.is_polling) deadline = std::max(deadline, scheduler_.now() + polling_interval);
@@ -102,12 +105,12 @@ Result<bool> Supervisor::idle() {
 void Supervisor::poll_files() {
   polled_.clear();
   scheduler_.add_waits(polled_);
-  const std::size_t of_threads = polled_.size();
+  const std::size_t thread_wait_count = polled_.size();
   handlers_.relay.add_waits(polled_);
   if (polled_.empty() || TEMP_FAILURE_RETRY(::poll(polled_.data(), polled_.size(), 0)) == 0) return;
 
   scheduler_.wake_by_files(polled_);
-  handlers_.relay.wake(std::span(polled_).subspan(of_threads));
+  handlers_.relay.wake(std::span(polled_).subspan(thread_wait_count));
 }
 
 void Supervisor::run_turn(Thread& thread) {
@@ -122,7 +125,7 @@ void Supervisor::run_turn(Thread& thread) {
   scheduler_.threads.remove_if([](const Thread& one) { return one.state == Thread::State::ended; });
 }
 
-// Returns: whether the thread goes on in this turn.
+// Handles the thread's pending system call. Returns: whether the thread continues in this turn.
 bool Supervisor::serve_call(Thread& thread) {
   std::optional<Outcome> outcome =
       thread.call->result ? Outcome(*thread.call->result) : dispatch(thread);
@@ -137,7 +140,8 @@ bool Supervisor::serve_call(Thread& thread) {
 
   if (const long* result = std::get_if<long>(&*outcome)) thread.tracee.finish(*result);
   thread.call.reset();
-  // The sender of a signal would take it itself if it ran first.
+  // End the turn if a signal is pending for another thread. If the sender ran first, it would
+  // receive the signal itself.
   return thread.is_signalled || !scheduler_.expects_signals();
 }
 

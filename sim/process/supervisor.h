@@ -1,9 +1,9 @@
-// A Supervisor runs one start of a program, from its first instruction to its exit.
+// A Supervisor runs a program once, from its first instruction to its exit.
 //
-// It gives turns to the threads. A thread runs until a system call that the filter does not pass,
-// and the row of that call in calls/call_table.cc names its handler. When all threads wait, the
-// supervisor's fiber waits in virtual time. The models are Shadow, Hermit and DetTrace (Navarro
-// Leija et al., ASPLOS 2020).
+// It runs one thread at a time, until the seccomp filter intercepts one of the thread's system
+// calls. calls/call_table.cc maps each call to its handler. When all threads wait, the supervisor's
+// fiber waits in virtual time. The design follows Shadow, Hermit and DetTrace (Navarro Leija et
+// al., ASPLOS 2020).
 #pragma once
 
 #include "runtime/env.h"
@@ -27,7 +27,7 @@ class Supervisor {
   void terminate();
 
  private:
-  /// The time since the last event of the program's connections.
+  /// Tracks the current period without activity on the program's connections.
   struct Silence {
     std::uint64_t changes = 0;  // The relay's count of changes.
     Time began{};

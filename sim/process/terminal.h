@@ -1,5 +1,5 @@
-// Terminal: one of the two outputs of a program. It is a pseudo-terminal, because runtimes buffer
-// what they write to a pipe, and a kill would lose those lines.
+// Terminal: a program's stdout or stderr. It is a pseudo-terminal, because runtimes buffer their
+// output to a pipe, and a kill would lose the buffered lines.
 #pragma once
 
 #include <sys/types.h>
@@ -21,7 +21,7 @@ struct Terminal {
   dev_t device = 0;  // The slave's device number.
 };
 
-/// Cuts the bytes of one output into lines.
+/// Splits one output stream into lines, and removes escape sequences and carriage returns.
 class LineBuffer {
  public:
   LineBuffer(Output output, const OnLine& on_line) : output_(output), on_line_(on_line) {}

@@ -25,8 +25,8 @@ struct Process {
   explicit Process(pid_t process)
       : id(process), handle(static_cast<int>(::syscall(SYS_pidfd_open, process, 0))) {}
 
-  /// Returns: a descriptor of the supervisor for the same open file; none if the number is not
-  /// open.
+  /// Duplicates the process's descriptor `number` into the supervisor. Returns an empty
+  /// `Descriptor` if `number` is not open.
   Descriptor borrow(long number) const {
     return Descriptor(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.number(), number, 0)));
   }
@@ -38,7 +38,7 @@ struct Process {
   /// The parent thread that waits until this process executes a program or ends.
   Thread* vfork_parent = nullptr;
   SignalSet signalfd_signals = 0;  // The signals for which the process may have a signalfd.
-  Duration processor_time{};       // simulated
+  Duration processor_time{};       // The simulated processor time.
 };
 
 struct FileWait {
@@ -53,21 +53,23 @@ struct FutexWait {
   std::uint32_t value = 0;  // The value of the futex word when the wait began.
 };
 
-/// Says that the call cannot return yet. A call can block only in this way. Scheduler::begin_wait()
-/// handles the timeout, signals and partial progress. When any other condition below is met, the
-/// same handler runs again.
+/// A handler returns a `Wait` if its call cannot complete yet. This is the only way for a call to
+/// block. Scheduler::begin_wait() handles the timeout, signals and partial progress. When any other
+/// condition below is met, the same handler runs again.
 struct Wait {
   enum class Until : std::uint8_t {
     nothing_else,
     child_changes,  // Any thread or process has ended, stopped or continued.
-    // The supervisor cannot see the object, such as a lock. Only another thread can change it.
+    // Another thread has run. This is for waits on objects that the supervisor cannot observe, such
+    // as locks.
     others_ran,
   };
 
   Time deadline = no_deadline;
   /// The call's result after a timeout. If this is unset, the handler runs again.
   std::optional<long> on_timeout{};
-  /// If empty, the kernel executes the call, and interrupts it as Linux does.
+  /// The call's result if a signal arrives. If this is unset, the kernel executes the call and
+  /// interrupts it as usual.
   std::optional<long> on_signal{};
   std::vector<FileWait> files{};
   std::optional<FutexWait> futex{};

@@ -24,7 +24,7 @@ double median(Samples samples) {
   return samples[samples.size() / 2];
 }
 
-/// Processor seconds of `pid` during `work`.
+/// Returns the CPU seconds that process `pid` uses while `work` runs.
 template <class Work>
 Result<double> cost_of(pid_t pid, Work&& work) {
   const double before = TRY(processor_seconds(pid));
@@ -211,7 +211,7 @@ Result<> write_lines(const std::string& path) {
   return file.flush() ? Result<>() : Error(Errc::io_error, "cannot write " + path);
 }
 
-/// Returns: seconds from start to end.
+/// Runs kcat as a producer and returns the elapsed seconds.
 Result<double> run_kcat(std::vector<std::string> options, const std::string& lines) {
   std::vector<std::string> arguments{"kcat", "-P", "-q", "-t", "messages", "-p", "0", "-l", lines};
   arguments.insert(arguments.end(), options.begin(), options.end());
@@ -238,8 +238,8 @@ Result<> measure_messages(BenchResult& result) {
     }));
     rates.push_back(messages / took);
     broker_microseconds.push_back(cost * 1e6 / messages);
-    // The same client against the broker that librdkafka carries within itself for its own tests:
-    // what the client alone can do.
+    // Run the same client against librdkafka's built-in mock broker, to measure the client's own
+    // limit.
     mock_rates.push_back(messages /
                          TRY(run_kcat({"-b", "mock", "-X", "test.mock.num.brokers=1"}, lines)));
     TRY(broker.stop());

@@ -16,8 +16,8 @@
 
 namespace faultline::bench {
 
-/// Runs this program (/proc/self/exe) as the broker, and kcat, if there is one, as the librdkafka
-/// client. Pins the process to one core. `progress` is told what is being measured.
+/// Runs the broker benchmark, pinned to one core. If kcat is installed, it serves as the librdkafka
+/// client. `progress` receives the name of each measurement.
 Result<BenchResult> run_broker_bench(const std::function<void(std::string_view doing)>& progress);
 
 }  // namespace faultline::bench

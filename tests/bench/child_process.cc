@@ -15,7 +15,7 @@
 namespace faultline::bench {
 namespace {
 
-constexpr int no_such_program = 127;  // as shells say it
+constexpr int no_such_program = 127;  // The status that shells use for a missing program.
 
 [[noreturn]] void become(const std::vector<char*>& arguments, int output, bool quiet) {
   prctl(PR_SET_PDEATHSIG, SIGTERM);

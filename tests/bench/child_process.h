@@ -1,4 +1,4 @@
-// A program that a benchmark runs beside itself: the program `faultline`, or a client such as kcat.
+// A child process of a benchmark: either `faultline` or a client such as kcat.
 #pragma once
 
 #include <sys/types.h>

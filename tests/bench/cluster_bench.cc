@@ -32,8 +32,8 @@ struct Runs {
   const char* name;
   const char* file;
   std::uint64_t seeds;
-  int rounds;           // the median counts
-  double seconds_goal;  // of one core, per seed
+  int rounds;           // The result is the median of this many rounds.
+  double seconds_goal;  // The goal, in CPU seconds per seed.
 };
 
 Result<harness::Scenario> load(const std::string& path) {
@@ -50,7 +50,7 @@ Result<harness::Scenario> load(const std::string& path) {
 }
 
 struct Work {
-  double seconds = 0;  // of one core
+  double seconds = 0;  // The CPU time on one core.
   double simulated = 0;
   double events = 0;
   double operations = 0;
@@ -78,7 +78,7 @@ Result<> measure_runs(const Runs& runs, BenchResult& result) {
   Work work;
   Samples seconds;
   for (int round = 0; round < runs.rounds; ++round) {
-    work = TRY(run_seeds(runs, scenario));  // the same work each time
+    work = TRY(run_seeds(runs, scenario));  // Every round does the same work.
     seconds.push_back(work.seconds);
   }
   work.seconds = percentile(seconds, 0.5);
@@ -122,7 +122,7 @@ ProducerRecord record_for(const std::string& topic, std::int32_t partition, cons
 namespace steady {
 constexpr std::int32_t partitions = 6;
 constexpr std::size_t record_bytes = 1000;
-constexpr std::size_t a_tick = 10;  // messages in a millisecond
+constexpr std::size_t a_tick = 10;  // The number of messages per millisecond.
 constexpr std::size_t warm_up_ticks = 2'000;
 constexpr std::size_t ticks = 10'000;
 }  // namespace steady
@@ -161,13 +161,14 @@ Result<Samples> steady_load(Env& env, const ProcessCluster& cluster, const Produ
 
 struct LatencyCase {
   std::string name;
-  std::string parent;  // of the brokers' data
+  std::string parent;  // The parent of the brokers' data directories.
   Duration slower_sync;
-  double goal_ms;  // of p99
+  double goal_ms;  // The goal for the 99th percentile.
   std::uint32_t requests_in_flight = ProducerConfig{}.requests_in_flight_max;
 };
 
-/// Beside it, what the disk alone takes for the same bytes in as many files.
+/// Measures the write latency, and compares it with writing the same bytes directly to the same
+/// number of files.
 Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
   const Samples raw = TRY(
       raw_log_latencies({.partitions = steady::partitions,
@@ -193,14 +194,14 @@ Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
   return cluster.stop();
 }
 
-/// On the disk where temporary files go, and in memory, where a sync costs nothing, so that the
-/// brokers' own part is left.
+/// Measures the latency on the temporary directory's disk and in memory. Syncs are free in memory,
+/// so that case isolates the brokers' own latency.
 Result<> measure_latencies(BenchResult& result) {
   const std::string memory = "/dev/shm";
   constexpr std::uintmax_t bytes_needed = 1'000'000'000;
-  // With one request in flight to a broker (max.in.flight.requests.per.connection), records that
-  // are sent meanwhile go together with the next request, and so do the fetches of followers: less
-  // work where brokers and client share the cores.
+  // With one request in flight per broker (max.in.flight.requests.per.connection), more records
+  // share each request and each follower fetch. That saves work when the brokers and the client
+  // share the cores.
   constexpr std::uint32_t alone = 1;
   TRY(measure_latency({"acks=all, synced, 10,000 messages/s of 1 KB", {}, 0ms, 4}, result));
   TRY(measure_latency({"the same, one request in flight", {}, 0ms, 4, alone}, result));

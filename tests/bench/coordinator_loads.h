@@ -1,5 +1,5 @@
-// The loads of `bench coordinators`. They send Kafka's requests directly, so that the client costs
-// little beside the brokers.
+// The loads of `bench coordinators`. They send Kafka's requests directly, so that the client uses
+// little CPU compared with the brokers.
 #pragma once
 
 #include <cstdint>

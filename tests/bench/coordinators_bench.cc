@@ -44,7 +44,7 @@ Result<BenchResult> run_coordinators_bench(const std::string& bootstrap,
   if (!bootstrap.empty()) {
     progress("groups, offsets and transactions at " + bootstrap);
     const Endpoint broker = TRY(parse_endpoint(bootstrap));
-    // A Java virtual machine compiles during the warm-up.
+    // The long warm-up gives a Java broker time for JIT compilation.
     for (const CoordinatorLoad load :
          {measure_settling, measure_commits, measure_producer_transactions})
       TRY(put_load(load, {broker}, 10s, result));

@@ -15,7 +15,8 @@
 namespace faultline::bench {
 namespace {
 
-/// 1,000 members and 100 topics of 100 partitions. Subscription number n lacks the first n topics.
+/// Builds a group with 1,000 members and 100 topics of 100 partitions. Subscription n omits the
+/// first n topics.
 group::AssignmentProblem large_group(std::uint32_t subscriptions) {
   constexpr std::uint32_t topics = 100;
   group::AssignmentProblem problem;
@@ -29,7 +30,8 @@ group::AssignmentProblem large_group(std::uint32_t subscriptions) {
   return problem;
 }
 
-/// Milliseconds of the dearer one: the first assignment, or that after a member has left.
+/// Times the initial assignment and the reassignment after a member leaves. Returns the longer
+/// time, in milliseconds.
 Result<double> assignment_ms(decltype(&group::assign_uniform) assign,
                              group::AssignmentProblem problem) {
   double longest = 0;
@@ -72,7 +74,7 @@ class SettlingGroup {
     request.rebalance_timeout_ms = 60'000;
     request.subscribed_topic_names = std::vector<std::string>{name};
     request.topic_partitions.emplace();
-    // spreads the heartbeats over the interval
+    // Spread the heartbeats over the interval.
     TRY(sleep_until(target_.env.clock.now() + number * 5ms));
     while (number < present_) {
       const auto response = TRY(plain(connection.coordinator.ask(request, {target_.deadline()})));
@@ -91,7 +93,8 @@ class SettlingGroup {
     return {};
   }
 
-  /// The last member leaves; then the one before it falls silent.
+  /// Measures the settling time after one member leaves, and after another stops sending
+  /// heartbeats.
   Result<> measure(BenchResult& result) {
     // group.consumer.session.timeout.ms of the benchmark's brokers
     constexpr Duration session = 2s;

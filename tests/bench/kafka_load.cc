@@ -22,7 +22,7 @@ using protocol::FetchResponse;
 using protocol::ProduceRequest;
 using protocol::ProduceResponse;
 
-// What clients of today's Kafka use, but for the topic ids of newer fetches.
+// These are the versions that current Kafka clients use, except that Fetch predates topic ids.
 constexpr protocol::Version create_topics_version = 5;
 constexpr protocol::Version produce_version = 9;
 constexpr protocol::Version fetch_version = 12;

@@ -17,7 +17,7 @@ namespace faultline::bench {
 /// Selects how durably a topic stores its records.
 enum class Durability : std::uint8_t {
   synced,      // The broker responds after the sync. This is the default.
-  page_cache,  // Kafka's way: flush.messages is as large as it can be
+  page_cache,  // As in Kafka, flush.messages is set to its maximum.
 };
 
 struct Batch {
@@ -39,7 +39,7 @@ class KafkaLoad {
                            const std::vector<std::pair<std::string, std::string>>& settings);
   /// Returns the offset up to which the topic is compacted.
   Result<std::int64_t> clean_end(const std::string& topic);
-  /// Produces `batch` `count` times with acks=-1, `in_flight` at once.
+  /// Sends `count` copies of `batch` with acks=-1, with up to `in_flight` requests in flight.
   Result<> produce(const std::string& topic, const Batch& batch, std::size_t count,
                    std::size_t in_flight);
   /// Like produce(), but sends one request at a time. Returns each request's time in seconds from

@@ -34,7 +34,7 @@ template <class Op, class Sampler, class Serve>
 std::vector<Op> run_clients(const Workload& load, RandomStream& random, Sampler sample,
                             Serve serve) {
   enum class Step : std::uint8_t { invoke, effect, completion };
-  // time, tie, client, operation
+  // An event holds a time, a tie-breaker, a step, a client and an operation.
   using Event = std::tuple<std::uint64_t, std::uint64_t, Step, std::uint32_t, std::uint32_t>;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events;
   std::uint64_t ties = 0;
@@ -129,7 +129,7 @@ std::vector<lin::KvOperation> kv_like(bool spoiled) {
   auto history =
       run_clients<lin::KvOperation>({.clients = 50, .operations = 2000}, random, sample, serve);
   if (!spoiled) return history;
-  // One of the last reads returns what was there when another one, long before, had ended.
+  // Make one of the last reads return a stale value from much earlier in the history.
   std::vector<lin::KvOperation*> reads;
   for (lin::KvOperation& operation : history) {
     if (operation.input.kind == lin::KvInput::Kind::get && operation.input.key == 3)
@@ -139,7 +139,7 @@ std::vector<lin::KvOperation> kv_like(bool spoiled) {
   return history;
 }
 
-// Writers of values that are never written twice, and readers.
+// Returns a history of reads and writes in which every written value is unique.
 std::vector<lin::RegisterOperation> register_history(std::uint32_t count) {
   RandomStream random = RandomSource(11).stream("register");
   lin::Value server = lin::nil;
@@ -156,7 +156,7 @@ std::vector<lin::RegisterOperation> register_history(std::uint32_t count) {
       {.clients = 20, .operations = count, .timeouts_per_mille = 10}, random, sample, serve);
 }
 
-// Every value is put once; `last_in_first_out`: a stack.
+// Returns a queue history with unique values, or a stack history if `last_in_first_out` is set.
 std::vector<lin::QueueOperation> queue_history(std::uint32_t count, bool last_in_first_out) {
   RandomStream random = RandomSource(13).stream("queue");
   std::vector<lin::Value> server;
@@ -228,7 +228,7 @@ std::vector<Metric> kv_metrics() {
   return metrics;
 }
 
-// The same check at n, 10 n and 100 n operations.
+// Times the same check at n, 10 n and 100 n operations.
 template <class Model, class History>
 void add_growth(std::vector<Metric>& metrics, const std::string& name, const Model& model,
                 History history) {

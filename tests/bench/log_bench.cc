@@ -99,7 +99,7 @@ class LogWriter {
     recorder_.complete_poll(open.id, tick(), Outcome::ok, records);
   }
 
-  // A wrong one leaves the last record out and calls that the end.
+  // With `wrong_last_read_`, the read omits the last record but still claims to reach the end.
   void read_everything() {
     const std::size_t end = log_.size() - (wrong_last_read_ ? 1 : 0);
     std::vector<LogRecord> records;

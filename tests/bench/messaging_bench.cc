@@ -37,8 +37,7 @@ class MessagingWriter {
   static constexpr std::uint32_t clients = 10;
   static constexpr std::uint32_t reads_of_set = 20;
 
-  // Values that are scattered, because consecutive ones would spare the checkers their cache
-  // misses.
+  // The values are random, because consecutive values would hide the checkers' cache misses.
   std::int64_t new_value() { return static_cast<std::int64_t>(random_.next() >> 1); }
 
   void add(messaging::Function function, const std::vector<std::int64_t>& values,
@@ -64,7 +63,7 @@ class MessagingWriter {
     for (const std::int64_t message : messages) add(messaging::Function::dequeue, {message});
   }
 
-  // The elements of Jepsen's and Maelstrom's sets count up.
+  // The elements are increasing integers, as in Jepsen's and Maelstrom's set workloads.
   void use_set(std::uint32_t step) {
     if (step % (operations / reads_of_set) == 0) return add(messaging::Function::read, elements_);
     elements_.push_back(step);

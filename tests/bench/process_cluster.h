@@ -38,7 +38,7 @@ class ProcessCluster {
   Result<> find_nodes();
 
   TemporaryDirectory directory_;
-  /// stops the cluster when it is signalled, which also happens if the benchmark is killed
+  /// This process stops the cluster on a signal, which it also gets if the benchmark is killed.
   ChildProcess stopper_;
   std::vector<Endpoint> bootstrap_;
   std::vector<pid_t> pids_;

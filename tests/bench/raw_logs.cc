@@ -19,11 +19,11 @@ constexpr std::chrono::milliseconds tick{1};
 
 struct Replica {
   OwnedFd file;
-  Samples synced;  // of each tick, seconds since it began
+  Samples synced;  // The seconds from the start of each tick until its sync.
   bool failed = false;
 };
 
-// What comes while it syncs goes with the next sync.
+// Writes and syncs all pieces. Pieces that arrive during a sync are covered by the next sync.
 void write_all(const SteadyWrites& writes, Clock::time_point begin, Replica& replica) {
   const std::string piece(writes.tick_bytes, 'x');
   const std::size_t pieces = writes.warm_up_ticks + writes.ticks;

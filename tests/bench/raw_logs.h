@@ -19,8 +19,8 @@ struct SteadyWrites {
   std::size_t tick_bytes = 0;
   std::size_t warm_up_ticks = 0;
   std::size_t ticks = 0;
-  Duration before_sync{};  // a slower disk
-  std::string parent{};    // of the files' directory; empty: where temporary files go
+  Duration before_sync{};  // A delay that imitates a slower disk.
+  std::string parent{};    // Where the files go. If empty, the temporary directory is used.
 };
 
 /// Returns the seconds from each piece's scheduled time until the piece was synced in all files of

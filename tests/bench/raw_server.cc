@@ -32,13 +32,13 @@ MutableBytes writable_bytes_of(T& value) {
   return MutableBytes(reinterpret_cast<std::uint8_t*>(&value), sizeof value);
 }
 
-/// What the forked process does with one connection.
+/// Serves one connection in the forked process.
 class RawConnection {
  public:
   RawConnection(int socket, int file, std::uint64_t& file_end)
       : socket_(socket), file_(file), file_end_(file_end) {}
 
-  /// Returns only with an error: closed when the client has gone.
+  /// Serves requests until an error occurs. The error is `closed` if the client has disconnected.
   Error serve() {
     for (;;) {
       const Result<> served = serve_one();

@@ -42,7 +42,7 @@ class RawClient {
  public:
   static Result<RawClient> connect(const RawServer& server);
 
-  /// Sends `body` `count` times, `in_flight` at once.
+  /// Sends `count` copies of `body`, with up to `in_flight` requests in flight.
   Result<> write(Bytes body, RawOrder order, std::size_t count, std::size_t in_flight);
   /// Reads `count` consecutive pieces of size `bytes`, starting at `first`.
   Result<> read(std::uint64_t first, std::size_t bytes, std::size_t count, std::size_t in_flight);

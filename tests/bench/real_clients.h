@@ -15,7 +15,7 @@ namespace faultline::bench {
 
 Result<> in_real_world(const std::function<Result<>(Env&)>& body);
 
-/// A benchmark ends at the first error of a client.
+/// Converts a client error into an internal error, which ends the benchmark.
 template <class T>
 Result<T> plain(client::ClientResult<T> result) {
   if (!result) return Error(Errc::internal, to_string(result.error()));

@@ -11,10 +11,10 @@ struct Metric {
   std::string name;
   double value = 0;
   std::string unit;
-  double at_least = 0;  // the bound; zero: none
+  double at_least = 0;  // The lower bound, or zero for none.
   double at_most = 0;
-  double raw = 0;           // the same work without us, in the same run; zero: not measured
-  double at_most_raws = 0;  // a bound in multiples of `raw`; zero: none
+  double raw = 0;           // The machine's own result for the same work, or zero if not measured.
+  double at_most_raws = 0;  // The upper bound as a multiple of `raw`, or zero for none.
 
   bool holds() const {
     return (at_least == 0 || value >= at_least) && (at_most == 0 || value <= at_most) &&
@@ -25,7 +25,7 @@ struct Metric {
 struct BenchResult {
   std::string name;
   std::vector<Metric> metrics;
-  std::vector<std::string> notes{};  // what a reader has to know of how it was measured
+  std::vector<std::string> notes{};  // Notes on how the metrics were measured.
 
   bool holds() const;
   /// Returns a table with one line per measurement, followed by the notes.

@@ -70,7 +70,7 @@ double measure_streams(const StreamLoad& load) {
   Progress progress{.per_pair = load.messages / load.pairs};
   world.add_node("server", {"server"}, [&](Env& env) { serve(env, load, progress); });
   world.add_node("client", {"client"}, [&](Env& env) { drive(env, load, progress); });
-  // Processor time: a single thread that never waits, on a machine that may have other work.
+  // Measure CPU time, because the single thread never waits and the machine may be busy.
   const std::clock_t started = std::clock();
   world.run_until_idle(no_deadline - 1ns);
   const double took = static_cast<double>(std::clock() - started) / CLOCKS_PER_SEC;

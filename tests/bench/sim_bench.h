@@ -15,7 +15,7 @@ namespace faultline::bench {
 struct StreamLoad {
   std::uint32_t pairs = 0;
   std::uint32_t message_bytes = 0;
-  std::uint64_t messages = 0;  // altogether
+  std::uint64_t messages = 0;  // The total over all pairs.
 };
 
 /// Returns the number of messages per CPU second.

@@ -24,8 +24,8 @@ class TransactionSender {
         cluster_(target.env, target.cluster, id),
         coordinator_(cluster_, client::CoordinatorKind::transaction, id) {}
 
-  /// Ten records of 100 bytes to each of `count` partitions, with acks=all. Plain, until transact()
-  /// is called.
+  /// Sends ten records of 100 bytes to each of `count` partitions, with acks=all. The records are
+  /// not transactional until transact() has been called.
   Result<> produce(std::int32_t first, std::int32_t count) {
     std::map<std::int32_t, protocol::ProduceRequest::Topic> by_leader;
     for (std::int32_t i = first; i < first + count; ++i) {
@@ -101,7 +101,8 @@ Result<> measure_producer_transactions(const LoadTarget& target, BenchResult& re
       return senders[static_cast<std::size_t>(i)].transact(i, partitions);
     });
   };
-  // The loads with many producers come first: all topics exist during both measurements of latency.
+  // Run the loads with many producers first, so that all topics exist during both latency
+  // measurements.
   const double narrow = rate_of(TRY(transact(producers, 1)));
   const double wide = rate_of(TRY(transact(producers, all)));
   TransactionSender plain_sender(target, "plain");

@@ -84,8 +84,8 @@ class Generator {
   std::vector<std::pair<TransactionId, std::int32_t>> open_;
 };
 
-// Each of `count` overlapping transactions misses what the next one appends, and the last what the
-// first one does.
+// Returns a cycle of `count` concurrent transactions. Each misses the append of the next, and the
+// last misses the append of the first.
 TransactionHistory ring(std::uint32_t count) {
   TransactionHistoryBuilder builder;
   std::vector<TransactionId> ids;
@@ -118,7 +118,8 @@ std::vector<Metric> transactions_metrics() {
   };
   at_most("transactions, one component of 10,000, shortest cycle",
           milliseconds(ring(10'000), 5, Verdict::Outcome::invalid), "ms", 5000);
-  // A million a second, at every size. The largest runs once: it is long enough to need no median.
+  // The goal is a million transactions per second at every size. The largest case is long enough to
+  // run only once.
   at_most("transactions, list-append, 100,000",
           milliseconds(Generator().run(100'000), 5, Verdict::Outcome::valid), "ms", 100);
   at_most("transactions, list-append, 1,000,000",

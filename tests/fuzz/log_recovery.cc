@@ -25,8 +25,8 @@ void check_prefix(LogFixture& node, Bytes file) {
   for (std::int64_t offset = node.log->log_start(); offset < node.log->log_end();) {
     const Result<ReadResult> result = node.read(offset);
     if (!result) {
-      // Below the recovery point recovery has only read headers: the read finds a wrong checksum
-      // there.
+      // Recovery reads only the headers below the recovery point, so this read may be the first to
+      // find a wrong checksum.
       ENSURE(result.error() == Errc::corrupt);
       return;
     }

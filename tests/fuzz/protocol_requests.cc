@@ -12,7 +12,7 @@ using namespace faultline::protocol;
 
 void check_message(const AnyMessage& kind, const Slice& body, Version version) {
   Reader reader(body);
-  reader.be_lenient();  // as a broker reads; the second decoding is strict
+  reader.be_lenient();  // Decode leniently, like a broker. The second decoding is strict.
   const Result<AnyMessage::Object> message = kind.decode(reader, version);
   if (message.has_error()) {
     ENSURE(message.error() == Errc::truncated || message.error() == Errc::malformed ||

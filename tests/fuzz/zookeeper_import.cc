@@ -2,8 +2,8 @@
 // or give a state that a server can run on.
 //
 // The bytes are tried as a snapshot and as a transaction log. Few mutations pass a checksum, so the
-// bytes are also read as a list of buffers: the content of a snapshot, and then transactions. The
-// fuzzer makes files with the right checksums of them.
+// bytes are also split into buffers: a snapshot's content, followed by transactions. The fuzzer
+// wraps these buffers in files with correct checksums.
 #include <zlib.h>
 
 #include <array>
@@ -27,7 +27,7 @@ std::int64_t checksum_of(const Slice& bytes) {
   return static_cast<std::int64_t>(adler32_z(1, bytes.data(), bytes.size()));
 }
 
-/// `content`: the sessions, the ACLs and the znodes.
+/// Builds a snapshot file. `content` holds the sessions, the ACLs and the znodes.
 Slice snapshot_file(const Slice& content) {
   codec::Encoder header;
   JuteWriter{header}(snapshot_magic, file_version, database);
@@ -63,7 +63,7 @@ void run_on(State& state) {
   for (const std::string& path : std::vector<std::string>(candidates.begin(), candidates.end()))
     ENSURE(state.apply({.kind = Command::Kind::reap, .time_ms = 1'800'000'000'000, .text = path})
                .has_value());
-  state.zxid = 0;  // the import may hold the highest zxid that a snapshot can have
+  state.zxid = 0;  // The imported zxid may already be the highest that a snapshot allows.
   ENSURE(decode_snapshot(encode_snapshot(state)).has_value());
 }
 

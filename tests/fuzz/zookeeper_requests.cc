@@ -2,9 +2,9 @@
 // changes the tree. The lowest bit of the request's xid selects one of two sessions, and the xid
 // also serves as the time.
 //
-// Requests and replies survive being written and read again. A write that fails leaves the znodes
-// as they were. A request that comes twice is applied once. A snapshot that is written meanwhile
-// shows the state at its beginning, and the final state survives a snapshot.
+// Requests and replies must survive a round trip. A failed write must leave the znodes unchanged,
+// and a repeated request must be applied only once. A snapshot written during the requests must
+// hold the state at its start. The final state must survive a snapshot.
 #include <array>
 #include <optional>
 #include <vector>
@@ -17,7 +17,8 @@
 namespace faultline::zookeeper {
 namespace {
 
-/// `blank`: holds what a reader knows in advance.
+/// Encodes `record` and decodes it into `blank`, which holds the fields that a reader knows in
+/// advance.
 template <class Record>
 void ensure_round_trip(const Record& record, Record blank) {
   const Slice written = to_jute(record);
@@ -150,7 +151,7 @@ class Server {
                  .has_value());
   }
 
-  /// Writes one znode, and begins a snapshot if none is being written.
+  /// Adds one znode to the current snapshot, starting a new snapshot if necessary.
   void continue_snapshot() {
     if (!writer_) {
       expected_ = encode_snapshot(state_);
@@ -168,7 +169,7 @@ class Server {
   WatchTable watches_{4096};
   std::optional<SnapshotWriter> writer_;
   std::vector<Slice> pieces_;
-  Slice expected_;  // of `writer_`
+  Slice expected_;  // The snapshot that `writer_` must produce.
 };
 
 }  // namespace

@@ -11,8 +11,8 @@
 
 namespace faultline {
 
-/// The folder that FAULTLINE_MUTANTS_REACHED names gets an empty file for each mutant whose line
-/// runs.
+/// Returns whether `name` is the active mutant. Also records that its line ran, as an empty file in
+/// the folder $FAULTLINE_MUTANTS_REACHED.
 inline bool is_chosen_mutant(std::string_view name) {
   static const char* const variable = std::getenv("FAULTLINE_MUTANT");
   static const std::string_view chosen = variable == nullptr ? "" : variable;

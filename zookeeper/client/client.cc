@@ -51,28 +51,36 @@ void Client::run() {
   while (!has_ended_) {
     last_error_ = converse(config_.servers[next_server_++ % config_.servers.size()]).error();
     if (tasks_.cancelled()) return;
+
     const bool was_connected = std::exchange(is_connected_, false);
     for (const Call& call : std::exchange(sent_, {}))
       finish(call, failure_of(call.request, ErrorCode::connection_loss));
+    // Drop the client's own requests, which have no callback. The next connection creates them
+    // again.
     std::erase_if(unsent_, [](const Call& call) { return !call.done; });
     changed_.notify_all();
     if (!has_ended_ && !was_connected && !sleep_until(after(env_.clock.now(), config_.backoff)))
       return;
   }
+
   for (const Call& call : std::exchange(unsent_, {}))
     call.done(failure_of(call.request, ErrorCode::session_expired));
 }
 
+/// Connects to `server`, and runs the session there until the connection or the session ends.
+/// Always returns an error.
 Result<> Client::converse(const Endpoint& server) {
   const Time deadline =
       after(env_.clock.now(), timeout_ / std::max<std::ptrdiff_t>(std::ssize(config_.servers), 2));
   const std::unique_ptr<Stream> stream = TRY(env_.network.connect(server, deadline));
   FrameReader frames(*stream, response_bytes_max);
   TRY(shake_hands(*stream, frames, deadline));
+
   restore();
   is_connected_ = true;
   config_.on_connected(server);
   changed_.notify_all();
+
   TaskGroup writer(env_.tasks);
   writer.spawn("zookeeper requests", [&] {
     if (write_requests(*stream).error() != Errc::cancelled) stream->reset();
@@ -87,6 +95,7 @@ Result<> Client::shake_hands(Stream& stream, FrameReader& frames, Time deadline)
   codec::Encoder encoder;
   write_frame(encoder, ConnectRequest{0, last_zxid_, timeout_ms, session_, password_, false});
   TRY(write_all(stream, std::move(encoder).finish(), deadline));
+
   const ConnectResponse response = TRY(from_jute<ConnectResponse>(TRY(frames.next(deadline))));
   has_ended_ = response.timeout_ms <= 0;
   if (has_ended_) return Error(Errc::closed, "the session has expired");
@@ -133,6 +142,7 @@ Result<> Client::write_requests(Stream& stream) {
                                             after(env_.clock.now(), timeout_ / 3));
     if (!woken && woken.error() != Errc::timed_out) return woken;
     if (unsent_.empty()) unsent_.push_back({{.xid = xid::ping}});
+
     codec::Encoder encoder;
     for (; !unsent_.empty(); unsent_.pop_front()) {
       write_frame(encoder, unsent_.front().request);
@@ -176,14 +186,15 @@ Result<> Client::take_frame(const Slice& frame) {
   return {};
 }
 
+/// Remembers the watch that an operation has set, so that it can be restored after a reconnect.
 void Client::track_watch(const Operation& operation, ErrorCode error) {
   if (operation.code == OpCode::exists && operation.watch && error == ErrorCode::no_node)
     exist_watches_.insert(operation.path);
   if (error != ErrorCode::ok) return;
   if (operation.code == OpCode::add_watch)
     (operation.recursive ? recursive_watches_ : persistent_watches_).insert(operation.path);
-  const bool is_of_data = operation.code == OpCode::exists || operation.code == OpCode::get_data;
-  if (operation.watch) (is_of_data ? data_watches_ : child_watches_).insert(operation.path);
+  const bool is_data_watch = operation.code == OpCode::exists || operation.code == OpCode::get_data;
+  if (operation.watch) (is_data_watch ? data_watches_ : child_watches_).insert(operation.path);
 }
 
 void Client::take_event(const WatchEvent& event, Zxid zxid) {

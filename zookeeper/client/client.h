@@ -47,8 +47,8 @@ class Client {
   /// Begins to connect. `random` picks the first server. Requires: there is a server.
   Client(Env& env, ClientConfig config, RandomStream random);
 
-  /// Sends the request after those before it. `done` is called once, and must not suspend. Does not
-  /// suspend.
+  /// Queues the request after all earlier requests, without suspending. `done` is called once, and
+  /// must not suspend.
   void submit(Request request, Callback done);
   /// Suspends until the response has come. Its error is ConnectionLoss if the fiber is cancelled or
   /// `deadline` has passed, and SessionExpired if the session has ended before the request was

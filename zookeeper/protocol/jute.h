@@ -24,8 +24,8 @@ namespace faultline::zookeeper {
 /// The content of a znode. Null is not the same as empty.
 using Data = std::optional<Slice>;
 
-/// Null is read as empty, except into Data. A value that is read shares the bytes only if it is a
-/// Slice or Data.
+/// Only `Data` preserves null; other types read null as empty. `Slice` and `Data` values share the
+/// input's bytes, and all other values are copied.
 class JuteReader {
  public:
   static constexpr bool reads = true;

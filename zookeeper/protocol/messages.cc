@@ -116,6 +116,7 @@ bool reply_fields(auto& io, auto& self) {
   if (self.code == OpCode::error || (self.code == OpCode::add_watch && self.error == ErrorCode::ok))
     return io(self.error);
   if (self.error != ErrorCode::ok) return true;
+
   switch (self.code) {
     case OpCode::create:
     case OpCode::sync: return io(self.path);
@@ -150,6 +151,7 @@ std::string operation_text(const Operation& operation) {
   std::string text(name_of(operation.code));
   if (!operation.path.empty()) text += " " + operation.path;
   if (operation.code == OpCode::set_data) text += " to " + data_text(operation.data);
+
   std::vector<std::string> notes;
   if (is_ephemeral(operation.mode)) notes.emplace_back("ephemeral");
   if (is_sequential(operation.mode)) notes.emplace_back("sequential");
@@ -185,6 +187,7 @@ std::string to_string(const Request& request) {
        {&request.reconfig.joining, &request.reconfig.leaving, &request.reconfig.members}) {
     if (!text->empty()) parts.push_back(*text);
   }
+
   const std::string text = operation_text(request.operation);
   return parts.empty() ? text : fmt::format("{} [{}]", text, fmt::join(parts, ", "));
 }

@@ -1,5 +1,5 @@
-// Requests and replies. Each is one struct for all operations, and its code says which members are
-// on the wire.
+// Requests and replies. One struct covers all requests, and another covers all replies. The
+// operation code determines which members are on the wire.
 //
 //   request   xid:int32 code:int32 fields
 //   response  xid:int32 zxid:int64 error:int32 fields       the fields only if there is no error
@@ -65,8 +65,8 @@ struct Request {
 /// The outcome of an operation. Before parsing a reply, set `code` to the request's code.
 struct Reply {
   OpCode code = OpCode::ping;
-  /// The error in the response header. The header of a multi says ok even after a failure; then
-  /// each of its replies has OpCode::error and an error.
+  /// The error in the response header. A failed multi still has `ok` here. Its errors are in its
+  /// individual replies, which then have OpCode::error.
   ErrorCode error = ErrorCode::ok;
   std::string path{};
   Data data{};

@@ -23,6 +23,7 @@ char32_t take_character(std::string_view& text) {
     character = character << 6 | (next & 0x3f);
   }
   text.remove_prefix(length);
+  // Reject overlong encodings.
   return length == 1 || character >= (length == 2 ? 0x80u : 0x800u) ? character : 0;
 }
 

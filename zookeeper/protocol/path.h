@@ -12,8 +12,9 @@ inline constexpr std::string_view system_path = "/zookeeper";
 inline constexpr std::string_view config_path = "/zookeeper/config";
 inline constexpr std::string_view quota_path = "/zookeeper/quota";
 
-/// Whether a znode can have this path. It is UTF-8, begins with "/", and has no part that is empty,
-/// "." or "..". It has no control character, and none from U+D800 to U+F8FF or from U+FFF0 on.
+/// Returns whether a znode can have this path. A valid path is UTF-8, begins with "/", and has no
+/// empty, "." or ".." component. Control characters, U+D800 to U+F8FF, and U+FFF0 and above are
+/// forbidden.
 bool is_valid_path(std::string_view path);
 
 /// Returns "/a" for "/a/b", and "/" for both "/a" and "/". Requires: `path` contains a "/".

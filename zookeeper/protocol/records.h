@@ -97,8 +97,8 @@ struct ConnectResponse {
 /// Begins each frame that a server sends after the ConnectResponse.
 struct ResponseHeader {
   std::int32_t xid = 0;
-  /// For a response, the zxid of the state that it shows. For an event, the zxid of the change, or
-  /// -1 if a restored watch has missed the change.
+  /// For a response, the zxid of the state that the response reflects. For an event, the zxid of
+  /// the change, or -1 if the change happened before the watch was restored.
   Zxid zxid = 0;
   ErrorCode error = ErrorCode::ok;
 

@@ -10,8 +10,8 @@
 
 namespace faultline::zookeeper {
 
-/// `take` must not suspend. While the process is out of descriptors, new connections wait in the
-/// kernel's queue.
+/// Passes each accepted connection to `take`, which must not suspend. While the process is out of
+/// descriptors, new connections wait in the kernel's queue.
 inline void accept_until_cancelled(Listener& listener, Clock& clock,
                                    const std::function<void(std::unique_ptr<Stream>)>& take) {
   constexpr Duration pause_after_error = 50ms;

@@ -65,8 +65,8 @@ constexpr auto config_keys = std::to_array<ConfigKey>({
     {"disk.reserve.bytes", &ServerConfig::disk_reserve_bytes, -1},
 });
 
-/// These keys promise a protection or a limit. A server that ignored them would silently run
-/// without that protection or limit.
+/// These keys are refused because they request an unsupported protection or limit. Ignoring them
+/// would silently leave the server without it.
 constexpr auto refused_keys = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"authProvider.", "SASL and other providers of authentication"},
     {"requireClientAuthScheme", "SASL"},
@@ -128,6 +128,7 @@ Result<> ServerConfig::set(std::string_view key, std::string_view value) {
     members[server] = member;
     return {};
   }
+
   // The provider of the scheme x509 is built in.
   if (value.ends_with(".X509AuthenticationProvider") ||
       (key == "ssl.authProvider" && value == "x509"))
@@ -138,6 +139,7 @@ Result<> ServerConfig::set(std::string_view key, std::string_view value) {
           Errc::invalid_argument,
           fmt::format("{}: this server does not support {}; remove the key", key, feature));
   }
+
   // Two keys need no warning. `peerType` is redundant, because this server's own line says whether
   // it is an observer. `version` is the last line of a dynamic configuration file.
   if (key != "peerType" && key != "version") keys_without_effect.emplace_back(key);

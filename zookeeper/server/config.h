@@ -80,8 +80,8 @@ struct ServerConfig {
   bool reports_changes = false;
   std::vector<std::string> keys_without_effect;
 
-  /// Fails with invalid_argument and a message that says what was expected. A key that requests an
-  /// unsupported feature causes the same error.
+  /// Sets one key. Errors: invalid_argument, if the value is invalid or the key requests an
+  /// unsupported feature.
   Result<> set(std::string_view key, std::string_view value);
   /// Returns whether set() recognises the key.
   static bool has_key(std::string_view key);

@@ -14,11 +14,12 @@ constexpr TracePoint connection_closed{"zookeeper.connection_closed", TraceLevel
 constexpr TracePoint sasl_refused{"zookeeper.sasl_refused", TraceLevel::warning};
 
 constexpr std::size_t queued_requests_max = 1000;
-// A larger request waits for its turn before it is parsed.
+// Before a larger request is parsed, the reading fiber lets other fibers run.
 constexpr std::size_t small_frame_bytes = 16 << 10;
 constexpr std::size_t handshake_bytes_max = 1024;
 
-/// Returns whether the operation's response is small, or shares its bytes with the tree.
+/// Returns whether a read may wait in the queue. Its response must be small, or share its bytes
+/// with the tree.
 bool may_be_queued(OpCode code) {
   return code == OpCode::exists || code == OpCode::get_data || code == OpCode::ping;
 }
@@ -69,11 +70,13 @@ void Connection::close(std::string_view why) {
 void Connection::check_time(Time now) {
   if (now >= deadline_)
     return close(has_stopped_reading_ ? "the client does not read" : "the handshake has timed out");
+
   const bool is_contended =
       account_.contended() || (batch_bytes_ > 0 && service_.event_memory.contended());
   if (is_contended &&
       now >= after(std::min(reading_since_, writing_since_), service_.config.tick()))
     return close("the client is too slow, and others need the memory");
+
   if (session_ != 0 && service_.replica.node().is_left_out())
     return close("the majority has another history");
   if (session_ == 0 || has_lease(now)) return;
@@ -81,6 +84,7 @@ void Connection::check_time(Time now) {
   close("no leader confirms the session");
 }
 
+/// Returns whether a leader has confirmed the session within the last third of its timeout.
 bool Connection::has_lease(Time now) const {
   return now - std::max(own_lease_, service_.sessions.lease().value_or(own_lease_)) <= timeout_ / 3;
 }
@@ -97,6 +101,7 @@ Result<> Connection::serve(tls::TlsStream* secure) {
     output_grew();
     return {};
   }
+
   if (!TRY(shake_hands())) return {};
   frames_.set_limit(static_cast<std::size_t>(service_.config.frame_bytes_max));
   while (!is_ending_) {
@@ -115,6 +120,8 @@ bool Connection::may_take_request() const {
          service_.queued_cost < server_cost_max;
 }
 
+/// Reads one request. Then submits it to the log, queues it after pending writes, or responds
+/// locally.
 Result<> Connection::take_request() {
   Queued queued{.request = {}, .memory = MemoryCharge(account_)};
   const std::int64_t length =
@@ -124,20 +131,23 @@ Result<> Connection::take_request() {
   const Slice frame = TRY(frames_.next());
   reading_since_ = no_deadline;
   if (frame.size() > small_frame_bytes) maybe_yield();
+
   if (service_.sends_clients_away()) close(why_clients_are_sent_away);
   if (tasks_.cancelled()) return Error(Errc::cancelled);
   if (frame.size() < sizeof(Request::xid) + sizeof(OpCode))
     return Error(Errc::malformed, "a request without a header");
+
   queued.arrived = service_.now();
   ++traffic_.received;
   ++service_.traffic.received;
   const bool is_whole = JuteReader(frame)(queued.request);
   const OpCode code = queued.request.code();
 
-  bool is_sign_of_life = noted_after_ != service_.sessions.last_report_at();
+  // The session is marked as active only once between two activity reports.
+  bool must_note_activity = noted_after_ != service_.sessions.last_report_at();
   if (bug(bugs::clickhouse_121361) && code != OpCode::ping && !service_.replica.core().leads())
-    is_sign_of_life = false;
-  if (is_sign_of_life) {
+    must_note_activity = false;
+  if (must_note_activity) {
     noted_after_ = service_.sessions.last_report_at();
     service_.sessions.note_activity(session_);
   }
@@ -145,6 +155,7 @@ Result<> Connection::take_request() {
   if (code == OpCode::sasl)
     service_.env.trace.emit(sasl_refused,
                             {{"peer", peer().host}, {"why", "SASL is not supported"}});
+
   const bool is_unknown = name_of(code).empty() || code == OpCode::check;
   const DataTree& tree = service_.replica.state().tree;
   queued.cost = cost_of(queued.request, frame.size(), identities_,
@@ -156,6 +167,7 @@ Result<> Connection::take_request() {
     queued.error =
         is_whole ? refusal_of(queued.request, queued.cost) : ErrorCode::marshalling_error;
   }
+
   is_ending_ = is_unknown || code == OpCode::close;
   queued.is_logged = queued.error == ErrorCode::ok && is_logged(code);
   if (bug(bugs::zookeeper_1675) && code == OpCode::sync && service_.replica.core().leads())
@@ -164,6 +176,7 @@ Result<> Connection::take_request() {
     TRY(submit(std::move(queued), frame));
     return code == OpCode::reconfig ? finish_reconfig() : Result<>();
   }
+
   if (!queue_.empty() && code == OpCode::get_data)
     TRY(queued.memory.grow(reply_bytes(tree, queued.request, session_, no_pause)));
   if (!queue_.empty() && may_be_queued(code)) {
@@ -172,6 +185,7 @@ Result<> Connection::take_request() {
     enqueue(std::move(queued));
     return {};
   }
+
   TRY(wait_for_queue());
   const std::size_t bytes =
       may_be_queued(code) ? 0 : reply_bytes(tree, queued.request, session_, maybe_yield);

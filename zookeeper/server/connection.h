@@ -7,9 +7,9 @@
 // response is not queued: the reading fiber stops until the queue is empty, and first reserves the
 // memory for the response.
 //
-// Work whose size a client chooses is done by these two fibers, which yield: long reads, restored
-// watches, and the events of large transactions. Writes cannot yield, so write_cost.h limits how
-// many of them are in the log.
+// Some work is as large as the client chooses: long reads, restoring watches, and sending the
+// events of large transactions. The two fibers do this work themselves, and yield during it.
+// Applying a write cannot yield, so write_cost.h limits the number of writes in the log.
 //
 // The implementation is in connection.cc (lifecycle and queue), output.cc (responses and events),
 // handshake.cc (sessions) and local_requests.cc (requests that need no log).
@@ -43,8 +43,8 @@ struct Traffic {
   Duration latency_sum{};
 };
 
-/// The changes of a transaction that has fired watches. Its receivers share it until the last one
-/// has sent its events.
+/// The changes of a transaction that has triggered watches. The receiving connections share the
+/// batch until all of them have sent their events.
 struct EventBatch {
   Zxid zxid = 0;
   std::vector<Change> changes{};
@@ -161,7 +161,7 @@ class Connection {
   std::int64_t sequence_ = 0;  // The number of the last submitted write.
   Duration timeout_{};
   Time own_lease_{};  // The connection's handshake went through the log after this time.
-  /// The time of the report after which the session was last marked as active.
+  /// The value of last_report_at() when the session was last marked as active.
   Time noted_after_ = no_deadline;
   Identities identities_;
   AccessCheck access_{identities_};
@@ -176,7 +176,8 @@ class Connection {
   Duration queued_cost_{};
   std::size_t queued_ephemeral_bytes_ = 0;
   std::deque<DeferredEvents> deferred_;  // These events are sent before `output_`.
-  /// Holds back events while a long read shows the tree as it was before them.
+  /// Events that arrive during a long read. They are held back, because the read returns the tree
+  /// as it was before those events.
   std::optional<std::vector<DeferredEvents>> after_read_;
   codec::Encoder output_;
   std::size_t writing_bytes_ = 0;

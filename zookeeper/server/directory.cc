@@ -70,16 +70,19 @@ Result<std::optional<Identity>> read_identity(Env& env) {
   for (const Result<Identity>& copy : copies) {
     if (!copy && !content_is_lost(copy.error())) return copy.error();
   }
+
   const Result<Identity>& identity = copies[0] ? copies[0] : copies[1];
   if (!identity && copies[0].error() == Errc::not_found && copies[1].error() == Errc::not_found)
     return std::optional<Identity>();
   if (!identity) return Error(Errc::corrupt, "both copies of the file 'identity' are damaged");
+
   for (std::size_t i = 0; i < copies.size(); ++i) {
     if (copies[i]) continue;
     env.trace.emit(identity_restored,
                    {{"file", identity_files[i]}, {"detail", to_string(copies[i].error())}});
     TRY(replace_file(env.disk, identity_files[i], encode_identity(*identity), disk_deadline(env)));
   }
+
   // The process that wrote the identity files may have ended before their names were durable.
   TRY(env.disk.sync_dir("", disk_deadline(env)));
   return std::optional(*identity);
@@ -105,6 +108,7 @@ Result<Import> read_import(Env& env) {
                  "the data directory holds the files of Apache ZooKeeper. `faultline zookeeper "
                  "import` imports them; to begin with an empty tree, move version-2 away");
   }
+
   const Result<ImportFile> file = from_jute<ImportFile>(TRY(bytes));
   if (file && file->crc == crc32c(file->import.snapshot.bytes())) return file->import;
   return Error(Errc::corrupt, "the file 'imported' is damaged; import again");
@@ -122,6 +126,8 @@ Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding
     }
   } else {
     RandomStream random = env.random.stream("directory");
+    // Setting the bit of value 4 keeps a random id distinct from `founded_together` and
+    // `founded_alone`.
     identity.key.directory.high = how == Founding::found_alone ? founded_alone : random.next() | 4;
     identity.key.directory.low = random.next();
     if (how == Founding::found_alone) voters.push_back({identity.key, ""});
@@ -146,6 +152,7 @@ quorum::NodeConfig node_config(const ServerConfig& config, const raft::ReplicaKe
   for (const auto& [id, member] : config.members) {
     if (id != config.id) node.bootstrap[raft::NodeId(id)] = member.address;
   }
+
   node.io_timeout = disk_timeout;
   node.snapshot_after_bytes = static_cast<std::uint64_t>(config.snapshot_after_bytes);
   node.piece_bytes = static_cast<std::size_t>(config.snapshot_piece_bytes);

@@ -39,10 +39,11 @@ struct Import {
   Slice snapshot{};
 };
 
-/// Suspends. Errors: already_exists (a server has run on the directory), and disk errors.
+/// Stores `state` as the import for the server's first start. Suspends. Errors: already_exists (a
+/// server has run on the directory), and disk errors.
 Result<> write_import(Env& env, State& state);
-/// Suspends. Errors: corrupt; invalid_argument if the directory has no import but has Apache
-/// ZooKeeper's files, which would be ignored.
+/// Reads the stored import, if there is one. Suspends. Errors: corrupt; invalid_argument if the
+/// directory holds Apache ZooKeeper files that were not imported.
 Result<Import> read_import(Env& env);
 
 /// Formats a new directory for a server. Suspends. Requires: `how` is found, found_alone or join.

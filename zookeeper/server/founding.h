@@ -11,8 +11,8 @@
 //   follows as an observer until the leader has replaced the server's old voter entry
 //   (membership.h).
 //
-// Imported data may differ from server to server. The server with the newest import founds the
-// ensemble alone, when all others have said that they are empty, and they join it.
+// Imported data may differ from server to server. The server with the newest import waits until all
+// others have reported an empty directory. It then founds the ensemble alone, and the others join.
 #pragma once
 
 #include <cstdint>

@@ -97,6 +97,7 @@ std::string dump(const Service& service) {
       fmt::format("SessionTracker dump:\nGlobal Sessions({}):\n", state.sessions.size());
   for (const auto& [id, session] : state.sessions)
     text += fmt::format("{}\t{}ms\n", hex(id), session.timeout_ms);
+
   text += fmt::format("ephemeral nodes dump:\nSessions with Ephemerals ({}):\n",
                       state.tree.ephemerals().size());
   std::size_t left = dumped_paths_max;
@@ -112,8 +113,8 @@ std::string dump(const Service& service) {
 
 // `srvr` and `stat` end with two lines that ZooKeeper does not have. `faultline health` reads them.
 
-/// The line is missing if an older program has founded the ensemble, because then its history has
-/// no id.
+/// Returns an empty string if an older Faultline version founded the ensemble, because its history
+/// then has no id.
 std::string history_id_line(const Service& service) {
   const raft::Incarnation founder = service.replica.node().core().history().lineage->founder;
   return founder.known() ? fmt::format("History: {:016x}{:016x}\n", founder.high, founder.low) : "";

@@ -36,17 +36,19 @@ Result<bool> Connection::shake_hands() {
   if (service_.sends_clients_away())
     return Error(Errc::no_space, std::string(why_clients_are_sent_away));
   if (!service_.is_serving()) return Error(Errc::unreachable, "there is no leader");
+
   const ServerConfig& config = service_.config;
   const auto timeout_ms = static_cast<std::int32_t>(std::clamp<std::int64_t>(
       request.timeout_ms, config.session_timeout_ms_min, config.session_timeout_ms_max));
   timeout_ = std::chrono::milliseconds(timeout_ms);
 
-  // A client that has seen more than the quorum has committed comes from another ensemble, or from
-  // before a loss of data.
+  // A client may have seen a higher zxid than the quorum has committed. It then used another
+  // ensemble before, or this ensemble has lost data.
   const State& state = service_.replica.state();
   if (request.session == 0 && request.last_zxid_seen > state.zxid)
     TRY(pass_through_log({.kind = Command::Kind::barrier}));
   if (request.session != 0) TRY(resume_session(request, timeout_ms));
+
   bool is_ahead = request.last_zxid_seen > state.zxid;
   if (bug(bugs::clickhouse_90016)) is_ahead = false;
   if (is_ahead) {
@@ -55,6 +57,7 @@ Result<bool> Connection::shake_hands() {
         {{"peer", peer().host}, {"seen", hex(request.last_zxid_seen)}, {"zxid", hex(state.zxid)}});
     return false;
   }
+
   if (request.session == 0) TRY(open_session(timeout_ms));
   if (bug(bugs::clickhouse_116690) && session_ == 0) TRY(open_session(timeout_ms));
 
@@ -69,6 +72,7 @@ Result<bool> Connection::shake_hands() {
     last_zxid_sent_ = request.last_zxid_seen;
     deadline_ = no_deadline;
   }
+
   write_frame(output_, response);
   ++service_.traffic.sent;
   output_grew();
@@ -94,8 +98,8 @@ Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t 
   if (state.session(request.session) == nullptr)
     TRY(pass_through_log({.kind = Command::Kind::barrier}));
 
-  // A resume fails if this server had not yet applied the previous resume. After the failure it
-  // has, so the loop retries.
+  // A resume fails if it was submitted before this server applied the session's previous resume. By
+  // the time it fails, the server has caught up, so the loop retries.
   for (;;) {
     const Session* const session = state.session(request.session);
     if (session == nullptr || !is_password_of(*session, request.password)) return {};
@@ -121,7 +125,8 @@ Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t 
   return {};
 }
 
-/// Returns whether the command took effect.
+/// Submits `command` to the log, and waits until this server has applied it. Returns whether it
+/// took effect.
 Result<bool> Connection::pass_through_log(Command command) {
   command.ticket = ticket_ = service_.issue_ticket(id_);
   ticket_took_effect_.reset();

@@ -32,7 +32,8 @@ bool any_operation(const Request& request, bool (*holds)(const Operation&)) {
 
 }  // namespace
 
-/// Each server applies these limits locally, so writes in progress may exceed them slightly.
+/// Returns the error with which this server refuses the request, or `ok`. Each server checks the
+/// limits locally, so writes in progress may exceed them slightly.
 ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) const {
   if (request.code() == OpCode::sasl) return ErrorCode::auth_failed;
   if (request.code() == OpCode::reconfig) return refusal_of(request.reconfig);
@@ -41,8 +42,8 @@ ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) 
   if (any_operation(request, may_grow_tree) && !service_.admits_growth())
     return ErrorCode::quota_exceeded;
 
-  // The end of a session deletes all of its ephemeral znodes in one transaction, which cannot
-  // yield.
+  // A session's ephemeral znodes are limited, because ending the session deletes them all in one
+  // transaction, which cannot yield.
   if (cost.ephemeral_bytes == 0) return ErrorCode::ok;
   const std::size_t held =
       service_.replica.state().tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_;
@@ -54,14 +55,17 @@ ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) 
   return ErrorCode::quota_exceeded;
 }
 
-/// All checks that do not depend on which servers are running are left to the tree.
+/// Refuses a reconfig if it is disabled, or if no majority of the new participants is running. The
+/// tree makes all other checks when it applies the request.
 ErrorCode Connection::refusal_of(const Reconfig& change) const {
   if (!service_.config.is_reconfig_enabled) return ErrorCode::reconfig_disabled;
   if (service_.config.members.empty()) return ErrorCode::unimplemented;
+
   const Result<Members> members =
       reconfigured(service_.replica.state().configuration().members, change);
   const StoredAcl& acl = *service_.replica.state().tree.find(config_path)->acl;
   if (!members || !AccessCheck(identities_).permits(acl, permission::write)) return ErrorCode::ok;
+
   const auto live = std::ranges::count_if(service_.sessions.live_servers(), [&](std::int32_t id) {
     return members->contains(id) && !members->at(id).is_observer;
   });
@@ -117,11 +121,14 @@ ErrorCode Connection::authenticate(const Id& credentials) {
   if (credentials.scheme == "x509" && std::ranges::count(identities_, "x509", &Id::scheme) > 0)
     return ErrorCode::ok;
   if (credentials.scheme != "digest") return ErrorCode::auth_failed;
+
   const Id identity = digest_identity(credentials.id);
   if (std::ranges::count(identities_, identity) > 0) return ErrorCode::ok;
+
   std::size_t bytes = identity.id.size();
   for (const Id& known : identities_) bytes += known.scheme.size() + known.id.size();
   if (bytes > identities_bytes_max) return ErrorCode::auth_failed;
+
   identities_.push_back(identity);
   if (identity.id == service_.config.super_digest) identities_.push_back(super_user());
   return ErrorCode::ok;
@@ -156,10 +163,12 @@ ErrorCode Connection::restore_watches(const WatchSet& watches) {
       }
     }
   }
+
   for (const auto& [kind, paths] : {std::pair(watch::persistent, &watches.persistent),
                                     std::pair(watch::recursive, &watches.recursive)}) {
     for (auto path = paths->begin(); path != paths->end() && goes_on(); ++path) add(*path, kind);
   }
+
   // Close the connection, because clients ignore the response to setWatches and would wait for the
   // events forever.
   if (!all_fit) close("its watches exceed maxWatchBytes");

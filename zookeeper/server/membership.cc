@@ -12,7 +12,8 @@ bool is_participant(const Members& members, raft::NodeId node) {
   return member != members.end() && !member->second.is_observer;
 }
 
-/// A server's configuration file may list a wildcard as that server's own address.
+/// Returns whether the member lists differ. A wildcard address matches any address, because a
+/// server's configuration file may use a wildcard for its own address.
 bool differs(const Members& logged, const Members& configured) {
   return !std::ranges::equal(logged, configured, [](const auto& a, const auto& b) {
     Member same_address = b.second;
@@ -22,7 +23,8 @@ bool differs(const Members& logged, const Members& configured) {
   });
 }
 
-/// Returns whether a change of the voters has started.
+/// Starts to make one recently heard participant a voter. If that server is already a voter with an
+/// older directory, removes the old voter first. Returns whether a change has started.
 bool admit(Replica& replica, const Members& members, Time heard_since) {
   const raft::Core& core = replica.core();
   const auto& peers = std::get<raft::Leader>(core.role()).peers;
@@ -30,6 +32,7 @@ bool admit(Replica& replica, const Members& members, Time heard_since) {
     if (!is_participant(members, key.node) || core.voters().contains(key) ||
         peer.heard < heard_since)
       continue;
+
     const raft::Voter* const former = core.voters().find(key.node);
     if (former == nullptr) {
       const Endpoint& address = members.at(key.node.value()).address;
@@ -61,6 +64,7 @@ void reconcile_members(Replica& replica, const ServerConfig& config, const Clock
                                   .time_ms = to_unix_ms(clock.wall_now()),
                                   .text = text}});
   }
+
   if (admit(replica, members, clock.now() - replica.core().config().election_timeout)) return;
   for (const raft::Voter& voter : raft::VoterSet(replica.core().voters())) {
     if (!is_participant(members, voter.key.node) &&

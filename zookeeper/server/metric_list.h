@@ -22,7 +22,7 @@ std::vector<Metric> metrics_of(const Service& service);
 
 /// Returns "standalone", "leader", "follower" or "observer".
 std::string_view mode_of(const Service& service);
-/// Requests of all connections that wait for their response.
+/// Returns the number of requests that await a response, over all connections.
 std::size_t outstanding_of(const Service& service);
 
 }  // namespace faultline::zookeeper

@@ -12,8 +12,8 @@
 namespace faultline::zookeeper {
 namespace {
 
-// The events of a batch up to this size are encoded at once. A create or a delete with a usual path
-// makes such a batch.
+// The events of a batch up to this size are encoded at once. This covers a single create or delete
+// with a typical path.
 constexpr std::size_t small_batch_bytes = 512;
 constexpr std::size_t event_piece_bytes = 64 << 10;
 
@@ -116,7 +116,8 @@ void Connection::defer(DeferredEvents events) {
   deferred_.push_back(std::move(events));
 }
 
-/// Unlike requests, events cannot wait for memory, and no event may be dropped.
+/// Closes the connection if its events pile up while memory is exhausted. Unlike requests, events
+/// can neither wait for memory nor be dropped.
 void Connection::check_unsent_events() {
   output_grew();
   if (service_.memory.used() > service_.memory.capacity() &&
@@ -145,7 +146,9 @@ Result<> Connection::write_output() {
     output_memory_.correct_to(output_.size() + deferred_bytes_);
     reader_news_.notify_one();
   }
-  // A close with unread bytes would be a reset, which can overtake the last response.
+
+  // Drain the input before closing. Closing with unread bytes would send a TCP reset, which can
+  // overtake the last response.
   TRY(stream_->shutdown_write());
   const Time give_up_at = after(service_.now(), service_.config.tick() / 2);
   std::array<std::uint8_t, 1024> ignored{};

@@ -11,7 +11,7 @@ namespace {
 constexpr TracePoint waits_for_servers{"zookeeper.waits_for_servers", TraceLevel::warning};
 constexpr TracePoint directory_formatted{"zookeeper.formatted", TraceLevel::info};
 
-// The mark encodes key 9998 and version 0. This key is next to the handshake's key.
+// An inquiry consists of API key 9998 and version 0. The authentication handshake uses key 9999.
 constexpr std::int32_t inquiry_mark = 9998 << 16;
 constexpr std::size_t unproven_max = 256;
 constexpr std::size_t unproven_frame_bytes_max = 1024;
@@ -155,9 +155,9 @@ Result<Identity> PeerPort::found_or_join() {
     Founding how = decide_founding(config_.members, config_.id, import.zxid, responses);
     for (const auto& [id, response] : responses)
       has_heard_of_import = has_heard_of_import || response.imported >= 0;
-    const bool may_go_without = how == Founding::found_soon && !has_heard_of_import;
-    found_at =
-        may_go_without ? std::min(found_at, after(env_.clock.now(), config_.tick())) : no_deadline;
+    const bool may_found_with_majority = how == Founding::found_soon && !has_heard_of_import;
+    found_at = may_found_with_majority ? std::min(found_at, after(env_.clock.now(), config_.tick()))
+                                       : no_deadline;
     if (how == Founding::found_soon)
       how = env_.clock.now() >= found_at ? Founding::found : Founding::wait;
 

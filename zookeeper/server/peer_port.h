@@ -19,13 +19,14 @@ class PeerPort {
   /// A standalone server has no such port. Errors: as Network::listen.
   Result<> listen();
 
-  /// Asks the other participants until it is clear what to do, and formats the directory. Suspends.
-  /// Errors: invalid_argument: the ensemble has begun without this server's import; as
-  /// read_import() and format_directory().
+  /// Queries the other participants until this server can found or join an ensemble, and then
+  /// formats the directory. Suspends.
+  /// Errors: invalid_argument (the ensemble began without this server's import); as read_import()
+  /// and format_directory().
   Result<Identity> found_or_join();
 
-  /// A server that has been an ensemble by itself must not serve beside one that the other
-  /// participants have founded without it. Suspends. Errors: invalid_argument.
+  /// For a server that has run alone: fails if the other participants have founded a separate
+  /// ensemble without it. Suspends. Errors: invalid_argument.
   Result<> check_for_other_ensemble();
 
   /// From now on the quorum's messages go to `node`. Requires: close() is called before `node` is

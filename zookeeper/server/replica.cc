@@ -52,6 +52,7 @@ Result<> Replica::apply(const raft::Entry& entry) {
   if (!yielded_at_) yielded_at_ = env_->clock.now();
   const auto* const command = std::get_if<raft::Command>(&entry.body);
   if (command == nullptr) return {};
+
   const bool disk_has_moved_on =
       std::exchange(durable_, core().durable_index()) != core().durable_index();
   undurable_bytes_ =
@@ -71,8 +72,8 @@ Result<> Replica::apply(const raft::Entry& entry) {
   return outcome;
 }
 
-/// All writes wait for this fiber, so it avoids maybe_yield(), which would schedule it after every
-/// connection that has used less time.
+/// Yields once per `applier_turn`. It avoids maybe_yield(), which would let every connection that
+/// has used less time run first, although all writes wait for this fiber.
 void Replica::share_thread() {
   if (env_->clock.now() < after(*yielded_at_, applier_turn) &&
       !env_->buggify.fires("zookeeper.apply_yields"))
@@ -86,8 +87,8 @@ Result<> Replica::apply_command(const Slice& bytes) {
   Outcome outcome = TRY(state_.apply(command));
   for (const Listener& listener : listeners_) listener(command, outcome);
 
-  // The changes hold the last references to the ACLs of deleted znodes, and each ACL may have a
-  // thousand strings to free.
+  // Free the changes with pauses. They hold the last references to the ACLs of deleted znodes, and
+  // each ACL may have a thousand strings.
   constexpr std::size_t changes_between_pauses = 64;
   for (; !outcome.changes.empty(); outcome.changes.pop_back()) {
     if (outcome.changes.size() % changes_between_pauses == 0) share_thread();

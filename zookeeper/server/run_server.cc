@@ -53,8 +53,8 @@ Result<> run_watch_sweeps(Service& service) {
   }
 }
 
-/// The leader proposes to delete the containers and TTL znodes that are due. The tree checks each
-/// of them again.
+/// On the leader, proposes to delete expired container and TTL znodes. The tree checks each znode
+/// again when it applies the command.
 Result<> run_reaper(Service& service) {
   const State& state = service.replica.state();
   for (std::string last_seen;;) {
@@ -62,6 +62,7 @@ Result<> run_reaper(Service& service) {
     const Duration pause =
         std::chrono::milliseconds(begins_pass ? service.config.container_check_interval_ms : 1);
     TRY(sleep_until(after(service.now(), pause)));
+
     const std::int64_t now_ms = to_unix_ms(service.env.clock.wall_now());
     const DataTree::Paths& paths = state.tree.containers_and_ttl_znodes();
     std::vector<Command> commands;
@@ -71,6 +72,7 @@ Result<> run_reaper(Service& service) {
       if (state.tree.find(last_seen)->is_due(now_ms))
         commands.push_back({.kind = Command::Kind::reap, .time_ms = now_ms, .text = last_seen});
     }
+
     if (next == paths.end()) last_seen.clear();
     service.replica.propose_once(commands);
   }
@@ -129,11 +131,13 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   Replica replica;
   PeerPort peers(env, config);
   TRY(peers.listen());
+
   std::unique_ptr<tls::Context> tls;
   if (config.secure_client_port >= 0)
     tls = TRY(tls::Context::open(env, tls::Role::server, config.tls_settings()));
   // Report a port that is already in use before waiting for the other servers.
   TRY(open_client_ports(env, config, tls.get()));
+
   const std::optional<Identity> known = TRY(read_identity(env));
   const Identity identity = known ? *known : TRY(peers.found_or_join());
   TRY(replica.open(env, node_config(config, identity.key)));
@@ -151,6 +155,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   const Observed observed{observer};
   observer.on_opened(service);
   peers.attach(replica.node(), identity);
+
   Parts parts(env.tasks);
   if (monitor.is_wanted()) parts.start("monitor", [&] { return monitor.run(service, tls.get()); });
   parts.start("quorum", [&] { return replica.node().run(); });
@@ -163,6 +168,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   parts.start("ready", [&] {
     return announce_when_ready(service, ports.front().listener->local(), observer);
   });
+
   if (reserve.is_kept()) parts.start("disk reserve", [&] { return reserve.run(); });
   if (observer.read_key) {
     parts.start("key of peers",
@@ -177,6 +183,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
       return Error(Errc::cancelled);
     });
   }
+
   Result<> ended = parts.join();
   peers.close();
   return ended;
@@ -193,6 +200,7 @@ Result<> run_server(Env& env, const ServerConfig& config, Event& stop,
   Env reserving{env.clock, env.network, disk,        env.random,
                 env.tasks, env.trace,   env.buggify, env.secrets};
   TRY(reserve.open(budget, stop));
+
   Parts parts(env.tasks);
   parts.start("stop", [&] { return stop.wait(); });
   parts.start("server", [&] { return serve(reserving, config, reserve, budget, observer); });

@@ -14,7 +14,7 @@ namespace faultline::zookeeper {
 struct ServerObserver {
   /// Called before any command has been applied. The service lives until `on_closing`.
   std::function<void(Service& service)> on_opened = [](Service&) {};
-  /// Called when a client that connects to this address can get a session for the first time.
+  /// Called once, as soon as clients can open sessions at `address`.
   std::function<void(const Endpoint& address)> on_ready = [](const Endpoint&) {};
   std::function<void()> on_closing = [] {};
   /// If this function is set, the cluster key can be replaced while the server runs.

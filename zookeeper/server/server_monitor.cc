@@ -31,6 +31,7 @@ Result<> ServerMonitor::run(Service& service, const tls::Context* tls) {
   TaskGroup reporting(env_.tasks);
   reporting.spawn("quorum reporter",
                   [&] { static_cast<void>(quorum_.run(service.replica.node())); });
+
   const auto certificates = [tls]() -> std::vector<monitor::CertificateExpiry> {
     if (tls == nullptr) return {};
     return {{"secureClientPort", *tls->expires_at()}};
@@ -38,6 +39,7 @@ Result<> ServerMonitor::run(Service& service, const tls::Context* tls) {
   const auto histories = [&node = service.replica.node()] {
     return monitor::Histories{node.nodes_of_other_histories().size(), node.is_left_out()};
   };
+
   return endpoint_.serve(
       {.why_not_ready = [&] { return why_not_serving(service); },
        .write_metrics = [&](monitor::MetricsPage& page) { write_metrics(page, service); },

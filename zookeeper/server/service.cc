@@ -74,13 +74,15 @@ void Service::accept(std::unique_ptr<Stream> stream, const tls::Context* tls, Ta
   const auto is_reached = [](std::int64_t count, std::int64_t limit) {
     return limit > 0 && count >= limit;
   };
-  const auto of_address = count_by_address_.find(stream->peer().host);
-  const bool address_is_full = of_address != count_by_address_.end() &&
-                               is_reached(of_address->second, config.connections_per_address_max);
+  const auto address_count = count_by_address_.find(stream->peer().host);
+  const bool address_is_full =
+      address_count != count_by_address_.end() &&
+      is_reached(address_count->second, config.connections_per_address_max);
   if (address_is_full || is_reached(std::ssize(connections_), config.connections_max))
     return env.trace.emit(too_many_connections,
                           {{"peer", stream->peer().host},
                            {"limit", address_is_full ? "maxClientCnxns" : "maxCnxns"}});
+
   tasks.spawn("zookeeper client", [this, tls, stream = std::move(stream)]() mutable {
     tls::TlsStream* const secure = tls != nullptr ? tls->accept(stream) : nullptr;
     Connection(*this, ++last_id_, std::move(stream)).run(secure);
@@ -149,9 +151,11 @@ std::string Service::sample_password() {
 void Service::applied(const Command& command, const Outcome& outcome) {
   if (const auto ticket = tickets_.extract(command.ticket))
     return connections_.at(ticket.mapped())->take_ticket_outcome(outcome);
+
   // Watch events are sent before any response that shows their change, including the response to
   // the writer.
   fire_watches(outcome.changes);
+
   Connection* const owner = connection_of(outcome.session);
   if (owner == nullptr) return;
   if (command.kind == Command::Kind::request) {

@@ -40,7 +40,8 @@ class Service {
   /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for
   /// plain text.
   void serve(Listener& listener, const tls::Context* tls);
-  /// Call this function in each round.
+  /// Closes the connections that have timed out or must move to another server. Call it once per
+  /// round interval.
   void check_connections();
 
   Time now() const { return env.clock.now(); }
@@ -61,8 +62,8 @@ class Service {
 
   void add(std::uint64_t id, Connection& connection);
   void remove(std::uint64_t id, std::uint64_t ticket);
-  /// Returns: a number that no other command of any server has. The connection is told the first
-  /// outcome of that command.
+  /// Returns a ticket, which identifies a command among those of all servers. Connection `id`
+  /// receives the first outcome of that command.
   std::uint64_t issue_ticket(std::uint64_t id);
   /// From now on, connection `id` receives the outcomes of the session's writes.
   void bind(SessionId session, std::uint64_t id);

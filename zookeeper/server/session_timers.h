@@ -1,8 +1,8 @@
 // SessionTimers: tracks how long each session has been silent, as seen by the leader. Pure.
 //
-// The timers are not replicated. A new leader starts them at zero, and so grants each session its
-// whole timeout. They count only the time in which the leader runs: after a pause of its process,
-// the signs of life may still be waiting in its sockets.
+// The timers are not replicated. A new leader starts them at zero, so each session gets its whole
+// timeout again. They count only the time during which the leader runs, because after a pause of
+// its process, activity reports may still be waiting in its sockets.
 #pragma once
 
 #include <functional>

@@ -72,7 +72,8 @@ void SessionTracker::take(const raft::ReplicaKey& from, const Note& note) {
 
 void SessionTracker::take_confirmation(const Note& confirmation) {
   const Time made_at{Duration(confirmation.made_at_ns)};
-  // The confirmed report may have come from this server's previous process.
+  // Ignore a confirmation that is outdated or belongs to a report from this server's previous
+  // process.
   if (made_at < lease_.value_or(started_at_) || made_at > last_report_at_) return;
   lease_ = made_at;
   live_servers_ = confirmation.live_servers;

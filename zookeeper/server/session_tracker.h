@@ -4,10 +4,11 @@
 // checks with a majority that it still leads. Then it confirms the reports, and proposes the end of
 // the sessions that were silent for their timeouts.
 //
-// A confirmation is the server's lease: the quorum knows all that its clients did before that
-// report. A server whose lease is older than a third of a session's timeout closes that connection,
-// while the client still has time to find another server. A shorter gap, such as an election, goes
-// unnoticed. Decision: docs/internals/decisions/0028-zookeeper.md.
+// A confirmation gives the server a *lease*: the quorum knows of all activity of the server's
+// clients up to that report. If the lease is older than a third of a session's timeout, the server
+// closes that session's connection, so that the client still has time to find another server.
+// Clients do not notice a shorter gap, such as an election. Decision:
+// docs/internals/decisions/0028-zookeeper.md.
 //
 // A report also says whether its server's disk is full, and a confirmation names all such servers.
 #pragma once
@@ -42,8 +43,8 @@ class SessionTracker {
   std::optional<Time> lease() const;
   /// Returns the servers that the leader has recently heard from, including the leader.
   const std::vector<std::int32_t>& live_servers() const { return live_servers_; }
-  /// Whether that server lives and has not reported a full disk. Before the first confirmation,
-  /// every server may have space.
+  /// Returns whether `server` is alive and has not reported a full disk. Before the first
+  /// confirmation, returns true for every server.
   bool may_have_space(std::int32_t server) const;
 
  private:

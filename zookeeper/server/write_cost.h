@@ -11,8 +11,8 @@
 
 namespace faultline::zookeeper {
 
-/// A connection with a waiting request reads no further request while the cost of its waiting
-/// requests, or of those of the whole server, reaches these limits.
+/// The limits on the cost of queued requests, for one connection and for the whole server. At
+/// either limit, a connection stops reading requests, unless its own queue is empty.
 inline constexpr Duration connection_cost_max = 5ms;
 inline constexpr Duration server_cost_max = 20ms;
 /// A write that costs at least this much is costly. A server has only one costly write in the log
@@ -25,7 +25,7 @@ inline Duration pause_after(Duration cost) { return std::min<Duration>(cost / 8,
 struct WriteCost {
   Duration time{};
   std::size_t acl_bytes = 0;  // The number of bytes that the scheme "auth" can add to the tree.
-  /// the bytes that the session gains, as ephemeral_bytes() counts them
+  /// The size of the ephemeral znodes that the write creates, as ephemeral_bytes() counts it.
   std::size_t ephemeral_bytes = 0;
 };
 

@@ -94,6 +94,8 @@ void AccessCheck::index_identities() {
   is_super_ = std::ranges::count(identities_, super_user()) > 0;
 }
 
+/// Returns the permissions that `acl` grants to the client's identities. Iterates over the shorter
+/// of the two sorted lists, and searches the longer one.
 std::int32_t AccessCheck::granted_to_ids(const StoredAcl& acl) const {
   std::int32_t granted = 0;
   if (acl.of_ids_.size() <= sorted_.size()) {
@@ -143,10 +145,10 @@ std::size_t expansion_bytes(const Acl& asked, const Identities& identities) {
   const auto count =
       std::ranges::count_if(asked, [](const AclEntry& entry) { return entry.id.scheme == "auth"; });
   if (count == 0) return 0;
-  std::size_t of_one = 0;
+  std::size_t bytes_per_entry = 0;
   for (const Id& identity : identities)
-    of_one += is_proven(identity) ? sizeof(AclEntry) + identity.id.size() : 0;
-  return static_cast<std::size_t>(count) * of_one;
+    bytes_per_entry += is_proven(identity) ? sizeof(AclEntry) + identity.id.size() : 0;
+  return static_cast<std::size_t>(count) * bytes_per_entry;
 }
 
 Acl without_hashes(Acl acl) {

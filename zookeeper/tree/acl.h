@@ -1,5 +1,5 @@
-// Access control. Each znode has its own list, and inherits none. A connection has identities: its
-// address, and what it has proven.
+// Access control. Each znode has its own ACL and inherits nothing from its parent. A connection's
+// identities are its address and any credentials that it has authenticated with.
 //
 //   world:anyone              every client
 //   ip:ADDRESS[/BITS]         clients from there
@@ -9,8 +9,9 @@
 //   auth:                     only in a request: stands for the digest and x509 identities of its
 //                             sender
 //
-// A client chooses both the length of a list and the number of its identities. So both are sorted
-// and parsed once, and a check only searches the longer one for the members of the shorter one.
+// A client controls both the length of an ACL and the number of its own identities. To keep checks
+// cheap, both lists are parsed and sorted once. A check then looks up each entry of the shorter
+// list in the longer list.
 #pragma once
 
 #include <optional>
@@ -44,7 +45,7 @@ class StoredAcl {
   StoredAcl& operator=(const StoredAcl&) = delete;
 
   const Acl& entries() const { return entries_; }
-  /// Returns roughly how much memory this ACL takes beyond a list that most znodes share.
+  /// Estimates how much more memory this ACL takes than a typical ACL, which most znodes share.
   std::size_t bytes() const { return bytes_; }
 
  private:
@@ -90,8 +91,7 @@ class AccessCheck {
 /// has an invalid entry, or has more than a thousand entries.
 std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities);
 
-/// Returns an upper bound for the memory that the entries with the scheme "auth" take after they
-/// are replaced.
+/// Returns an upper bound on the memory needed to expand the "auth" entries of `asked`.
 std::size_t expansion_bytes(const Acl& asked, const Identities& identities);
 
 /// Returns the ACL as a client without the ADMIN permission sees it.

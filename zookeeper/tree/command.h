@@ -16,8 +16,8 @@ struct Command {
     open,  // Opens a session.
     /// Moves a session to another connection and begins its next epoch, if it is still in `epoch`.
     resume,
-    /// Changes nothing. Once its server has applied it, that server has everything that was
-    /// committed before.
+    /// Changes nothing. Once a server has applied its own barrier, it has also applied everything
+    /// that was committed earlier.
     barrier,
     request,  // Carries a client's request.
     // Only the leader makes the following commands.

@@ -22,6 +22,8 @@ std::int64_t bytes_of(std::string_view path, const Znode& node) {
 }  // namespace
 
 Stat Znode::stat() const {
+  // cversion counts creations plus deletions, and the deletions are `children_created -
+  // child_count`.
   const auto changes_of_children = 2 * static_cast<std::int64_t>(children_created) - child_count;
   return {.czxid = czxid,
           .mzxid = mzxid,
@@ -77,10 +79,11 @@ std::size_t DataTree::ephemeral_bytes_of(SessionId session) const {
 
 std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Znode> node) {
   const KeyView key = key_of(path);
-  // A snapshot is loaded in the order of the map.
+  // Fast path: a snapshot is loaded in key order, so each znode goes at the end.
   const bool is_last = nodes_.empty() || Order()(nodes_.rbegin()->first, key);
   auto position = is_last ? nodes_.end() : nodes_.lower_bound(key);
   const bool exists = position != nodes_.end() && position->first.path == path;
+
   if (walk_) keep_old_value(key, exists ? &position->second : nullptr);
   if (exists != node.has_value()) add_to_journal(key, exists);
   if (!exists) {
@@ -88,6 +91,7 @@ std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Zno
       index(*nodes_.emplace_hint(position, Key{key.depth, std::string(path)}, *std::move(node)));
     return std::nullopt;
   }
+
   unindex(*position);
   if (!node) return std::move(nodes_.extract(position).mapped());
   std::swap(position->second, *node);
@@ -128,6 +132,7 @@ void DataTree::unindex(const Nodes::value_type& entry) {
 
 void DataTree::begin_walk() { walk_ = Walk{}; }
 
+/// Saves a znode's value before its first change, if the current walk has not reached it yet.
 void DataTree::keep_old_value(KeyView key, const Znode* node) {
   if (!Order()(walk_->visited, key) || walk_->old_values.contains(key)) return;
   reachable(probes::changed_during_snapshot);
@@ -142,6 +147,7 @@ void DataTree::forget_old_value(std::string_view path) {
 
 bool DataTree::walk_on(const Visitor& visit) {
   while (walk_) {
+    // Merge the live znodes with the saved old values. For the same key, the old value wins.
     const auto next = nodes_.upper_bound(walk_->visited);
     const auto old = walk_->old_values.begin();
     if (old != walk_->old_values.end() &&
@@ -152,6 +158,7 @@ bool DataTree::walk_on(const Visitor& visit) {
       visit(taken.key().path, *taken.mapped());
       return true;
     }
+
     if (next == nodes_.end()) break;
     walk_->visited = next->first;
     visit(next->first.path, next->second);

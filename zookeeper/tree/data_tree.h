@@ -1,13 +1,12 @@
-// DataTree: the znodes. It stores them and keeps its indexes; transaction.h has the rules by which
-// they change.
+// `DataTree` stores and indexes the znodes. transaction.h has the rules for changing them.
 //
 // All znodes are in one map, ordered by depth and then by path. So the children of a znode are
 // neighbours, and a parent comes before its children. Unlike a hash table, the map never pauses to
 // rehash.
 //
-// A walk reads the tree as it was when the walk began, while the tree goes on changing: a znode
-// that changes before the walk has reached it leaves a copy of its old value. That is how a
-// snapshot of a large tree is taken without a pause.
+// A *walk* iterates over the tree as it was when the walk began, even while the tree changes. If a
+// znode changes before the walk reaches it, its old value is saved for the walk. This lets a server
+// take a snapshot of a large tree without pausing.
 #pragma once
 
 #include <cstdint>
@@ -44,9 +43,9 @@ struct Znode {
   bool is_container = false;
 
   Stat stat() const;
-  /// Returns whether the leader should delete this znode at this wall time. That is true for a
-  /// container that has lost its last child, and for a TTL znode without children whose data was
-  /// not set within its time to live.
+  /// Returns whether the leader should delete this znode at wall time `now_ms`. A container is due
+  /// once it has lost its last child. A TTL znode is due if it has no children and its data was not
+  /// set within the TTL.
   bool is_due(std::int64_t now_ms) const;
 };
 
@@ -85,7 +84,7 @@ class DataTree {
 
   /// Begins a walk, and abandons any unfinished walk.
   void begin_walk();
-  /// Visits the next znode of the walk. Returns: false if there is none, and the walk has ended.
+  /// Visits the next znode of the walk. Returns false and ends the walk if no znode is left.
   bool walk_on(const Visitor& visit);
   /// The walk will see this znode as it is now. Only a known bug calls this.
   void forget_old_value(std::string_view path);

@@ -76,6 +76,8 @@ bool is_cut_off(Bytes rest) {
   return length <= record_bytes_max && length >= rest.size() - head_bytes;
 }
 
+/// Returns whether `zxid` directly follows `last`, in the same epoch or at the start of a later
+/// epoch.
 bool follows(Zxid zxid, Zxid last) {
   const bool begins_epoch =
       zxid >> epoch_shift > last >> epoch_shift && static_cast<std::uint32_t>(zxid) <= 1;
@@ -106,6 +108,7 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
   FileHeader header;
   if (!reader(header) || header.magic != snapshot_magic)
     return unreadable("it is no uncompressed snapshot of ZooKeeper");
+
   std::vector<SessionRecord> sessions;
   std::vector<AclRecord> acl_records;
   if (!reader(sessions, acl_records)) return unreadable("it is cut off");
@@ -129,10 +132,12 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
     if (node.owner != 0) loaded.ephemerals_.emplace(node.owner, path);
     loaded.nodes_[path.empty() ? std::string(root_path) : path] = std::move(node);
   }
+
   const Bytes summed = file.bytes().first(file.size() - reader.remaining());
   std::int64_t checksum = 0;
   if (!reader(checksum) || checksum != adler32_of(summed))
     return unreadable("it is cut off, or its checksum is wrong");
+
   for (const SessionRecord& session : sessions)
     loaded.timeouts_ms_[session.id] = session.timeout_ms;
   loaded.zxid_ = zxid;
@@ -143,7 +148,7 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
 Result<> Importer::replay_log(const Slice& file) {
   JuteReader reader(file);
   FileHeader header;
-  // The server ended while it was creating the file.
+  // A missing header means that the server stopped while creating the file.
   if (!reader(header) || header.magic == 0) return {};
   if (header.magic != log_magic) return unreadable("it is no transaction log of ZooKeeper");
 
@@ -210,6 +215,7 @@ bool Importer::replay(JuteReader& reader, const Header& header) {
       return true;
     case OpCode::set_data:
     case OpCode::reconfig: {
+      // A fuzzy snapshot may already lack the znode. The record is then read into a dummy.
       Znode missing;
       if (!reader(path)) return false;
       Znode& node = find(path) != nullptr ? *find(path) : missing;
@@ -233,6 +239,7 @@ bool Importer::replay(JuteReader& reader, const Header& header) {
 bool Importer::replay_multi(JuteReader& reader, const Header& header) {
   std::vector<PartOfMulti> parts;
   if (!reader(parts)) return false;
+  // A multi that contains an error was not applied.
   if (std::ranges::count(parts, OpCode::error, &PartOfMulti::code) > 0) return true;
   return std::ranges::all_of(parts, [&](const PartOfMulti& part) {
     JuteReader body(part.body);
@@ -294,6 +301,7 @@ Result<State> Importer::finish(const std::string& password) && {
   Znode empty_config = *state.tree.find(config_path);
   if (config != nullptr && config->acl != nullptr) empty_config.acl = config->acl;
   nodes_[std::string(config_path)] = empty_config;
+
   for (auto& [path, node] : nodes_) node.child_count = 0;
   for (const auto& [path, node] : nodes_) {
     if (!is_valid_path(path) || find(parent_of(path)) == nullptr)
@@ -304,10 +312,12 @@ Result<State> Importer::finish(const std::string& password) && {
     // deletes the znode.
     if (node.owner != 0) timeouts_ms_.try_emplace(node.owner, 1);
   }
+
   for (auto& [path, node] : nodes_) state.tree.exchange(path, std::move(node));
   for (const auto& [id, timeout_ms] : timeouts_ms_)
     state.sessions[id] = {.password = password, .timeout_ms = timeout_ms};
   state.zxid = zxid_;
+  // The round trip validates the imported state.
   return decode_snapshot(encode_snapshot(state));
 }
 

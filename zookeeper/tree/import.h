@@ -1,9 +1,9 @@
 // Reads the files of Apache ZooKeeper 3.4 to 3.9 into a State: one snapshot, and then the
 // transaction logs in their order.
 //
-// Such a snapshot is fuzzy: it holds everything up to the zxid in its name, and some of what came
-// while it was written. The logs are replayed from that zxid on, and each transaction sets values
-// instead of changing them, so it may be applied twice.
+// ZooKeeper's snapshots are fuzzy. A snapshot holds all transactions up to the zxid in its name,
+// and some that were committed while it was being written. The logs are replayed from that zxid on.
+// Transactions store absolute values, so applying one twice is safe.
 // Format: docs/internals/formats/zookeeper.md.
 #pragma once
 
@@ -23,16 +23,15 @@ class Importer {
   /// `zxid` comes from the file's name. Errors: corrupt (the importer is then unchanged).
   Result<> load_snapshot(const Slice& file, Zxid zxid);
 
-  /// Applies the transactions after zxid(). A record that is cut off at the end is left out, as
-  /// ZooKeeper leaves it out.
+  /// Applies the transactions after zxid(). Like ZooKeeper, it ignores a truncated last record.
   /// Errors: corrupt: a record is damaged, or transactions are missing.
   Result<> replay_log(const Slice& file);
 
   Zxid zxid() const { return zxid_; }
   std::int64_t transactions_replayed() const { return replayed_; }
 
-  /// The sessions get `password`, which no client knows, so they expire. The ensemble's
-  /// configuration is left out.
+  /// Builds the final state, without the ensemble's configuration. All sessions get `password`. No
+  /// client knows it, so the sessions will expire.
   /// Errors: corrupt (the files do not form a tree).
   Result<State> finish(const std::string& password) &&;
 
@@ -48,7 +47,7 @@ class Importer {
   Znode* find(std::string_view path);
 
   Znodes nodes_;  // `child_count` is set only at the end of the import.
-  /// every ephemeral znode that each session has had
+  /// The paths of all ephemeral znodes that each session has created, including deleted ones.
   std::multimap<SessionId, std::string> ephemerals_;
   std::map<SessionId, std::int32_t> timeouts_ms_;
   Zxid zxid_ = 0;

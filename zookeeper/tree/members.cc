@@ -31,6 +31,7 @@ std::optional<Member> member_in(std::string_view value) {
     member.client_address = *address;
     value = value.substr(0, semicolon);
   }
+
   member.is_observer = value.ends_with(":observer");
   if (member.is_observer || value.ends_with(":participant")) take_last_part(value);
   const std::optional<std::uint16_t> election_port =

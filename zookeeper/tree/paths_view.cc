@@ -16,6 +16,7 @@ PathsView::~PathsView() {
   journal_->views.erase(journal_->views.find(first_change_));
   if (journal_->views.empty()) return;
 
+  // Drop the journal entries that no remaining view needs.
   auto& by_age = journal_->by_age;
   for (; !by_age.empty() && by_age.front()->first.second < *journal_->views.begin();
        by_age.pop_front())
@@ -50,6 +51,7 @@ bool PathsView::visit_slice(std::string_view prefix, DataTree::Key& last, const 
   const Journal::Changes& changes = journal_ != nullptr ? journal_->existed_before : no_changes;
   const DataTree::Order before;
 
+  // Merge the tree's current paths with the journal's paths, in key order.
   KeyView key = last;
   auto node = tree_.nodes_.upper_bound(key);
   auto change = changes.upper_bound(Journal::Numbered(key, UINT64_MAX));
@@ -61,6 +63,7 @@ bool PathsView::visit_slice(std::string_view prefix, DataTree::Key& last, const 
     key = is_in_tree ? node++->first : change->first.first;
     if (key.depth != last.depth || !key.path.starts_with(prefix)) return false;
 
+    // If the path has changed since the view was made, its first change records whether it existed.
     bool existed = is_in_tree;
     if (has_change && !before(key, change->first.first)) {
       const auto first = changes.lower_bound(Journal::Numbered(key, first_change_));

@@ -1,9 +1,9 @@
 // PathsView shows the paths that a tree had at one moment. It serves reads that visit too many
 // paths to finish without a pause.
 //
-// The tree may change during a pause. From the first pause on, the tree keeps a journal of
-// creations and deletions, which all views share. A path belongs to the view if its first later
-// change was a deletion, or if it has not changed and exists now.
+// The tree may change during a pause. From the first pause on, the tree records creations and
+// deletions in a journal that all views share. An unchanged path is in the view if it exists now. A
+// changed path is in the view if its first change since then was a deletion.
 #pragma once
 
 #include <functional>

@@ -66,7 +66,8 @@ Reply read_many(const DataTree& tree, const std::vector<Operation>& operations,
   return reply;
 }
 
-/// Returns the number of bytes that the names use in memory.
+/// Adds the children's names to `reply`, or sets QuotaExceeded if they are too large. Returns their
+/// size in memory.
 std::size_t list_children(PathsView& view, const std::string& path, Reply& reply) {
   const auto count = static_cast<std::size_t>(reply.stat.num_children);
   std::size_t name_bytes = 0;
@@ -103,6 +104,7 @@ Reply begin_read(const DataTree& tree, const Request& request, SessionId session
   if (request.code() == OpCode::multi_read) return read_many(tree, request.multi, access);
   if (request.code() != OpCode::get_ephemerals)
     return read_znode(tree.find(request.operation.path), request.code(), access);
+
   if (ephemerals_bytes(tree, session) > listing_bytes_max)
     return {.code = request.code(), .error = ErrorCode::quota_exceeded};
   Reply reply{.code = OpCode::get_ephemerals};
@@ -141,11 +143,12 @@ std::size_t reply_bytes(const DataTree& tree, const Request& request, SessionId 
 
   PathsView view(tree, pause);
   if (request.code() != OpCode::multi_read) {
-    const bool is_of_session = request.code() == OpCode::get_ephemerals;
+    const bool lists_ephemerals = request.code() == OpCode::get_ephemerals;
     const std::size_t bytes =
-        is_of_session ? ephemerals_bytes(tree, session) : listing_bytes(view, request.operation);
+        lists_ephemerals ? ephemerals_bytes(tree, session) : listing_bytes(view, request.operation);
     return bytes <= listing_bytes_max ? bytes : 0;
   }
+
   std::size_t bytes = 0;
   for (const Operation& operation : request.multi) {
     if (bytes < multi_read_bytes_max) bytes += sizeof(Reply) + listing_bytes(view, operation);

@@ -1,8 +1,8 @@
 // Reads. A server serves them from its own tree, without the log.
 //
-// A read has two steps. The first looks at the znodes that the request names, and does not pause.
-// The second lists or counts their descendants, which may be millions. It pauses, and still shows
-// the tree as the first step saw it.
+// A read has two steps. The first reads the requested znodes, without pausing. The second lists or
+// counts their descendants, which may number in the millions. It can pause, but still returns the
+// tree as it was during the first step.
 #pragma once
 
 #include "zookeeper/protocol/messages.h"

@@ -16,6 +16,8 @@ bool znode_fields(auto& io, auto& node) {
             node.is_container);
 }
 
+/// Encodes the snapshot's trailer: an empty path that ends the znodes, then the version, the zxid
+/// and the sessions.
 Slice encode_end(const State& state) {
   codec::Encoder encoder;
   JuteWriter writer(encoder);
@@ -51,6 +53,7 @@ Result<> check_shape(const DataTree& tree) {
     if (node == nullptr || node->owner != 0 || node->is_container || node->ttl_ms != 0)
       return damaged(std::string(path) + " is missing, or not persistent");
   }
+
   // For each parent, the difference between its stored child count and the children found.
   std::map<std::string_view, std::int64_t> uncounted;
   bool has_ephemeral_parent = false;
@@ -74,6 +77,7 @@ SnapshotWriter::SnapshotWriter(State& state) : state_(&state), end_(encode_end(s
 
 Slice SnapshotWriter::next(std::size_t bytes) {
   if (end_.empty()) return {};
+
   codec::Encoder encoder(bytes + bytes / 8);
   JuteWriter writer(encoder);
   const DataTree::Visitor write = [&](const std::string& path, const Znode& node) {
@@ -83,6 +87,7 @@ Slice SnapshotWriter::next(std::size_t bytes) {
   while (encoder.size() < bytes && state_->tree.walk_on(write)) {
   }
   if (encoder.size() > 0) return joined(std::move(encoder));
+
   if (bug(bugs::zookeeper_3144)) {
     const Slice later = encode_end(*state_);
     constexpr std::size_t up_to_the_sessions =
@@ -108,21 +113,24 @@ Result<State> decode_snapshot(const Slice& snapshot) {
   State state;
   TRY(read_znodes(reader, state.tree));
   TRY(check_shape(state.tree));
+
   std::int8_t version = 0;
   std::int32_t count = 0;
   if (!reader(version, state.zxid, count)) return damaged(to_string(reader.error()));
   if (version != snapshot_version) return damaged("it is of a newer version of Faultline");
+
   constexpr std::int64_t counter_max = std::int64_t{1} << 62;
-  const auto can_count_on = [&](std::int64_t counter) {
+  const auto is_valid_counter = [&](std::int64_t counter) {
     return counter >= 0 && counter < counter_max;
   };
   for (SessionId id = 0; count > 0; --count) {
     if (!reader(id) || !reader(state.sessions[id])) return damaged(to_string(reader.error()));
     const Session& session = state.sessions[id];
-    if (id == 0 || !can_count_on(session.epoch) || !can_count_on(session.sequence))
+    if (id == 0 || !is_valid_counter(session.epoch) || !is_valid_counter(session.sequence))
       return damaged("a session is not valid");
   }
-  if (reader.remaining() != 0 || !can_count_on(state.zxid)) return damaged("its end is not valid");
+  if (reader.remaining() != 0 || !is_valid_counter(state.zxid))
+    return damaged("its end is not valid");
   return state;
 }
 

@@ -25,8 +25,8 @@ class SnapshotWriter {
 /// Encodes the whole snapshot at once.
 Slice encode_snapshot(State& state);
 
-/// Checks everything that apply() relies on: each znode has its parent, which counts it, and the
-/// system's znodes are there.
+/// Decodes a snapshot and checks the invariants that apply() relies on: every znode has a parent,
+/// all child counts are correct, and the system znodes exist.
 /// Errors: corrupt.
 Result<State> decode_snapshot(const Slice& snapshot);
 

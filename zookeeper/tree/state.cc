@@ -13,7 +13,7 @@ constexpr SessionId first_session_id = SessionId{1} << 56;
 
 Outcome ignored() { return {.is_ignored = true}; }
 
-/// Takes the next zxid.
+/// Starts a transaction with the next zxid.
 Transaction begin_transaction(State& state, const Command& command) {
   return {state.tree, ++state.zxid, command.time_ms, command.session, command.identities};
 }
@@ -67,6 +67,7 @@ Reply reconfigure(State& state, Transaction& transaction, const Reconfig& change
   if (!members) return failure(ErrorCode::bad_arguments);
   if (!AccessCheck(identities).permits(*state.tree.find(config_path)->acl, permission::write))
     return failure(ErrorCode::no_auth);
+
   set_members(state, transaction, *members);
   const Znode& config = *state.tree.find(config_path);
   return {.code = OpCode::reconfig, .data = config.data, .stat = config.stat()};
@@ -81,6 +82,7 @@ bool takes_turn(State& state, const Command& command) {
     reachable(probes::write_fenced);
     return false;
   }
+
   Session& session = found->second;
   if (command.sequence != session.sequence + 1) {
     reachable(command.sequence <= session.sequence ? probes::write_repeated
@@ -97,11 +99,13 @@ Result<Outcome> apply_request(State& state, const Command& command) {
     return Error(Errc::invalid_argument, "a logged request that is no write");
   if (!takes_turn(state, command)) return ignored();
   if (request->code() == OpCode::close) return end_session(state, command);
+
   Outcome outcome{.session = command.session};
   if (request->code() == OpCode::sync) {
     outcome.reply = {.code = OpCode::sync, .path = request->operation.path};
     return outcome;
   }
+
   Transaction transaction = begin_transaction(state, command);
   switch (request->code()) {
     case OpCode::multi: outcome.reply = transaction.multi(request->multi); break;

@@ -2,9 +2,9 @@
 // No server checks a write against its own copy first, so two replicas that have applied the same
 // commands are equal.
 //
-// The log may hold a request twice or too early (quorum/node/proposer.h), or after its client has
-// moved to another server. Each connection of a session therefore has an epoch, and numbers its
-// requests. Only the next number of the present epoch takes effect.
+// A request may reach the log twice, out of order (quorum/node/proposer.h), or after its client has
+// moved to another server. Each connection of a session therefore has an epoch and numbers its
+// requests. A request takes effect only if it has the current epoch and the next sequence number.
 #pragma once
 
 #include <cstdint>

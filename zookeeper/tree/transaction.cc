@@ -64,6 +64,7 @@ Reply Transaction::multi(const std::vector<Operation>& operations) {
     if (part.error == ErrorCode::ok) continue;
 
     undo();
+    // After a failure, earlier operations report ok, and later ones report RuntimeInconsistency.
     for (Reply& earlier : reply.multi) earlier = {.code = OpCode::error, .error = earlier.error};
     reply.multi.resize(operations.size(),
                        {.code = OpCode::error, .error = ErrorCode::runtime_inconsistency});
@@ -82,10 +83,12 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
     return ErrorCode::bad_arguments;
   std::optional<Acl> acl = resolve(operation.acl);
   if (!acl) return ErrorCode::invalid_acl;
+
   const std::string_view parent_path = parent_of(operation.path);
   const Znode* const found = tree_.find(parent_path);
   if (found == nullptr) return ErrorCode::no_node;
   if (!is_permitted(*found, permission::create)) return ErrorCode::no_auth;
+
   reply.path = operation.path;
   if (is_sequential(operation.mode)) reply.path += fmt::format("{:010}", found->children_created);
   if (!is_valid_path(reply.path)) return ErrorCode::bad_arguments;
@@ -107,11 +110,13 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
              .owner = is_ephemeral(operation.mode) ? session_ : 0,
              .ttl_ms = has_ttl(operation.mode) ? operation.ttl_ms : 0,
              .is_container = operation.mode == CreateMode::container};
+
   parent.children_created = incremented(parent.children_created);
   if (bug(bugs::zetcd_b9d30b0) && !is_sequential(operation.mode))
     parent.children_created = found->children_created;
   ++parent.child_count;
   parent.pzxid = zxid_;
+
   reply.stat = node.stat();
   changes_.push_back({EventType::created, reply.path, node.acl});
   changes_.push_back({EventType::children_changed, std::string(parent_path), parent.acl});
@@ -125,6 +130,7 @@ ErrorCode Transaction::remove(const Operation& operation) {
   const bool is_system =
       path == root_path || path == system_path || path == config_path || path == quota_path;
   if (!has_parent_path(path) || is_system) return ErrorCode::bad_arguments;
+
   const Znode* const parent = tree_.find(parent_of(path));
   if (parent == nullptr) return ErrorCode::no_node;
   if (!is_permitted(*parent, permission::remove)) return ErrorCode::no_auth;
@@ -155,6 +161,7 @@ ErrorCode Transaction::set_acl(const Operation& operation, Reply& reply) {
   if (const ErrorCode error = check(operation, permission::admin, &Znode::aversion);
       error != ErrorCode::ok)
     return error;
+
   Znode node = *tree_.find(operation.path);
   node.acl = std::make_shared<const StoredAcl>(*std::move(acl));
   node.aversion = incremented(node.aversion);
@@ -213,8 +220,8 @@ void Transaction::erase_ephemerals() {
   }
 }
 
-/// An entry with the scheme "auth" expands to one entry per identity, so a small multi could create
-/// millions of entries.
+/// Calls resolve_acl() within the request's memory limit. Each "auth" entry expands to one entry
+/// per identity, so a small multi could otherwise create millions of entries.
 std::optional<Acl> Transaction::resolve(const Acl& asked) {
   acl_expansion_bytes_ += expansion_bytes(asked, identities_);
   return acl_expansion_bytes_ <= acl_expansion_bytes_max ? resolve_acl(asked, identities_)

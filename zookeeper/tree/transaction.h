@@ -12,8 +12,7 @@
 
 namespace faultline::zookeeper {
 
-/// A change that fires watches. The change of a znode comes before the change of its parent's
-/// children.
+/// A change that fires watches. A znode's own change precedes the `children_changed` of its parent.
 struct Change {
   EventType type = EventType::created;
   std::string path;

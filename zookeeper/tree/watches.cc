@@ -66,6 +66,7 @@ bool WatchTable::add(Watcher watcher, std::string_view path, WatchKinds kind) {
 
   const std::int64_t bytes = bytes_of_watch(path);
   const auto held = watchers_.find(watcher);
+  // A watcher may hold at most as much memory as stays free for the others.
   if ((held == watchers_.end() ? 0 : held->second.bytes) + bytes > bytes_max_ - bytes_ - bytes)
     return false;
 
@@ -125,6 +126,7 @@ void WatchTable::remove_all(Watcher watcher) {
 
 bool WatchTable::sweep() {
   constexpr std::size_t watches_per_step = 1000;
+  // Start a new sweep only when the watches of removed watchers exceed 1/16 of the table.
   if (!sweep_from_ && unswept_bytes_ <= bytes_ / 16) return false;
   auto [bit, from] =
       std::exchange(sweep_from_, std::nullopt).value_or(std::pair<std::size_t, std::string>());
@@ -173,13 +175,14 @@ Firing WatchTable::fire(const std::vector<Change>& changes) {
   return firing;
 }
 
-/// The watchers are visited only once per transaction, for the first change that fires these
-/// watches.
+/// Fires the watches of one kind on `path`. Only a transaction's first matching change visits the
+/// watchers. Later changes are appended to the same list.
 void WatchTable::fire_at(std::string_view path, WatchKinds kind, std::uint32_t change,
                          Firing& firing) {
   Paths& paths = paths_[bit_of(kind)];
   const auto found = paths.find(path);
   if (found == paths.end()) return;
+
   InFiring& list = found->second.list;
   if (list.number == firings_) return firing.lists[list.index].push_back(change);
   list = {firings_, static_cast<std::uint32_t>(firing.lists.size())};

@@ -7,9 +7,9 @@
 //   persistent  any of these                                       it stays
 //   recursive   created, deleted or set, or a znode below it is    it stays
 //
-// One transaction may make millions of events, and one connection may hold a million watches. So
-// fire() only says which lists of changes each watcher gets, and the watches of a connection that
-// has ended are removed later, in steps.
+// One transaction may cause millions of events, so fire() returns only shared lists of changes and
+// their receivers. One connection may hold a million watches, so the watches of a closed connection
+// are removed later, in steps.
 #pragma once
 
 #include <array>
@@ -24,7 +24,7 @@
 
 namespace faultline::zookeeper {
 
-/// A set of kinds of watches.
+/// A bit mask of watch kinds.
 using WatchKinds = std::uint8_t;
 namespace watch {
 inline constexpr WatchKinds data = 1;
@@ -36,13 +36,14 @@ inline constexpr WatchKinds recursive = 8;
 /// Returns the kinds of watches that `type` selects, or 0 if the type is unknown.
 WatchKinds kinds_of(WatcherType type);
 
-/// The kind of watch that a read leaves if it has this outcome; 0 if it leaves none.
+/// Returns the kind of watch that `read` sets when it ends with `error`, or 0 if it sets none.
 WatchKinds watch_of(const Operation& read, ErrorCode error);
 
-/// The lists of a WatchSet whose watches fire once.
+/// Identifies one of the lists of one-shot watches in a WatchSet.
 enum class Restored : std::uint8_t { data, exist, children };
 
-/// The event that a restored watch has missed, if there is one. `node`: the znode now, or nullptr.
+/// Returns the event that a restored watch has missed, if any. `node` is the current znode, or
+/// nullptr if it does not exist.
 std::optional<EventType> missed_event(Restored list, const Znode* node, Zxid last_zxid_seen);
 
 using Watcher = std::uint64_t;
@@ -82,7 +83,8 @@ class WatchTable {
   Firing fire(const std::vector<Change>& changes);
 
   std::size_t watcher_count() const { return watchers_.size(); }
-  /// A path counts once for each kind, and until it is swept.
+  /// Returns the number of watched paths. A path counts once per kind of watch, and disabled
+  /// watches count until they are swept.
   std::size_t path_count() const;
   std::size_t size() const { return size_; }
 
@@ -94,7 +96,7 @@ class WatchTable {
       return a.size() != b.size() ? a.size() < b.size() : a < b;
     }
   };
-  /// An index into the Firing that has this number.
+  /// An index into a Firing. It is valid only for the Firing whose sequence number is `number`.
   struct InFiring {
     std::uint64_t number = 0;
     std::uint32_t index = 0;

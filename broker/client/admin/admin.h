@@ -1,9 +1,9 @@
 // Admin: changes and describes topics, partitions, configurations, offsets and the cluster.
 //
-// Each call finds the broker that can respond (the controller, a leader, the broker in question, or
-// any broker) and retries after transient errors until its deadline. A request that changes
-// something may have been carried out although its response was lost. The error then comes from the
-// second attempt (TOPIC_ALREADY_EXISTS), and so `definite` is false.
+// Each call finds the right broker (the controller, a leader, a specific broker, or any broker) and
+// retries after transient errors until its deadline. If a response is lost, the change may have
+// been applied anyway. The retry can then fail, for example with TOPIC_ALREADY_EXISTS, so the
+// `definite` flag of such an error is false.
 //
 // Every call suspends until its response arrives or its deadline has passed. Errors: the broker's
 // error code; a transport error; cancelled.
@@ -32,7 +32,7 @@ struct NewTopic {
   std::map<std::string, std::string> configs;
 };
 
-/// Resources that have a configuration, by their numbers on the wire.
+/// The kinds of resource that have a configuration. The values are those of the wire protocol.
 enum class ResourceType : std::int8_t { topic = 2, broker = 4, broker_logger = 8 };
 
 struct ConfigResource {
@@ -113,7 +113,7 @@ struct TopicDescription {
   std::map<std::int32_t, PartitionDescription> partitions;
 };
 
-/// A topic as it is now.
+/// The current metadata and offset bounds of a topic.
 struct TopicState {
   struct Bounds {
     std::int64_t start = -1;
@@ -210,8 +210,8 @@ class Admin {
   ClientResult<PartitionOutcomes> elect_leaders(
       protocol::ElectionType type, const std::optional<std::vector<TopicPartition>>& partitions,
       Time deadline);
-  /// Begins to move partitions to other replicas; std::nullopt cancels a move. A move continues
-  /// after the response.
+  /// Starts to reassign partitions to other replicas. A target of std::nullopt cancels the
+  /// partition's reassignment. The call does not wait for the reassignments to finish.
   ClientResult<PartitionOutcomes> alter_reassignments(
       const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets,
       Time deadline);
@@ -238,8 +238,8 @@ class Admin {
   /// Creating an ACL that already exists is not an error. After an error, some of the ACLs may have
   /// been created.
   ClientResult<> create_acls(const std::vector<acl::Binding>& bindings, Time deadline);
-  /// Returns: the ACLs that the last attempt has deleted, sorted. After an error, some filters may
-  /// have had their effect.
+  /// Returns: the ACLs deleted by the last attempt, sorted. After an error, some of the filters may
+  /// already have been applied.
   ClientResult<std::vector<acl::Binding>> delete_acls(const std::vector<acl::Filter>& filters,
                                                       Time deadline);
 
@@ -262,8 +262,8 @@ class Admin {
                                 bool validate_only = false);
 
  private:
-  /// Calls `attempt()` again after transient errors. Unlike for producers,
-  /// UNKNOWN_TOPIC_OR_PARTITION is final here.
+  /// Retries `attempt()` after transient errors. An unknown topic or partition is a final error
+  /// here, although a producer would retry it.
   template <class Attempt>
   auto retrying(Time deadline, Attempt&& attempt) {
     const auto look_elsewhere = [&] {
@@ -281,6 +281,7 @@ class Admin {
   template <class Request>
   ClientResult<ResponseTo<Request>> call_for(const ConfigResource& resource, const Request& request,
                                              Time deadline);
+  /// Returns the time left until `deadline`, clamped for use in a request's timeout field.
   std::int32_t timeout_ms(Time deadline) const;
 
   Cluster cluster_;

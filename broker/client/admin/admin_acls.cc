@@ -30,6 +30,7 @@ ClientResult<> Admin::create_acls(const std::vector<acl::Binding>& bindings, Tim
     auto& creation = request.creations.emplace_back();
     acl::put_binding(binding, creation, creation);
   }
+
   return retrying(deadline, [&]() -> ClientResult<> {
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     for (const auto& result : said.results) TRY(admin_outcome(result, "CreateAcls"));
@@ -42,6 +43,7 @@ ClientResult<std::vector<acl::Binding>> Admin::delete_acls(const std::vector<acl
   protocol::DeleteAclsRequest request;
   for (const acl::Filter& filter : filters)
     request.filters.push_back(acl::wire_filter<protocol::DeleteAclsRequest::Filter>(filter));
+
   return retrying(deadline, [&]() -> ClientResult<std::vector<acl::Binding>> {
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     std::set<acl::Binding> deleted;

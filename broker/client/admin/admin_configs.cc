@@ -51,11 +51,13 @@ ClientResult<ResponseTo<Request>> Admin::call_for(const ConfigResource& resource
   std::int32_t broker = -1;
   if (resource.type == ResourceType::topic || resource.name.empty())
     return cluster_.call_controller(request, {.deadline = deadline});
+
   const char* end = resource.name.data() + resource.name.size();
   const auto [stop, error] = std::from_chars(resource.name.data(), end, broker);
   if (error != std::errc{} || stop != end || broker < 0) {
     return Error(Errc::invalid_argument, "expected a broker's number, got '" + resource.name + "'");
   }
+
   if (!cluster_.metadata().brokers.contains(broker))
     TRY(cluster_.describe(std::vector<std::string>{}, deadline));
   return cluster_.call(broker, request, {.deadline = deadline});
@@ -71,6 +73,7 @@ ClientResult<ClusterDescription> Admin::describe_cluster(Time deadline) {
           return ClientError(said.error_code, said.error_message.value_or("DescribeCluster"));
         return said;
       }));
+
   ClusterDescription cluster{response.cluster_id, response.controller_id, {}};
   for (const auto& broker : response.brokers) {
     // Skip a broker with an invalid port.
@@ -128,6 +131,7 @@ ClientResult<std::vector<ConfigEntry>> Admin::describe_configs(const ConfigResou
       TRY(retrying(deadline, [&]() -> ClientResult<protocol::DescribeConfigsResponse::Resource> {
         return about(TRY(call_for(resource, request, deadline)).results, resource);
       }));
+
   std::vector<ConfigEntry> entries;
   for (const auto& config : said.configs) {
     entries.push_back({config.name, config.value, config.read_only, config.is_sensitive,
@@ -160,6 +164,7 @@ ClientResult<> Admin::change_configs(const ConfigResource& resource,
     request.resources.front().configs.push_back(
         {change.name, static_cast<std::int8_t>(change.operation), change.value});
   }
+
   return retrying(deadline, [&]() -> ClientResult<> {
     TRY(about(TRY(call_for(resource, request, deadline)).responses, resource));
     return {};

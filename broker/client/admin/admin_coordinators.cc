@@ -13,6 +13,7 @@ ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster,
   std::map<std::int32_t, Leader> leaders;
   if (found == nullptr || found->error == ErrorCode::unknown_topic_or_partition) return leaders;
   if (found->error != ErrorCode::none) return ClientError(found->error, topic);
+
   for (const auto& [index, partition] : found->partitions) {
     if (partition.leader < 0) {
       return ClientError(ErrorCode::coordinator_not_available,

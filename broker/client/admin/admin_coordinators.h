@@ -1,5 +1,5 @@
-// Helpers for the admin calls for groups and transactions. They ask one coordinator about one id,
-// or ask all coordinators.
+// Helpers shared by `GroupAdmin` and `TransactionAdmin`. They query either one coordinator about
+// one id, or all coordinators.
 #pragma once
 
 #include <cstdint>
@@ -25,9 +25,9 @@ ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster,
                                                              const std::string& topic,
                                                              Time deadline);
 
-/// Returns the responses of all brokers that lead a partition of the internal `topic`, by broker.
-/// Asks again if a partition had no leader or changed its leader meanwhile, because its ids would
-/// be silently missing. Suspends.
+/// Sends `request` to every broker that leads a partition of the internal `topic`, and returns the
+/// responses by broker. Retries if a partition has no leader or changes its leader meanwhile,
+/// because the result would silently omit that partition's groups or transactions. Suspends.
 template <class Request>
 ClientResult<std::map<std::int32_t, ResponseTo<Request>>> ask_all_coordinators(
     Cluster& cluster, const std::string& topic, const Request& request, Time deadline) {
@@ -43,6 +43,7 @@ ClientResult<std::map<std::int32_t, ResponseTo<Request>>> ask_all_coordinators(
         return ClientError(response.error_code, "broker " + std::to_string(leader.broker));
       responses.emplace(leader.broker, std::move(response));
     }
+
     const auto afterwards = TRY(coordinators_of(cluster, topic, deadline));
     if (afterwards != before)
       return ClientError(ErrorCode::not_coordinator, "the leaders of " + topic + " keep changing");

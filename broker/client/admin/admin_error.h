@@ -8,8 +8,8 @@
 
 namespace faultline::client {
 
-/// An error about `subject`, with the broker's message if there is one. After REQUEST_TIMED_OUT or
-/// an unknown error, the change may still be made.
+/// Returns an error about `subject`, with the broker's message if there is one. REQUEST_TIMED_OUT
+/// and UNKNOWN_SERVER_ERROR are marked as indefinite, because the change may still take effect.
 inline ClientError admin_error(protocol::ErrorCode code, const std::string& subject,
                                const std::optional<std::string>& message = {}) {
   using protocol::ErrorCode;

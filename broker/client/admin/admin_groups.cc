@@ -44,6 +44,7 @@ ClientResult<GroupDescription> describe_consumer_group(Coordinator& coordinator,
   const protocol::ConsumerGroupDescribeRequest request{.group_ids = {coordinator.key()}};
   const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
   const auto& said = response.groups.front();
+
   const std::int32_t broker = TRY(coordinator.find(deadline));
   GroupDescription group{
       {"consumer", "consumer", said.group_state, broker}, said.assignor_name, said.group_epoch, {}};
@@ -62,6 +63,7 @@ ClientResult<GroupDescription> describe_classic_group(Coordinator& coordinator, 
   // Before version 6, the broker reports an unknown group as "Dead".
   if (said.group_state == "Dead")
     return ClientError(ErrorCode::group_id_not_found, coordinator.key());
+
   const std::int32_t broker = TRY(coordinator.find(deadline));
   GroupDescription group{{"classic", said.protocol_type, said.group_state, broker},
                          said.protocol_data,
@@ -95,6 +97,7 @@ ClientResult<GroupDescription> GroupAdmin::describe(const std::string& group, Ti
   Coordinator coordinator(cluster_, CoordinatorKind::group, group);
   ClientResult<GroupDescription> described = describe_consumer_group(coordinator, deadline);
   if (described) return described;
+
   const ClientError error = described.error();
   const bool may_be_classic = error.code == ErrorCode::group_id_not_found ||
                               error.code == ErrorCode::unsupported_version ||
@@ -117,6 +120,7 @@ ClientResult<Offsets> GroupAdmin::offsets(const std::string& group, Time deadlin
   request.group_id = group;
   const auto response =
       TRY(coordinator.ask(request, {.deadline = deadline, .version_max = last_for_one_group}));
+
   Offsets committed;
   for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {
@@ -148,6 +152,7 @@ ClientResult<PartitionOutcomes> GroupAdmin::remove_offsets(const std::string& gr
       request.topics.push_back({partition.topic, {}});
     request.topics.back().partitions.push_back({partition.partition});
   }
+
   const auto response = TRY(coordinator.ask(request, {.deadline = deadline}));
   PartitionOutcomes outcomes;
   for (const auto& topic : response.topics) {

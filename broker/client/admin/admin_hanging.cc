@@ -1,6 +1,7 @@
 // Finds hanging transactions without guessing from their age. A coordinator tracks a partition from
-// before the transaction's first record until after its marker. So a transaction hangs if it is
-// open both before and after a moment at which no coordinator knows of it.
+// before the transaction's first record until after its marker. The search lists the open
+// transactions, queries the coordinators, and lists them again. A transaction hangs if it is in
+// both lists but no coordinator knows it.
 #include <algorithm>
 #include <utility>
 
@@ -51,6 +52,7 @@ ClientResult<OpenTransactions> ask_for_open(Cluster& cluster,
       topics.push_back({partition.topic, {}});
     topics.back().partition_indexes.push_back(partition.partition);
   }
+
   OpenTransactions open;
   for (const auto& [broker, request] : requests) {
     const auto response = TRY(cluster.call(broker, request, {.deadline = deadline}));
@@ -59,6 +61,7 @@ ClientResult<OpenTransactions> ask_for_open(Cluster& cluster,
   return open;
 }
 
+/// Returns the position of the transaction's first record, which identifies the transaction.
 std::pair<TopicPartition, std::int64_t> first_record_of(const OpenTransaction& open) {
   return {open.partition, open.start_offset};
 }
@@ -77,6 +80,8 @@ ClientResult<OpenTransactions> TransactionAdmin::hanging_in(
     const std::set<TopicPartition>& partitions, Time deadline) {
   OpenTransactions suspects = TRY(open_in(partitions, deadline));
   if (suspects.empty()) return suspects;
+
+  // Rule out the transactions that a coordinator still tracks.
   std::vector<std::int64_t> producer_ids;
   for (const OpenTransaction& open : suspects) producer_ids.push_back(open.producer_id);
   for (const auto& [id, summary] : TRY(list(deadline, producer_ids))) {
@@ -87,6 +92,8 @@ ClientResult<OpenTransactions> TransactionAdmin::hanging_in(
              known.partitions.contains(open.partition);
     });
   }
+
+  // Rule out the transactions that have ended in the meantime.
   const OpenTransactions still_open = TRY(open_in(partitions, deadline));
   std::erase_if(suspects, [&](const OpenTransaction& open) {
     return !std::ranges::binary_search(still_open, first_record_of(open), {}, first_record_of);
@@ -102,6 +109,7 @@ ClientResult<> TransactionAdmin::abort_hanging(const OpenTransaction& transactio
                              .transaction_result = false,
                              .topics = {{partition.topic, {partition.partition}}},
                              .coordinator_epoch = std::max(transaction.coordinator_epoch, 0)});
+
   return cluster_.retrying(deadline, [&]() -> ClientResult<> {
     cluster_.mark_stale(partition.topic);
     const Leader leader = TRY(cluster_.leader(partition, deadline));

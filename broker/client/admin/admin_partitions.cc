@@ -19,7 +19,8 @@ ClientResult<> outcome(const TopicPartition& partition, ErrorCode code,
       code, message.has_value() ? to_string(partition) + ": " + *message : to_string(partition));
 }
 
-/// Returns the entry for the topic `name` in a request that lists partitions by topic.
+/// Finds or adds the entry for the topic `name` in a request's topic list. `name_of` is the member
+/// that holds an entry's topic name.
 template <class Topics>
 auto& topic_of(Topics& topics, std::string_view name, std::string Topics::value_type::* name_of) {
   for (auto& topic : topics) {
@@ -66,6 +67,7 @@ ClientResult<std::map<std::string, TopicDescription>> Admin::describe_topic_part
     const std::vector<std::string>& topics, Time deadline) {
   protocol::DescribeTopicPartitionsRequest request;
   for (const std::string& name : topics) request.topics.push_back({name});
+
   std::map<std::string, TopicDescription> described;
   for (;;) {
     const auto page =
@@ -76,6 +78,7 @@ ClientResult<std::map<std::string, TopicDescription>> Admin::describe_topic_part
       for (const auto& partition : said.partitions)
         topic.partitions[partition.partition_index] = describe(partition);
     }
+
     if (!page.next_cursor.has_value()) return described;
     if (!advances(request.cursor, *page.next_cursor))
       return ClientError(Error(Errc::malformed, "a page that leads nowhere"));
@@ -154,6 +157,7 @@ ClientResult<std::map<TopicPartition, Reassignment>> Admin::list_reassignments(T
                              said.error_message.value_or("ListPartitionReassignments"));
         return said;
       }));
+
   std::map<TopicPartition, Reassignment> moves;
   for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {

@@ -27,7 +27,7 @@ std::vector<QuorumReplica> replicas(const std::vector<DescribeQuorumResponse::Re
 }
 
 /// Returns the response's entry for the quorum's only partition.
-ClientResult<DescribeQuorumResponse::Topic::Partition> the_partition(
+ClientResult<DescribeQuorumResponse::Topic::Partition> quorum_partition(
     const DescribeQuorumResponse& said) {
   for (const auto& topic : said.topics) {
     for (const auto& partition : topic.partitions) {
@@ -47,7 +47,8 @@ ClientResult<QuorumDescription> Admin::describe_quorum(Time deadline) {
   return retrying(deadline, [&]() -> ClientResult<QuorumDescription> {
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     TRY(admin_outcome(said, "DescribeQuorum"));
-    const auto partition = TRY(the_partition(said));
+    const auto partition = TRY(quorum_partition(said));
+
     QuorumDescription quorum{partition.leader_id,           partition.leader_epoch,
                              partition.high_watermark,      replicas(partition.current_voters),
                              replicas(partition.observers), {}};
@@ -101,6 +102,7 @@ ClientResult<> Admin::update_features(const std::map<std::string, FeatureChange>
     request.feature_updates.push_back(
         {name, change.level, change.type != protocol::FeatureUpgradeType::upgrade, change.type});
   }
+
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));

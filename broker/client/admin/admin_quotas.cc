@@ -11,7 +11,8 @@ ClientResult<std::vector<protocol::DescribeClientQuotasResponse::Entry>> QuotaAd
   for (const auto& [type, name] : parts)
     request.components.push_back(
         {type, name ? protocol::QuotaMatch::exact : protocol::QuotaMatch::by_default, name});
-  // Ask the same broker as alter() does, because that broker already knows about the change.
+
+  // Use the same broker as alter(), so that the result includes a change that was just made.
   return cluster_.retrying(deadline, [&]() -> ClientResult<Entries> {
     auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     if (response.error_code != protocol::ErrorCode::none)
@@ -30,6 +31,7 @@ ClientResult<> QuotaAdmin::alter(const protocol::AlterClientQuotasRequest::Entry
     if (response.entries.size() != 1)
       return ClientError(Error(Errc::malformed, "the response is not about one entity"))
           .indefinite_if(true);
+
     const auto& result = response.entries.front();
     if (result.error_code == protocol::ErrorCode::none) return {};
     if (result.error_code == protocol::ErrorCode::not_controller) cluster_.avoid_controller();

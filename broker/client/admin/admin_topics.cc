@@ -44,6 +44,7 @@ ClientResult<> Admin::create_topic(const NewTopic& topic, Time deadline, bool va
   request.topics.push_back({topic.name, topic.partitions, topic.replication_factor, {}, {}});
   for (const auto& [name, value] : topic.configs)
     request.topics.front().configs.push_back({name, value});
+
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
     const auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
@@ -148,6 +149,7 @@ ClientResult<std::int64_t> Admin::delete_records(const TopicPartition& partition
     const Leader leader = TRY(cluster_.leader(partition, deadline));
     request.timeout_ms = timeout_ms(deadline);
     const auto response = TRY(cluster_.call(leader.broker, request, {.deadline = deadline}));
+
     for (const auto& topic : response.topics) {
       for (const auto& said : topic.partitions) {
         if (topic.name != partition.topic || said.partition_index != partition.partition) continue;

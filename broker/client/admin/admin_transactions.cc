@@ -14,6 +14,7 @@ ClientResult<std::map<std::string, TransactionSummary>> TransactionAdmin::list(
   request.producer_id_filters = producer_ids;
   const auto responses =
       TRY(ask_all_coordinators(cluster_, "__transaction_state", request, deadline));
+
   std::map<std::string, TransactionSummary> transactions;
   for (const auto& [broker, response] : responses) {
     for (const auto& said : response.transaction_states) {
@@ -31,6 +32,7 @@ ClientResult<TransactionDescription> TransactionAdmin::describe(const std::strin
     return error_of_only(response.transaction_states);
   };
   const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of));
+
   const auto& said = response.transaction_states.front();
   const std::int32_t broker = TRY(coordinator.find(deadline));
   TransactionDescription transaction{{said.producer_id, said.transaction_state, broker},

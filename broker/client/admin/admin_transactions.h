@@ -56,14 +56,17 @@ class TransactionAdmin {
       Time deadline, const std::vector<std::int64_t>& producer_ids = {});
   /// Errors: TRANSACTIONAL_ID_NOT_FOUND.
   ClientResult<TransactionDescription> describe(const std::string& id, Time deadline);
-  /// Takes the id away from its producer, and waits until its transaction has ended: by an abort,
-  /// unless a commit was under way. `timeout_ms` is the transaction timeout that the id keeps.
+  /// Fences the producer that holds the transactional `id`, and waits until its transaction has
+  /// ended. The transaction is aborted unless a commit was under way. `timeout_ms` becomes the id's
+  /// transaction timeout.
   ClientResult<> fence(const std::string& id, std::int32_t timeout_ms, Time deadline);
 
   // Calls to partition leaders (admin_hanging.cc).
 
+  /// Returns the open transactions in `partitions`, sorted by partition and start offset.
   ClientResult<std::vector<OpenTransaction>> open_in(const std::set<TopicPartition>& partitions,
                                                      Time deadline);
+  /// Returns the open transactions in `partitions` that no coordinator tracks.
   ClientResult<std::vector<OpenTransaction>> hanging_in(const std::set<TopicPartition>& partitions,
                                                         Time deadline);
   /// Writes an abort marker into this partition only.

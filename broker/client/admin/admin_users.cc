@@ -17,6 +17,7 @@ ClientResult<std::vector<UserCredential>> UserAdmin::describe(const std::vector<
       deadline, [&] { return cluster_.call_any(request, {.deadline = deadline}); }));
   if (response.error_code != protocol::ErrorCode::none)
     return admin_error(response.error_code, "users", response.error_message);
+
   std::vector<UserCredential> credentials;
   for (const auto& result : response.results) {
     if (result.error_code != protocol::ErrorCode::none)
@@ -36,6 +37,7 @@ ClientResult<> UserAdmin::set_password(const UserCredential& credential, std::st
   const std::string salt = sasl::printable_nonce(random);
   const std::string salted =
       salt_password(credential.mechanism, password, salt, credential.iterations);
+
   protocol::AlterUserScramCredentialsRequest request;
   request.upsertions.push_back({credential.user, static_cast<std::int8_t>(credential.mechanism),
                                 credential.iterations, Blob(salt.begin(), salt.end()),

@@ -28,8 +28,8 @@ class UserAdmin {
   /// credential).
   ClientResult<std::vector<UserCredential>> describe(const std::vector<std::string>& users,
                                                      Time deadline);
-  /// Creates the credential or replaces it. Connections that have logged in stay. Errors:
-  /// UNACCEPTABLE_CREDENTIAL.
+  /// Creates or replaces the credential. Connections that are already logged in stay open.
+  /// Errors: UNACCEPTABLE_CREDENTIAL.
   ClientResult<> set_password(const UserCredential& credential, std::string_view password,
                               Time deadline);
   /// Errors: RESOURCE_NOT_FOUND.

@@ -37,8 +37,10 @@ class StickyAssignment {
     }
     while (balance()) {
     }
+
     std::vector<PartitionSet> assigned(members_.size());
     for (const auto& [partition, seat] : seats_) {
+      // A partition that changes owner stays unassigned until the next generation.
       if (!seat.owner || seat.owner == seat.next) assigned[*seat.next].insert(partition);
     }
     return assigned;
@@ -50,7 +52,8 @@ class StickyAssignment {
     std::optional<std::size_t> next;
   };
 
-  // If two members claim the same partition, one of them has missed a generation.
+  // If two members claim the same partition, one of them has missed a generation, so the claim from
+  // the newer generation wins.
   void find_owners() {
     for (std::size_t i = 0; i < members_.size(); ++i) {
       for (const TopicPartition& partition : members_[i].owned) {

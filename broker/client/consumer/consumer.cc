@@ -83,6 +83,7 @@ std::optional<std::int64_t> Consumer::known_end(const TopicPartition& name) cons
   return found->second.end;
 }
 
+/// Returns the partition, or null if assign() or seek() has made `assignment` obsolete.
 Consumer::Partition* Consumer::still_asked(const TopicPartition& name, std::uint64_t assignment) {
   const auto found = partitions_.find(name);
   return found != partitions_.end() && found->second.assignment == assignment ? &found->second

@@ -1,20 +1,18 @@
 // Consumer: reads the partitions that are assigned to it, each from a given position.
 //
-// Fetches run in the background, one at a time to each broker, and continue while the user looks at
-// what poll() returned: the next one starts when all that came from that broker has been handed
-// out. They go to the leader, or to a replica near by that the leader names (client.rack). Each
-// fetch names the leader epoch of the last record, so that the broker can notice when its log has
-// lost records that were read (KIP-320). Then the position goes back to where the logs diverge or,
-// without an offset_reset, the user gets an error. GroupConsumer adds the membership in a group.
+// Fetches run in the background, one at a time per broker, while the user processes the result of
+// poll(). A broker's next fetch starts once all its earlier records have been delivered. Fetches go
+// to the leader, or to a nearby replica that the leader selects (client.rack).
 //
-//   retried here      errors that pass: broken connections, new leaders; Polled::retrying names the
-//                     last one
-//   given to the user errors of one partition that do not pass: Polled::errors. A batch that fails
-//   its checksum is
-//                     an error at its offset, never data; the position stays there, and the next
-//                     poll fetches it again
-//   skipped           control batches and, with read_committed, aborted transactions; the position
-//                     passes over them
+// Each fetch carries the leader epoch of the last record read, so the broker can detect that its
+// log has lost consumed records (KIP-320). The position then rewinds to the point of divergence. If
+// `offset_reset` is `none`, the user gets an error instead. GroupConsumer adds group membership.
+//
+// - Transient errors, such as broken connections and leader changes, are retried. Polled::retrying
+//   holds the most recent one.
+// - Permanent partition errors are reported in Polled::errors. A batch with a bad checksum is
+//   reported as an error at its offset, and the next poll fetches it again.
+// - Control batches are skipped. With read_committed, aborted transactions are skipped too.
 #pragma once
 
 #include <cstdint>
@@ -56,7 +54,7 @@ struct PartitionError {
 struct Polled {
   std::vector<ConsumerRecord> records;  // The records of each partition are in order.
   std::vector<PartitionError> errors;
-  /// why a partition had no records (for diagnostics); the consumer retries
+  /// The last transient error, for diagnostics only. The consumer retries by itself.
   std::optional<ClientError> retrying;
 };
 
@@ -68,8 +66,8 @@ class Consumer {
   Consumer(const Consumer&) = delete;
   Consumer& operator=(const Consumer&) = delete;
 
-  /// Reads exactly these partitions from now on. Partitions that were assigned before keep their
-  /// position, new ones begin where offset_reset says unless seek() is called.
+  /// Reads exactly these partitions from now on. Previously assigned partitions keep their
+  /// position. New partitions start according to `offset_reset`, unless seek() is called.
   void assign(const std::vector<TopicPartition>& partitions);
   /// Continues at `target`, and drops records that were fetched ahead. Requires: the partition is
   /// assigned.
@@ -123,7 +121,7 @@ class Consumer {
     /// The position is valid once `target` is empty. If offset_reset is none, the position is -1
     /// until seek() is called.
     std::int64_t position = -1;
-    /// the epoch of the record before the position; -1 if none has been read
+    /// The leader epoch of the record before the position, or -1 if no record has been read.
     std::int32_t last_epoch = -1;
     std::int32_t leader_epoch = -1;  // The leader epoch of the last successful fetch.
     // A number that changes with each seek, so that responses to older requests can be dropped.
@@ -136,13 +134,13 @@ class Consumer {
         -1;  // The same-rack replica named by the leader of `near_epoch`, valid until `near_until`.
     std::int32_t near_epoch = -1;
     Time near_until{};
-    /// After a near replica has failed, the leader is not told the rack until this time.
+    /// After a same-rack replica fails, fetches omit the rack until this time.
     Time far_until{};
     std::uint32_t failures = 0;  // The number of consecutive failures.
     Time not_before{};
     std::optional<ClientError> error;  // The error that the next poll() reports.
   };
-  /// A request to one broker, kept to check its response.
+  /// One partition of a fetch request, kept so that the response can be checked against it.
   struct Asked {
     TopicPartition partition;
     std::uint64_t assignment;

@@ -19,8 +19,8 @@ constexpr TracePoint corrupt_point{"consumer.bad_batch", TraceLevel::warning};
 // The last version that identifies topics by name. Later versions use topic ids.
 constexpr protocol::Version last_version_with_names = 12;
 
-// The time for which a partition is read from its leader after a preferred read replica has failed.
-constexpr Duration far_time = 30s;
+// After a preferred read replica fails, the partition is read from its leader for this long.
+constexpr Duration leader_fallback_time = 30s;
 
 }  // namespace
 
@@ -34,12 +34,13 @@ Time Consumer::start_fetches() {
   // broker waits until poll() has returned them all.
   std::set<std::int32_t> has_leftovers;
   for (auto& [name, partition] : partitions_) {
-    const bool is_placed = partition.target.has_value() || partition.position >= 0;
-    if (!is_placed || partition.preparing || partition.error.has_value()) continue;
+    const bool has_position = partition.target.has_value() || partition.position >= 0;
+    if (!has_position || partition.preparing || partition.error.has_value()) continue;
     if (partition.not_before > now) {
       next = std::min(next, partition.not_before);
       continue;
     }
+
     const std::optional<Leader> leader = cluster_.known_leader(name);
     const bool has_new_leader = leader.has_value() && partition.leader_epoch >= 0 &&
                                 leader->epoch != partition.leader_epoch;
@@ -48,8 +49,9 @@ Time Consumer::start_fetches() {
       continue;
     }
 
-    // After a new election the leader is asked first, as it knows whether its log still has the
-    // records that were read (KIP-320). A follower may still have records that it is about to lose.
+    // After an election, the consumer fetches from the leader first. Only the leader knows whether
+    // the records read so far are still in the log (KIP-320). A follower may still have records
+    // that it is about to lose.
     if (leader.has_value() && leader->epoch != partition.near_epoch) partition.near_until = {};
     const std::int32_t broker =
         partition.near_until > now ? partition.near : leader.value_or(Leader()).broker;
@@ -67,9 +69,11 @@ Time Consumer::start_fetches() {
                    });
     }
   }
+
   for (auto& [broker, asked] : by_broker) {
     if (has_leftovers.contains(broker)) continue;
     fetching_.insert(broker);
+    // For fairness, the request starts after the partition that last received records.
     const auto first = std::ranges::upper_bound(asked, fed_last_[broker], {}, &Asked::partition);
     std::ranges::rotate(asked, first);
     tasks_.spawn("consumer.fetch", [this, broker_id = broker, request = std::move(asked)] {
@@ -110,6 +114,8 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
   arrived_.notify_all();
 }
 
+/// Converts `target` to an offset. If no record is at or after a target time, returns the latest
+/// offset.
 ClientResult<std::int64_t> Consumer::resolve(const TopicPartition& name, Position target,
                                              Time deadline) {
   const auto ask = [&](std::int64_t what) -> ClientResult<std::int64_t> {
@@ -118,6 +124,7 @@ ClientResult<std::int64_t> Consumer::resolve(const TopicPartition& name, Positio
     if (!response) return response.error();
     return response->offset;
   };
+
   switch (target.kind) {
     case Position::Kind::offset: return target.value;
     case Position::Kind::earliest: return ask(earliest_offset);
@@ -133,6 +140,7 @@ ClientResult<> Consumer::resolve_positions(Time deadline) {
   for (const auto& [name, partition] : partitions_) {
     if (partition.target.has_value()) unresolved.emplace_back(name, partition.assignment);
   }
+
   for (const auto& [name, assignment] : unresolved) {
     Partition* partition = still_asked(name, assignment);
     if (partition == nullptr || !partition->target.has_value()) continue;
@@ -155,6 +163,7 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   request.isolation_level = static_cast<std::int8_t>(config_.isolation);
   request.rack_id = config_.rack;
   CallOptions options{.broker_may_wait = config_.fetch_wait_max};
+
   for (const Asked& one : asked) {
     if (one.leader.topic_id.is_zero()) options.version_max = last_version_with_names;
     if (one.from_leader)
@@ -185,6 +194,7 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
     }
     return;
   }
+
   for (const auto& topic : response->responses) {
     for (const auto& said : topic.partitions) {
       const auto one = std::ranges::find_if(asked, [&](const Asked& candidate) {
@@ -197,6 +207,8 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   }
 }
 
+/// Applies one partition of a fetch response. Ignores it if the partition was reassigned or its
+/// position changed during the request.
 void Consumer::accept(std::int32_t broker, const Asked& asked,
                       const FetchResponse::Topic::Partition& said) {
   Partition* partition = still_asked(asked.partition, asked.assignment);
@@ -205,8 +217,8 @@ void Consumer::accept(std::int32_t broker, const Asked& asked,
     return;
 
   if (said.error_code != ErrorCode::none && broker != asked.leader.broker) {
-    // After any error of a follower, such as an offset that it does not have, the consumer asks the
-    // leader.
+    // If a follower returns any error, for example because it lacks the offset, the consumer falls
+    // back to the leader.
     return fail(
         *partition, asked.partition,
         ClientError(ErrorCode::offset_not_available, std::string(to_string(said.error_code))));
@@ -258,9 +270,9 @@ void Consumer::accept(std::int32_t broker, const Asked& asked,
   partition->failures = 0;
 }
 
-/// Handles a log that has lost records that the consumer already read, as after an unclean
-/// election. With an offset_reset, the consumer continues where the logs diverge, and reads the
-/// records that replaced the lost records.
+/// Handles the loss of records that the consumer has already read, for example after an unclean
+/// election. If `offset_reset` is set, the consumer continues where the logs diverge, and so reads
+/// the replacement records.
 void Consumer::accept_divergence(Partition& partition, const TopicPartition& name,
                                  const FetchResponse::Topic::Partition::EpochEndOffset& parts_at) {
   trace_.emit(truncated_point, {{"partition", to_string(name)},
@@ -285,9 +297,11 @@ void Consumer::fail(Partition& partition, const TopicPartition& name, ClientErro
   const bool grows = !config_.cluster.like_java || !error.is_transport();
   partition.not_before = after(clock_.now(), cluster_.retry_delay(grows ? partition.failures : 1));
   partition.fetched = {};
-  if (partition.near_until > clock_.now()) partition.far_until = after(clock_.now(), far_time);
+  if (partition.near_until > clock_.now())
+    partition.far_until = after(clock_.now(), leader_fallback_time);
   partition.near_until = {};
   if (error.wants_metadata()) cluster_.mark_stale(name.topic);
+
   const bool is_corrupt = error.code == ErrorCode::corrupt_message;
   if (is_corrupt)
     trace_.emit(corrupt_point, {{"partition", to_string(name)},

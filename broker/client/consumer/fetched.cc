@@ -20,6 +20,7 @@ Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t po
   FetchedBatches fetched;
   fetched.aborted_ = std::move(aborted);
   std::ranges::sort(fetched.aborted_, std::greater{}, &Aborted::first_offset);
+
   protocol::BatchIterator batches(records);
   for (;;) {
     Result<std::optional<protocol::BatchView>> next = batches.next();
@@ -29,6 +30,7 @@ Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t po
     if ((*next)->next_offset() > position) fetched.batches_.push_back(**std::move(next));
   }
   std::ranges::reverse(fetched.batches_);
+
   if (batches.rest().size() == records.size() && !records.empty()) {
     return Error(Errc::too_large,
                  "the response holds no whole batch: raise max.partition.fetch.bytes");
@@ -46,6 +48,7 @@ Result<> FetchedBatches::take(const TopicPartition& partition, std::size_t recor
       out.push_back(std::move(unpacked_[next_]));
     }
     if (next_ < unpacked_.size()) return {};
+
     // A batch may end after its last record, because compaction leaves gaps and control batches
     // have no records for the user.
     position = std::max(position, unpacked_end_);
@@ -70,11 +73,15 @@ Result<> FetchedBatches::unpack(const TopicPartition& partition, std::size_t bat
   return {};
 }
 
+/// Returns false for control batches and for batches of aborted transactions. Batches must be
+/// passed in offset order, because this function also tracks where aborted transactions begin and
+/// end.
 Result<bool> FetchedBatches::is_for_the_user(const protocol::BatchView& batch) {
   while (!aborted_.empty() && aborted_.back().first_offset <= batch.last_offset()) {
     aborting_producers_.insert(aborted_.back().producer_id);
     aborted_.pop_back();
   }
+
   if (!batch.is_control())
     return !batch.is_transactional() || !aborting_producers_.contains(batch.producer_id());
   for (const protocol::Record& marker : TRY(protocol::read_records(batch))) {

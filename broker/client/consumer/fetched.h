@@ -29,8 +29,7 @@ class FetchedBatches {
                                     std::vector<Aborted> aborted);
 
   bool empty() const { return next_ == unpacked_.size() && batches_.empty(); }
-  /// Returns the leader epoch of the last data that take() moved the position past, or -1 if there
-  /// was none.
+  /// Returns the leader epoch of the last batch that take() unpacked, or -1 if there was none.
   std::int32_t last_epoch() const { return last_epoch_; }
 
   /// Moves at most `records_max` records to `out`. Advances `position` past them, and past batches
@@ -52,7 +51,8 @@ class FetchedBatches {
   std::size_t next_ = 0;                  // The index of the next record in unpacked_.
   std::int64_t unpacked_end_ = -1;        // The offset after the last unpacked batch.
   std::int32_t last_epoch_ = -1;          // The leader epoch of the last unpacked batch.
-  /// by first offset, descending; a transaction is taken from the back when it begins
+  /// The aborted transactions in descending order of first offset. Each is removed from the back
+  /// when reading reaches it.
   std::vector<Aborted> aborted_;
   std::set<std::int64_t> aborting_producers_;
 };

@@ -31,8 +31,8 @@ enum class WithoutCoordinator : std::uint8_t {
   /// The Java client validates a position after a change of the leader (KIP-320) only while it
   /// knows its coordinator.
   follows_no_new_leader,
-  /// librdkafka gives up its partitions and its member id after session.timeout.ms without a
-  /// heartbeat's response.
+  /// librdkafka gives up its partitions and its member id if no heartbeat response arrives for
+  /// session.timeout.ms.
   ends_session,
 };
 
@@ -44,12 +44,12 @@ struct GroupConfig {
   std::vector<std::string> topics;
   /// The time that the group waits for this member to give up partitions (max.poll.interval.ms).
   Duration rebalance_timeout{5min};
-  /// The other half of max.poll.interval.ms: a member that does not poll for this long leaves its
-  /// group. If empty, the member stays.
+  /// A member that does not poll for this long leaves its group. If empty, the member stays. Kafka
+  /// uses max.poll.interval.ms for both this and `rebalance_timeout`.
   std::optional<Duration> poll_interval_max;
   WithoutCoordinator without_coordinator = WithoutCoordinator::reads_on;
-  // Classic and cooperative members only. Under the consumer protocol, the coordinator decides both
-  // values.
+  // The next two settings apply only to classic and cooperative members. Under the consumer
+  // protocol, the coordinator decides both values.
   Duration session_timeout{45s};    // session.timeout.ms
   Duration heartbeat_interval{3s};  // heartbeat.interval.ms
   // The following settings apply only to the consumer protocol.
@@ -73,7 +73,8 @@ struct MemberIdentity {
   std::int32_t generation = -1;  // Under the consumer protocol, this is the member epoch.
 };
 
-/// `Request` is an OffsetCommitRequest or a TxnOffsetCommitRequest.
+/// Builds a request that commits `offsets`. `Request` is OffsetCommitRequest or
+/// TxnOffsetCommitRequest.
 template <class Request>
 Request commit_request(const MemberIdentity& member, const Offsets& offsets) {
   Request request;

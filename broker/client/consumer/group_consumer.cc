@@ -18,12 +18,14 @@ Result<> GroupConfig::validate() const {
     return Error(Errc::invalid_argument,
                  "group.id and group.instance.id: expected at most 32767 bytes");
   }
+
   if (topics.empty() && !pattern.has_value())
     return Error(Errc::invalid_argument, "a member needs a topic to subscribe to");
   if (protocol != GroupProtocol::consumer && (pattern.has_value() || assignor.has_value())) {
     return Error(Errc::invalid_argument,
                  "a pattern and group.remote.assignor need group.protocol=consumer");
   }
+
   TRY(require_positive(rebalance_timeout, "max.poll.interval.ms"));
   TRY(require_positive(heartbeat_interval, "heartbeat.interval.ms"));
   if (heartbeat_interval < session_timeout) return {};
@@ -65,6 +67,7 @@ void GroupConsumer::keep_membership(RandomStream ids) {
   membership_.assign({});
 }
 
+/// Ends the membership once the user has not called poll() for `poll_interval_max`.
 void GroupConsumer::leave_when_idle() {
   const auto due = [this] {
     return after(std::min(idle_since_, cluster_.clock().now()), *config_.poll_interval_max);
@@ -100,10 +103,12 @@ ClientResult<Polled> GroupConsumer::poll_owned(Duration wait_max, std::size_t re
   return polled;
 }
 
+/// Applies a pending assignment in the user's fiber, and notifies the protocol's fiber.
 void GroupConsumer::follow_assignment() {
   if (membership_.settled) return;
   if (!membership_.lost && !std::ranges::includes(membership_.assigned, membership_.owned))
     hooks_.before_revoking();
+
   membership_.owned = membership_.assigned;
   std::erase_if(placed_,
                 [this](const TopicPartition& partition) { return !owned().contains(partition); });
@@ -114,6 +119,7 @@ void GroupConsumer::follow_assignment() {
   if (hooks_.after_change) hooks_.after_change();
 }
 
+/// Asks the user for the start positions of newly owned partitions, and begins to read them.
 ClientResult<> GroupConsumer::place_new_partitions() {
   if (placed_.size() == owned().size()) return {};
   PartitionSet fresh;
@@ -163,16 +169,16 @@ ClientResult<> GroupConsumer::end_membership(Time deadline) {
 
 ClientResult<> GroupConsumer::commit(const Offsets& offsets, Time deadline) {
   const auto request = commit_request<protocol::OffsetCommitRequest>(identity(), offsets);
-  bool any_taken = false;
+  bool any_committed = false;
   const auto error_of = [&](const protocol::OffsetCommitResponse& response) {
     for (const auto& topic : response.topics) {
       for (const auto& partition : topic.partitions)
-        any_taken = any_taken || partition.error_code == ErrorCode::none;
+        any_committed = any_committed || partition.error_code == ErrorCode::none;
     }
     return FirstPartitionError()(response);
   };
   auto response = coordinator_.call(request, {.deadline = deadline}, error_of);
-  if (!response) return std::move(response).error().indefinite_if(any_taken);
+  if (!response) return std::move(response).error().indefinite_if(any_committed);
   return {};
 }
 

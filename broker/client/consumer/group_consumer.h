@@ -23,8 +23,9 @@ struct GroupHooks {
   /// GroupConsumer::committed(). May suspend. After a transient error, the next poll() calls it
   /// again.
   std::function<ClientResult<Positions>(const PartitionSet&)> find_positions;
-  /// Partitions are about to go to other members: the last moment to commit their positions. May
-  /// suspend. It is not called if the group has already moved on without this member.
+  /// Called before partitions move to other members. This is the last chance to commit their
+  /// positions. May suspend. It is not called if the group has already moved on without this
+  /// member.
   std::function<void()> before_revoking;
   /// Called after the member has applied an assignment. Does not suspend. May be empty.
   std::function<void()> after_change;
@@ -41,15 +42,15 @@ class GroupConsumer {
 
   /// Like Consumer::poll(). Returns early when partitions are about to change their owner.
   /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or
-  /// INCONSISTENT_GROUP_PROTOCOL;
-  ///         UNKNOWN_MEMBER_ID after poll_interval_max; cancelled.
+  /// INCONSISTENT_GROUP_PROTOCOL; UNKNOWN_MEMBER_ID after `poll_interval_max`; cancelled.
   ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
   /// Gives up all partitions and tells the coordinator. After that poll() fails. Suspends.
   ClientResult<> leave(Time deadline);
 
   const MemberIdentity& identity() const { return membership_.identity; }
   const PartitionSet& owned() const { return membership_.owned; }
-  /// Whether the member owns what the group gave it last, and is not between two generations.
+  /// Returns whether the member has applied its latest assignment and is not between two
+  /// generations.
   bool is_joined() const { return membership_.is_joined && membership_.settled; }
   /// Returns the positions of the owned partitions, where they are known.
   Offsets positions() const;

@@ -35,12 +35,15 @@ class ClassicMember {
         member_(parts.membership),
         identity_(parts.membership.identity) {}
 
+  // Joins the group or runs one heartbeat step. After a rebalance or an eviction, arranges for the
+  // member to rejoin.
   ClientResult<> step() {
     if (must_join_ && config_.protocol == GroupProtocol::classic &&
         std::exchange(member_.is_joined, false))
       member_.assign({});
     ClientResult<> done = must_join_ && member_.settled ? join() : heartbeat();
     if (done) return done;
+
     const ErrorCode code = done.error().code;
     const bool is_out =
         code == ErrorCode::unknown_member_id || code == ErrorCode::illegal_generation;
@@ -88,6 +91,7 @@ class ClassicMember {
     subscription.topics = config_.topics;
     subscription.owned_partitions = by_topic<ConsumerProtocolTopic>(member_.owned);
     subscription.generation_id = member_.owned.empty() ? -1 : identity_.generation;
+
     protocol::JoinGroupRequest request;
     request.group_id = config_.group_id;
     request.session_timeout_ms = wire_milliseconds(config_.session_timeout);
@@ -114,10 +118,11 @@ class ClassicMember {
 
     // If this member has missed a generation, its partitions may have had other owners in it. A
     // group without a leader uses the consumer protocol, and its coordinator handles this case.
-    const bool missed_one = !joined.leader.empty() && joined.generation_id > last_joined_ + 1;
+    const bool missed_generation =
+        !joined.leader.empty() && joined.generation_id > last_joined_ + 1;
     last_joined_ = joined.generation_id;
     const PartitionSet claimed = member_.owned;
-    if (missed_one && !claimed.empty()) TRY(member_.lose_everything());
+    if (missed_generation && !claimed.empty()) TRY(member_.lose_everything());
 
     const PartitionSet assigned = TRY(sync(joined));
     // The leader has left out the partitions that this member must give up. The next generation
@@ -139,6 +144,7 @@ class ClassicMember {
     request.group_instance_id = config_.instance_id;
     request.protocol_type = protocol::consumer_protocol_type;
     request.protocol_name = joined.protocol_name;
+
     counts_.clear();
     follow_up_ = no_deadline;
     if (joined.leader == joined.member_id) request.assignments = TRY(lead(joined));
@@ -146,6 +152,7 @@ class ClassicMember {
     return partitions_in(TRY(protocol::decode_assignment(response.assignment)).assigned_partitions);
   }
 
+  // Computes the assignments of all members. Only the group's leader calls this.
   ClientResult<std::vector<SyncGroupRequest::Assignment>> lead(JoinGroupResponse& joined) {
     // In this order a static member gets the same range after a restart.
     std::ranges::sort(joined.members, {}, [](const auto& one) {
@@ -208,9 +215,10 @@ class ClassicMember {
   // Only the group's leader uses these fields.
   PartitionCounts counts_;  // The partition counts of all members' topics.
   Time next_count_{};
-  // The time when the leader joins again. Partitions that were held back wait for their owner to
-  // rejoin, but a static owner that restarts first does not rejoin, so the leader rejoins instead.
-  // A leader that has restarted cannot know whether any partitions were held back.
+  // The time when the leader rejoins, so that withheld partitions get assigned. Normally their old
+  // owner triggers this by rejoining, but a static owner does not rejoin if it restarts first. A
+  // restarted leader also sets this time, because it cannot know whether any partitions were
+  // withheld.
   Time follow_up_ = no_deadline;
 };
 

@@ -1,6 +1,6 @@
-// A member of a group under the consumer protocol (KIP-848). Each heartbeat says which partitions
-// the member holds, and the response says which it may hold. The coordinator gives a partition to
-// another member only after this member has stopped reporting it.
+// A member of a group under the consumer protocol (KIP-848). Each heartbeat reports the partitions
+// that the member holds, and the response lists those that it may hold. The coordinator gives a
+// partition to another member only after this member has stopped reporting it.
 #include <algorithm>
 
 #include "broker/client/consumer/membership.h"
@@ -32,6 +32,7 @@ class HeartbeatingMember {
   explicit HeartbeatingMember(const MemberParts& parts)
       : parts_(parts), config_(parts.config), member_(parts.membership) {}
 
+  // Sends a heartbeat if it is due or if the held partitions have changed, and waits otherwise.
   ClientResult<> step() {
     std::erase_if(held_, [this](const auto& entry) {
       return !target_.contains(entry.second) && !member_.owned.contains(entry.first);
@@ -40,9 +41,11 @@ class HeartbeatingMember {
       TRY(member_.rest_until(next_heartbeat_));
       return {};
     }
+
     const ClientResult<ConsumerGroupHeartbeatResponse> response =
         parts_.coordinator.call(request(), {});
     if (response) return accept(*response);
+
     reported_.reset();
     const ErrorCode code = response.error().code;
     const bool is_out = code == ErrorCode::unknown_member_id ||
@@ -67,6 +70,7 @@ class HeartbeatingMember {
       request.subscribed_topic_regex = config_.pattern;
       request.server_assignor = config_.assignor;
     }
+
     if (reported_ == held_ && !must_report_) return request;
     auto& topics = request.topic_partitions.emplace();
     for (const auto& [name, id] : held_) {
@@ -91,6 +95,8 @@ class HeartbeatingMember {
       }
     }
     if (offer_target()) return {};
+
+    // The assignment contains unknown topic ids, so their names must be looked up.
     const auto topics = config_.pattern.has_value() ? std::nullopt : std::optional(config_.topics);
     const Metadata metadata = TRY(parts_.cluster.describe(topics, parts_.request_deadline()));
     for (const auto& [name, topic] : metadata.topics) names_[topic.id] = name;

@@ -11,15 +11,15 @@
 
 namespace faultline::client {
 
-/// Where an acknowledged record is.
+/// The location of an acknowledged record.
 struct Acknowledgement {
   TopicPartition partition;
   std::int64_t offset = -1;  // The offset is -1 with acks=0, because the broker sends no response.
-  /// the record's timestamp, or the broker's if the topic uses append time
+  /// The record's timestamp, or the broker's timestamp if the topic uses append time.
   std::int64_t timestamp_ms = -1;
   std::uint32_t attempts = 1;
-  /// An earlier attempt may have been appended as well: the record may be there twice. Its copies
-  /// are in `partition`.
+  /// Whether an earlier attempt may have appended the record too. Any duplicates are in
+  /// `partition`.
   bool maybe_duplicated = false;
 };
 

@@ -12,6 +12,7 @@ std::int32_t StickyPartitioner::next(const std::string& topic, const TopicMetada
   Turn& turn = turns_[topic];
   const auto current = metadata.partitions.find(turn.partition);
   const bool leads = current != metadata.partitions.end() && current->second.leader >= 0;
+
   if (!leads || turn.bytes >= bytes_per_turn_) {
     std::vector<std::int32_t> all;
     std::vector<std::int32_t> available;
@@ -22,6 +23,7 @@ std::int32_t StickyPartitioner::next(const std::string& topic, const TopicMetada
     const std::vector<std::int32_t>& choice = available.empty() ? all : available;
     turn = {choice[random_.below(choice.size())], 0};
   }
+
   turn.bytes += bytes;
   return turn.partition;
 }

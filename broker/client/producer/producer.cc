@@ -17,6 +17,7 @@ Result<> ProducerConfig::validate() const {
   if (idempotence.value_or(false) && (acks != -1 || retries == 0)) {
     return Error(Errc::invalid_argument, "enable.idempotence needs acks=all and retries");
   }
+
   if (linger < 0ns) return Error(Errc::invalid_argument, "linger.ms must not be negative");
   if (request_bytes_max == 0 || request_bytes_max > INT32_MAX)
     return Error(Errc::invalid_argument, "max.request.size: expected 1 to 2147483647");
@@ -25,6 +26,7 @@ Result<> ProducerConfig::validate() const {
   if (requests_in_flight_max == 0)
     return Error(Errc::invalid_argument,
                  "max.in.flight.requests.per.connection must be greater than zero");
+
   TRY(require_positive(block_max, "max.block.ms"));
   if (delivery_timeout < linger + cluster.connection.request_timeout) {
     return Error(Errc::invalid_argument,
@@ -57,6 +59,7 @@ ClientResult<Delivery> Producer::send(ProducerRecord record) {
     return ClientError(ErrorCode::message_too_large,
                        std::to_string(bytes) + " bytes are more than max.request.size");
   }
+
   const Time deadline = after(clock_.now(), config_.block_max);
   const std::int32_t partition = TRY(choose_partition(record, bytes, deadline));
   if (Result<> acquired = buffer_memory_.acquire(bytes, deadline); !acquired) {
@@ -64,6 +67,7 @@ ClientResult<Delivery> Producer::send(ProducerRecord record) {
       return Error(Errc::resource_exhausted, "buffer.memory is full");
     return acquired.error();
   }
+
   if (closed_) {
     buffer_memory_.release(bytes);
     return Error(Errc::closed, "the producer is closed");
@@ -93,10 +97,13 @@ ClientResult<std::int32_t> Producer::choose_partition(const ProducerRecord& reco
     }
     return *record.partition;
   }
+
   if (record.key.has_value()) return protocol::partition_of_key(record.key->bytes(), count);
   return sticky_.next(record.topic, *cluster_.metadata().topic(record.topic), bytes);
 }
 
+/// Adds the record to the partition's last batch, or starts a new batch if that batch is sealed or
+/// has no room.
 Delivery Producer::append(ProducerRecord record, std::int32_t partition, std::size_t bytes) {
   const Time now = clock_.now();
   if (!record.timestamp_ms.has_value()) record.timestamp_ms = to_unix_ms(clock_.wall_now());
@@ -127,11 +134,13 @@ ClientResult<> Producer::flush(Time deadline) {
   for (const auto& [partition, queue] : queues_) {
     for (const auto& batch : queue.batches) pending.push_back(batch->outcome);
   }
+
   struct Flushing {
     std::uint32_t& count;
     explicit Flushing(std::uint32_t& counter) : count(counter) { ++count; }
     ~Flushing() { --count; }
   } const flushing(flushing_);
+
   changed_.notify_all();
   for (const auto& outcome : pending) TRY(outcome->done.wait(deadline));
   return {};

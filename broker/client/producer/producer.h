@@ -1,27 +1,23 @@
-// Producer: groups records into batches by partition, and sends these until they are acknowledged
-// or their time is up.
+// Producer groups records into batches by partition. It sends each batch until the batch is
+// acknowledged or times out.
 //
-//   order        Records of a partition are appended in the order of send(), under retries too. Up
-//                to five numbered batches of a partition are on their way at a time, in order, to
-//                one leader; a broker refuses a batch if it lacks the one before it, and refused
-//                batches are sent again one by one. A partition whose batches are not numbered has
-//                one on its way.
-//   retries      A batch is sent again after a broken connection, a missing response or an error
-//                that passes, until delivery_timeout or `retries`. Batches are numbered, so that
-//                brokers know one that comes again (idempotence, KIP-98). Without that an attempt
-//                whose outcome is unknown may have been appended, and a retry then appends again:
-//                Acknowledgement::maybe_duplicated says when that can have happened.
-//   numbers      Each partition is numbered on its own, under an epoch of its own. A batch that is
-//                given up with an unknown outcome may still arrive, so the next one begins a new
-//                epoch, which fences it (KIP-360). A batch gets a new number only if it is
-//                certainly in no log. After the last of 32768 epochs comes a new producer id, which
-//                fences nothing.
-//   errors       A record that failed has a definite error only if none of its attempts can have
-//                been appended.
-//   like_java    Batches follow each other without waiting, numbered or not. One without a number
-//                that has failed goes to the front of its queue, so that retries reorder. After a
-//                gap even a batch that may be in a log gets a new epoch.
-//   back-pressure send() waits while buffer_bytes are taken by records that are not settled yet.
+// - Order: the records of a partition are appended in the order of send(), even with retries. Up to
+//   five numbered batches per partition are in flight to one leader. A broker refuses a batch if
+//   the preceding batch is missing, and refused batches are resent one by one. Without sequence
+//   numbers, only one batch per partition is in flight.
+// - Retries: a batch is resent after a broken connection, a missing response or a transient error,
+//   within the limits `delivery_timeout` and `retries`. Batches are numbered, so that brokers
+//   recognise duplicates (idempotence, KIP-98). Without idempotence, a retry after an unknown
+//   outcome may append the batch twice. Acknowledgement::maybe_duplicated reports this case.
+// - Sequence numbers: each partition has its own sequence and epoch. An abandoned batch with an
+//   unknown outcome may still arrive, so the next batch begins a new epoch to fence it (KIP-360). A
+//   batch is renumbered only if it is certainly not in any log. After 32768 epochs, the producer
+//   gets a new producer id, which fences nothing.
+// - Errors: a failed record has a definite error only if no attempt can have appended it.
+// - With `like_java`: batches are pipelined even if they are not numbered. A failed batch without a
+//   number moves to the front of its queue, so retries can reorder records. After a sequence gap, a
+//   batch gets a new epoch even if it may already be in a log.
+// - Back-pressure: send() waits while pending records occupy all of `buffer_bytes`.
 #pragma once
 
 #include <cstdint>
@@ -47,13 +43,13 @@ class Producer {
   /// Requires: config.validate() succeeds, and `env` outlives this object. `name` distinguishes two
   /// producers on the same node.
   Producer(const Env& env, ProducerConfig config, std::string_view name = "producer");
-  /// Records that are not settled fail with `closed`.
+  /// Pending records fail with `closed`.
   ~Producer() noexcept(false);
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
 
-  /// Hands a record over. Suspends until the topic is known and the buffer has space, block_max at
-  /// most.
+  /// Queues a record for sending. Suspends for at most `block_max`, until the topic is known and
+  /// the buffer has space.
   /// Errors: all definite. MESSAGE_TOO_LARGE, UNKNOWN_TOPIC_OR_PARTITION, ...; resource_exhausted
   /// (the buffer is full); closed; cancelled.
   ClientResult<Delivery> send(ProducerRecord record);
@@ -66,7 +62,7 @@ class Producer {
   /// Errors: timed_out, cancelled.
   ClientResult<> flush(Time deadline);
 
-  /// Calls flush(). Afterwards send() fails. Records that are not settled by the deadline fail.
+  /// Calls flush(). Afterwards send() fails. Records that are still pending at the deadline fail.
   ClientResult<> close(Time deadline);
 
  private:
@@ -85,6 +81,7 @@ class Producer {
       if (!failure.has_value()) failure.emplace(error).definite = true;
     }
   };
+
   struct Batch {
     std::shared_ptr<BatchOutcome> outcome = std::make_shared<BatchOutcome>();
     std::vector<ProducerRecord> records;
@@ -96,7 +93,7 @@ class Producer {
     Leader sent_to;                     // The leader to which the batch was last sent.
     std::optional<BatchNumber> number;  // The batch gets its number when it is sent.
     std::uint64_t position = 0;         // The batch's position among the queue's numbered batches.
-    /// made for the first attempt, and reused for retries under the same number
+    /// The batch is encoded for the first attempt. Retries with the same number reuse these bytes.
     std::optional<Slice> encoded;
     std::uint32_t attempts = 0;
     bool maybe_appended = false;
@@ -104,6 +101,7 @@ class Producer {
     /// Until this time, the batch is resent even though a broker lacks the batches before it.
     std::optional<Time> gap_deadline;
   };
+
   struct Queue {
     TopicPartition partition;
     std::deque<std::shared_ptr<Batch>> batches;  // The batches that have no final result yet.
@@ -112,13 +110,15 @@ class Producer {
     std::optional<Leader> known_by;  // The leader that has acknowledged a batch of this epoch.
     Time known_at{};             // The time when the leader `known_by` last acknowledged a batch.
     std::uint64_t numbered = 0;  // The count of batches that have been numbered.
-    /// position of the queue's last sent batch among all batches of the producer; 0: none yet
+    /// The value of `batches_sent_` when this queue last sent a batch, or 0 if it has sent none.
     std::uint64_t sent = 0;
   };
+
   struct Addressed {
     Queue* queue;
     std::shared_ptr<Batch> batch;
   };
+
   struct Request {
     std::int32_t broker = -1;
     std::vector<Addressed> batches;  // A request has at most one batch per partition.

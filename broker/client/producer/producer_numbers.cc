@@ -42,6 +42,7 @@ void Producer::ask_producer_id() {
   protocol::InitProducerIdRequest request;
   request.transaction_timeout_ms = INT32_MAX;  // There is no transaction.
   const Time deadline = after(clock_.now(), config_.delivery_timeout);
+
   // Ask the brokers in turn, because a broker without a connection to the controller may have no
   // ids left.
   std::optional<std::int32_t> asked;
@@ -128,6 +129,8 @@ void Producer::numbers_left_over(Queue& queue, const Batch& batch, const ClientE
   }
 }
 
+/// Restarts the queue's sequence numbers in the next epoch. If the epochs are exhausted, discards
+/// the producer id, so that a new id is requested.
 void Producer::begin_epoch(Queue& queue) {
   BatchNumber& numbering = *queue.numbering;
   queue.known_by.reset();
@@ -140,7 +143,7 @@ void Producer::begin_epoch(Queue& queue) {
   numbering.base_sequence = 0;
 }
 
-/// Requires: the producer is transactional, and all its batches are settled.
+/// Requires: the producer is transactional and has no pending batches.
 void Producer::use_epoch(const BatchNumber& epoch) {
   transaction_->epoch = epoch;
   for (auto& [partition, queue] : queues_) {

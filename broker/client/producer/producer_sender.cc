@@ -14,9 +14,9 @@ using protocol::ErrorCode;
 constexpr TracePoint retry_point{"producer.retry", TraceLevel::info};
 constexpr TracePoint failed_point{"producer.failed", TraceLevel::info};
 
-// A broker remembers the last five batches of a producer (KIP-98). So the broker recognises a
-// repeated batch only among this many most recently numbered batches.
-constexpr std::uint64_t batches_known_again = 5;
+// A broker remembers only the last five batches of a producer (KIP-98), so it cannot recognise a
+// duplicate of an older batch.
+constexpr std::uint64_t deduplication_window = 5;
 // A broker forgets a producer that has written nothing for producer.id.expiration.ms. That setting
 // is one day by default, and is rarely less than this value.
 constexpr Duration brokers_remember_for = 5min;
@@ -45,6 +45,7 @@ Time Producer::dispatch() {
                  .indefinite_if(late.maybe_appended));
     }
   }
+
   // The first batch of every partition is sent before any later batch. Otherwise a few partitions
   // with many batches could block the other partitions at a busy broker.
   for (const Sends which : {Sends::first, Sends::following}) {
@@ -118,6 +119,7 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
       std::ranges::find_if(queue.batches, [](const auto& batch) { return !batch->in_flight; });
   if (found == queue.batches.end()) return nullptr;
   const Batch& batch = **found;
+
   Time ready_at = batch.not_before;
   const bool is_first = found == queue.batches.begin();
   const bool grows = !batch.sealed && flushing_ == 0 && !closed_;
@@ -127,6 +129,7 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
     next = std::min(next, ready_at);
     return nullptr;
   }
+
   // A later batch is checked once the batches before it have a final result.
   if (is_first) next = std::min(next, batch.expires);
   return *found;
@@ -140,10 +143,11 @@ bool Producer::may_follow(const Queue& queue, const Batch& batch, const Leader& 
   if (config_.cluster.like_java && !config_.idempotent()) return true;
   if (!config_.idempotent() || !queue.numbering.has_value() || batch.number.has_value())
     return false;
+
   const Batch& oldest = *queue.batches.front();
   const bool known =
       queue.known_by == leader && clock_.now() < after(queue.known_at, brokers_remember_for);
-  if (!known || queue.numbered - oldest.position >= batches_known_again) return false;
+  if (!known || queue.numbered - oldest.position >= deduplication_window) return false;
   return std::ranges::all_of(queue.batches, [&](const auto& other) {
     return !other->in_flight ||
            (other->number->same_epoch(*queue.numbering) && other->sent_to == leader);
@@ -156,11 +160,12 @@ void Producer::find_leader(Queue& queue) {
   ClientResult<Leader> leader = cluster_.leader(queue.partition, deadline);
   queue.asking = false;
   if (!leader && leader.error().is_cancelled()) return;
-  const bool for_good = !leader && !leader.error().retriable();
-  const bool on_its_way = !queue.batches.empty() && queue.batches.front()->in_flight;
+
+  const bool failed_permanently = !leader && !leader.error().retriable();
+  const bool has_batch_in_flight = !queue.batches.empty() && queue.batches.front()->in_flight;
   // The remaining batches are checked when the batch in flight has a result.
-  if (for_good && on_its_way) return;
-  if (for_good && !queue.batches.empty())
+  if (failed_permanently && has_batch_in_flight) return;
+  if (failed_permanently && !queue.batches.empty())
     settle(queue, *queue.batches.front(), std::move(leader).error());
   changed_.notify_all();
 }
@@ -206,7 +211,7 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
   return message;
 }
 
-/// Suspends until the request is settled.
+/// Sends the request and handles the outcome of each of its batches. Suspends.
 void Producer::send_request(const Request& request) {
   const protocol::ProduceRequest message = encode(request);
   Time deadline{};
@@ -322,6 +327,7 @@ void Producer::acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset,
                          batch.maybe_appended && !batch.number.has_value()});
 }
 
+/// Removes the batch from its queue, publishes its final result and releases its buffer memory.
 void Producer::finish(Queue& queue, Batch& batch, ClientResult<Acknowledgement> result) {
   const auto iterator =
       std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });

@@ -22,7 +22,7 @@ constexpr protocol::Version add_partitions_of_version_1 = 3;
 constexpr protocol::Version offset_commit_of_version_1 = 4;
 constexpr protocol::Version end_of_version_1 = 4;
 
-ErrorCode error_of_added(const protocol::AddPartitionsToTxnResponse& response) {
+ErrorCode add_partitions_error(const protocol::AddPartitionsToTxnResponse& response) {
   const auto& topics = response.results_by_topic_v3_and_below;
   if (topics.empty() || topics.front().results_by_partition.empty())
     return ErrorCode::unknown_server_error;
@@ -52,7 +52,8 @@ TransactionalProducer::TransactionalProducer(const Env& env, const ProducerConfi
   ENSURE(config_.validate(producer).has_value());
 }
 
-/// Calls Coordinator::ask() for a request of the open transaction.
+/// Sends a request of the open transaction to `coordinator`, with retries. If the request finally
+/// fails, the transaction fails too.
 template <class Request, class ErrorOf>
 ClientResult<ResponseTo<Request>> TransactionalProducer::ask(Coordinator& coordinator,
                                                              const Request& request,
@@ -82,14 +83,15 @@ ClientResult<std::int16_t> TransactionalProducer::version_of_cluster(Time deadli
   const protocol::ApiVersionsRequest request{software_name, software_version};
   const auto response = TRY(cluster.retrying(
       deadline, [&] { return cluster.call_any(request, {.deadline = deadline}); }));
-  const bool has_2 = std::ranges::any_of(response.finalized_features, [](const auto& feature) {
-    return feature.name == "transaction.version" && feature.max_version_level >= 2;
-  });
-  return static_cast<std::int16_t>(has_2 ? 2 : 1);
+  const bool supports_version_2 =
+      std::ranges::any_of(response.finalized_features, [](const auto& feature) {
+        return feature.name == "transaction.version" && feature.max_version_level >= 2;
+      });
+  return static_cast<std::int16_t>(supports_version_2 ? 2 : 1);
 }
 
-/// With an `expected` epoch the coordinator refuses if another producer has taken the id over
-/// (KIP-360).
+/// Requests a new epoch. If an `expected` epoch is given, the coordinator refuses the request when
+/// another producer has taken over the transactional id (KIP-360).
 ClientResult<> TransactionalProducer::ask_for_epoch(const BatchNumber& expected, Time deadline) {
   state_ = State::without_epoch;
   const protocol::InitProducerIdRequest request{config_.transactional_id,
@@ -137,7 +139,7 @@ ClientResult<> TransactionalProducer::add(const TopicPartition& partition, Time 
   request.v3_and_below_producer_epoch = transaction_.epoch.producer_epoch;
   request.v3_and_below_topics.push_back({partition.topic, {partition.partition}});
   TRY(ask(coordinator_, request, {.deadline = deadline, .version_max = add_partitions_of_version_1},
-          error_of_added));
+          add_partitions_error));
   return {};
 }
 
@@ -187,6 +189,8 @@ ClientResult<> TransactionalProducer::abort(Time deadline) {
   return end(/*commits=*/false, deadline);
 }
 
+/// Commits or aborts the transaction. On failure the state remains `without_epoch`, so the caller
+/// must call init() again.
 ClientResult<> TransactionalProducer::end(bool commits, Time deadline) {
   state_ = State::without_epoch;
   if (!is_empty_) {

@@ -1,10 +1,10 @@
 // TransactionalProducer: writes records, and a group's offsets, so that readers of committed data
 // get all of them or none.
 //
-//   version 1   the producer adds each partition to the transaction before it writes there. The
-//               epoch stays (KIP-98)
-//   version 2   the partition's leader does that, and each transaction ends with a new epoch
-//               (KIP-890)
+// - In transaction version 1, the producer adds each partition to the transaction before writing to
+//   it. The epoch does not change between transactions (KIP-98).
+// - In version 2, the partition's leader adds the partition, and each transaction ends with a new
+//   epoch (KIP-890).
 //
 // Under version 1 brokers cannot tell a delayed request of one transaction from a request of the
 // next (KAFKA-17754). So after a request whose outcome is not known, this producer asks for a new
@@ -76,6 +76,8 @@ class TransactionalProducer {
   ClientResult<Delivery> add_and_send(ProducerRecord record);
   ClientResult<> add(const TopicPartition& partition, Time deadline);
   ClientResult<> end(bool commits, Time deadline);
+  /// Returns the highest request version to use. `of_version_1` is the limit under transaction
+  /// version 1.
   protocol::Version limit(protocol::Version of_version_1) const {
     return version_ == 1 ? of_version_1 : highest_version;
   }

@@ -23,19 +23,20 @@ controller::AlterPartition parse(const AlterPartitionRequest& request,
   change.partition_epoch = wanted.partition_epoch;
   change.recovering = wanted.leader_recovery_state == LeaderRecoveryState::recovering;
 
-  const auto present_epoch = [&](std::int32_t id) {
+  const auto current_epoch_of = [&](std::int32_t id) {
     const metadata::BrokerRecord* broker = image.broker(id);
     return broker == nullptr ? metadata::no_broker_epoch : broker->broker_epoch;
   };
+
   // Version 2 has no broker epochs. A member without an epoch refers to the broker's current
   // incarnation.
   constexpr std::int64_t unchecked = -1;
   for (const auto& member : wanted.new_isr_with_epochs) {
     const bool named = member.broker_epoch != unchecked;
     change.isr.push_back(
-        {member.broker_id, named ? member.broker_epoch : present_epoch(member.broker_id)});
+        {member.broker_id, named ? member.broker_epoch : current_epoch_of(member.broker_id)});
   }
-  for (const std::int32_t id : wanted.new_isr) change.isr.push_back({id, present_epoch(id)});
+  for (const std::int32_t id : wanted.new_isr) change.isr.push_back({id, current_epoch_of(id)});
   return change;
 }
 
@@ -44,6 +45,7 @@ void alter(Controller& controller, const controller::AlterPartition& change,
   const Outcome<metadata::PartitionRecord> changed = controller.alter_partition(change);
   set_outcome(response, changed);
   if (!changed) return;
+
   response.leader_id = changed->leader;
   response.leader_epoch = changed->leader_epoch;
   response.isr = changed->isr;
@@ -63,6 +65,7 @@ AlterPartitionResponse decide(Controller& controller, const AlterPartitionReques
   const metadata::BrokerRecord* sender = controller.image().broker(request.broker_id);
   if (sender == nullptr || sender->broker_epoch != request.broker_epoch)
     return refused(ErrorCode::stale_broker_epoch);
+
   AlterPartitionResponse response;
   for (const auto& topic : request.topics) {
     auto& responses = response.topics.emplace_back();

@@ -12,11 +12,13 @@ using protocol::AlterPartitionReassignmentsRequest;
 using protocol::AlterPartitionReassignmentsResponse;
 using Topic = AlterPartitionReassignmentsRequest::Topic;
 
+/// `may_resize` is whether the request allows the replication factor to change.
 Outcome<> reassign(Controller& controller, const std::string& topic, const Topic::Partition& wanted,
                    bool may_resize) {
   const metadata::TopicImage* known = controller.image().topic(topic);
   if (known == nullptr)
     return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+
   const metadata::PartitionRecord* partition =
       controller.image().partition(known->id, wanted.partition_index);
   const bool must_keep_size = !may_resize && partition != nullptr && wanted.replicas;

@@ -1,5 +1,5 @@
-// Translates BrokerHeartbeat between wire messages and controller calls. The controller also asks
-// for log ends in a response, and gets them with the next request.
+// Translates BrokerHeartbeat between wire messages and controller calls. A response can also ask
+// where some of the broker's logs end. The broker reports this in its next heartbeat.
 #include "broker/protocol/messages/broker_heartbeat.h"
 
 #include <algorithm>

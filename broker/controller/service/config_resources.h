@@ -1,4 +1,5 @@
-// What the two APIs that change configurations have in common: resources, and a response for each.
+// Helpers shared by AlterConfigs and IncrementalAlterConfigs, which both return one result per
+// resource.
 #pragma once
 
 #include <string>

@@ -8,8 +8,7 @@ namespace faultline::control {
 
 namespace {
 
-// An election takes about a second, so retries should be neither much faster nor much slower than
-// this.
+// These delays are chosen to suit an election, which takes about a second.
 constexpr BackoffConfig retry_backoff{50ms, 500ms};
 constexpr BackoffConfig reconnect_backoff{50ms, 500ms};
 
@@ -35,9 +34,9 @@ ControllerChannel::Addressee ControllerChannel::addressee() const {
 }
 
 std::optional<raft::NodeId> ControllerChannel::controller() const {
-  // Known bug, second part: Kafka's brokers kept using the controller that had last responded until
-  // a call failed. A broker that always looks up the current controller never asks a controller
-  // with older metadata than its own, so the bug would not appear.
+  // This is the second part of the known bug: Kafka's brokers kept using the same controller until
+  // a call failed. The bug appears only if a broker asks a controller whose metadata is older than
+  // its own. Looking up the current controller for every call would prevent that.
   if (bug(bugs::kafka_14154) && asked_) return asked_;
   const raft::Core& core = node_.core();
   return core.leader() ? std::optional(core.leader()->node) : std::nullopt;
@@ -49,6 +48,7 @@ client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::con
   asked_ = leader;
   if (*leader == node_.core().self().node)
     return Error(Errc::unreachable, "this node is about to become the controller");
+
   client::KeptConnection& connection = connections_[{*leader, is_held_back}];
   const auto endpoint = [&]() -> client::ClientResult<Endpoint> {
     if (const std::optional<Endpoint> at = node_.endpoint_of(*leader, connection.missed()))
@@ -56,6 +56,7 @@ client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::con
     return Error(Errc::unreachable,
                  fmt::format("the address of node {} is not known", leader->value()));
   };
+
   const auto as_node = [&](const Endpoint& at, Time until) {
     return node_.authenticator().connect(leader->value(), at, until);
   };

@@ -7,9 +7,9 @@
 // another node leads now, otherwise after a pause. An attempt also ends when another node leads,
 // because a controller whose process is paused does not close its connections.
 //
-// A request that got no response may be executed at any later time, if its controller leads again
-// when the network delivers it. So a request is sent again only if a late copy is harmless
-// (may_be_repeated). For other requests, the client is told that the outcome is unknown.
+// A request that got no response may still be executed at any later time: the network may deliver
+// it after its controller has been reelected. So a request is resent only if a late copy has no
+// effect (`may_be_repeated`). For other requests, the client is told that the outcome is unknown.
 #pragma once
 
 #include <algorithm>
@@ -31,8 +31,8 @@
 
 namespace faultline::control {
 
-/// Whether a response has NOT_CONTROLLER. If only its parts have error codes, one of them is
-/// enough.
+/// Returns whether the response reports NOT_CONTROLLER. If there is no top-level error code, it is
+/// enough that one entry reports the error.
 template <class Response>
 bool is_not_controller(const Response& response) {
   const auto says_it = [](const auto& part) {
@@ -95,7 +95,8 @@ class ControllerChannel {
                                            bool* repeated = nullptr) {
     return call_as(ThisBroker(), request, deadline, repeated);
   }
-  /// Like call(), but the controller serves the request only as far as its ACLs allow `client`.
+  /// Like call(), but on behalf of `client`. The controller serves only the parts of the request
+  /// that its ACLs allow for that client.
   template <class Request>
   Result<client::ResponseTo<Request>> call_for(const acl::Requester& client, const Request& request,
                                                Time deadline) {
@@ -106,6 +107,7 @@ class ControllerChannel {
   void close();
 
  private:
+  /// The `Sender` of the broker's own requests, which need no envelope.
   struct ThisBroker {};
 
   template <class Sender, class Request>
@@ -122,6 +124,7 @@ class ControllerChannel {
         if (!may_pass(response.error().transport) || !is_safe_to_repeat)
           return response.error().transport;
       }
+
       asked_.reset();
       const Result<> paused = pause(asked, failures, deadline);
       if (paused) continue;
@@ -142,6 +145,8 @@ class ControllerChannel {
     bool operator==(const Addressee&) const = default;
   };
 
+  /// Sends the request once. If another controller is elected meanwhile, waits at most `last_words`
+  /// longer for the response.
   template <class Sender, class Request>
   client::ClientResult<client::ResponseTo<Request>> attempt(const Sender& sender,
                                                             const Request& request, Time deadline) {
@@ -224,7 +229,7 @@ class ControllerChannel {
   /// The node that was asked last. A failed attempt clears this field.
   std::optional<raft::NodeId> asked_;
   std::map<std::pair<raft::NodeId, bool>, client::KeptConnection>
-      connections_;  // The second connection is for requests whose responses may be delayed.
+      connections_;  // The key is the node and `is_held_back`.
   /// This condition is notified when a call gets its response, the log changes, or the leader
   /// changes.
   Condition news_;

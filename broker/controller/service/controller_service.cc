@@ -81,15 +81,15 @@ void ControllerService::follow() {
   const raft::Core& core = node_.core();
   if (controller_.leading() && !active()) resign();
   if (active()) {
-    // All decisions are applied, so that the new controller sees them.
+    // Once all decisions are applied, the log's image must match the controller's image.
     const bool caught_up = log_.position().index >= last_decided_.index;
     if (caught_up) ENSURE(log_.image().applied() == controller_.image().applied());
     return;
   }
 
-  // An applied entry of this term comes after all entries of earlier leaders. The log may also hold
-  // decisions that were made in this term before an entry was refused, and they must be applied
-  // too.
+  // The controller may start only from a complete image. Once an entry of this term is applied, so
+  // are all entries of earlier leaders. If this node resigned in this term because an entry was
+  // refused, its earlier decisions must be applied too.
   const bool seen_all = log_.position().term == core.term() && log_.position() >= last_decided_;
   if (!takes_entries(core) || !seen_all) return;
 
@@ -146,12 +146,12 @@ Outcome<> ControllerService::wait_committed(const raft::Position& position, Time
 }
 
 Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
-  const raft::Position checked_by = last_decided_;
+  const raft::Position previously_decided = last_decided_;
   const std::optional<raft::Position> position = propose_decided();
   if (!position)
     return ApiError(ErrorCode::not_controller, "this node is about to stop being the controller");
   // A decision needs no separate confirmation, because committing it already takes a majority.
-  const bool decided_nothing = *position == checked_by;
+  const bool decided_nothing = *position == previously_decided;
   if (decided_nothing && needed == Knowledge::current) TRY(confirm_leadership(deadline));
   return wait_committed(*position, deadline);
 }

@@ -13,8 +13,8 @@
 // stops leading or the quorum refuses an entry. Decisions that are not in the log are then
 // discarded.
 //
-// Each API has a file of its name that converts between wire messages and the controller's own
-// values. These files all follow the same pattern (decisions.h).
+// Each API has its own file, named after it, which converts between wire messages and the
+// controller's types. These files all follow the same pattern (decisions.h).
 #pragma once
 
 #include <cstdint>
@@ -46,8 +46,8 @@ class ControllerService {
   ControllerService(const ControllerService&) = delete;
   ControllerService& operator=(const ControllerService&) = delete;
 
-  /// Takes over and gives up the controller's role as this node wins and loses the quorum, and lets
-  /// brokers' sessions end. Suspends.
+  /// Activates the controller when this node becomes the quorum's leader, and resigns when it stops
+  /// leading. Also expires broker sessions. Suspends.
   /// Errors: cancelled.
   Result<> run();
 
@@ -94,8 +94,9 @@ class ControllerService {
   // ACLs.
   protocol::CreateAclsResponse handle(const protocol::CreateAclsRequest& request);
   protocol::DeleteAclsResponse handle(const protocol::DeleteAclsRequest& request);
-  /// A client's request, which is served as far as the client may send it. Errors of the envelope:
-  /// NOT_CONTROLLER; INVALID_REQUEST (it cannot be read, or is not a request that brokers forward).
+  /// Serves the parts of a forwarded request that the client is authorized for.
+  /// Errors of the envelope: NOT_CONTROLLER; INVALID_REQUEST (the request cannot be decoded, or
+  /// brokers do not forward that API).
   protocol::EnvelopeResponse handle(const protocol::EnvelopeRequest& request);
 
   // These requests concern the whole cluster.
@@ -115,9 +116,10 @@ class ControllerService {
   };
   static constexpr auto always_current = [](const auto&) { return Knowledge::current; };
 
+  /// Activates the controller or resigns, to match this node's role in the quorum.
   void follow();
   void resign();
-  /// Fences the broker of this node, if its process turns out to have ended. Does not suspend.
+  /// Fences the broker on `node` if its process turns out to have exited. Does not suspend.
   void probe(raft::NodeId node);
   /// Proposes the pending decisions. Returns: the log position of the last decision, or nothing if
   /// the proposal was refused.
@@ -130,8 +132,8 @@ class ControllerService {
   Outcome<> confirm_leadership(Time deadline);
   /// Returns the deadline of a request with this timeout. Zero selects the default timeout.
   Time deadline_in(std::int32_t timeout_ms) const;
-  /// Runs the steps that all requests share; defined in decisions.h. `needs(response)` returns a
-  /// Knowledge.
+  /// Runs the steps that all requests share (see decisions.h). `needs(response)` returns how fresh
+  /// the response must be, as a `Knowledge` value.
   template <class Decide, class Refuse, class Needs = decltype(always_current)>
   auto decided(Time deadline, Decide&& decide, Refuse&& refuse,
                const Needs& needs = always_current);

@@ -1,5 +1,5 @@
-// The steps of a request to the controller: refuse if this node is not active, decide, commit,
-// respond. Private to the APIs' files.
+// The steps of every request to the controller: refuse if this node is not active, decide, commit,
+// respond. Only the API handlers include this header.
 #pragma once
 
 #include <utility>
@@ -10,7 +10,7 @@ namespace faultline::control {
 
 using controller::Controller;
 
-/// The timeout of a request that has none.
+/// The timeout for requests that do not specify one.
 inline constexpr std::int32_t default_timeout_ms = 5000;
 
 template <class Decide, class Refuse, class Needs>

@@ -23,8 +23,8 @@ std::vector<DeleteTopicsRequest::Topic> topics_of(const DeleteTopicsRequest& req
 
 /// Returns the request's topics. A topic that is given both by name and by id gets its id in both
 /// entries, so that it counts as a duplicate.
-std::vector<DeleteTopicsRequest::Topic> in_one_spelling(const metadata::ClusterImage& image,
-                                                        const DeleteTopicsRequest& request) {
+std::vector<DeleteTopicsRequest::Topic> normalized_topics(const metadata::ClusterImage& image,
+                                                          const DeleteTopicsRequest& request) {
   std::vector<DeleteTopicsRequest::Topic> topics = topics_of(request);
   std::set<Uuid> by_id;
   for (const DeleteTopicsRequest::Topic& topic : topics) {
@@ -38,16 +38,19 @@ std::vector<DeleteTopicsRequest::Topic> in_one_spelling(const metadata::ClusterI
   return topics;
 }
 
+/// Deletes the topic that `response` identifies by name or by id, and fills in the other field.
 Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& response) {
   if (response.name.has_value() != response.topic_id.is_zero()) {
     return ApiError(ErrorCode::invalid_request, "expected either the name or the id of a topic");
   }
+
   const metadata::ClusterImage& image = controller.image();
   const metadata::TopicImage* topic =
       response.name ? image.topic(*response.name) : image.topic(response.topic_id);
   if (topic == nullptr)
     return ApiError(response.name ? ErrorCode::unknown_topic_or_partition
                                   : ErrorCode::unknown_topic_id);
+
   response.name = topic->name;
   response.topic_id = topic->id;
   return controller.delete_topic(response.topic_id);
@@ -56,7 +59,7 @@ Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& response) 
 DeleteTopicsResponse decide(Controller& controller, const DeleteTopicsRequest& request) {
   DeleteTopicsResponse response;
   for_each_distinct(
-      in_one_spelling(controller.image(), request),
+      normalized_topics(controller.image(), request),
       [](const auto& topic) { return std::pair(topic.name, topic.topic_id); },
       [&](const DeleteTopicsRequest::Topic& topic, const Outcome<>& once) {
         auto& result = response.responses.emplace_back();

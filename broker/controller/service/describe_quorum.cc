@@ -1,6 +1,6 @@
-// DescribeQuorum: the log ends of all nodes, as the leader of the quorum knows them. Kafka counts
-// offsets from 0 and reports the offset after the last entry. The quorum's indexes start at 1, and
-// the reported number is the last index plus one.
+// Handles DescribeQuorum, which reports where each node's log ends, as far as the quorum's leader
+// knows. Kafka counts offsets from 0 and reports the offset after the last entry. The quorum's
+// indexes start at 1, and the reported number is the last index plus one.
 #include "broker/protocol/messages/describe_quorum.h"
 
 #include <string_view>
@@ -20,6 +20,7 @@ using Partition = DescribeQuorumResponse::Topic::Partition;
 
 std::int64_t end_offset(raft::Index last) { return raft::next_after(last).value(); }
 
+/// Returns a replica state with only the ids filled in.
 DescribeQuorumResponse::ReplicaState named(const raft::ReplicaKey& key) {
   DescribeQuorumResponse::ReplicaState state;
   state.replica_id = key.node.value();
@@ -44,6 +45,7 @@ Partition describe(const raft::Core& core, const raft::Leader& leader, Clock& cl
   described.leader_id = core.self().node.value();
   described.leader_epoch = core.term().value();
   described.high_watermark = end_offset(core.commit_index());
+
   for (const raft::Voter& voter : core.voters()) {
     const auto peer = leader.peers.find(voter.key);
     if (voter.key == core.self()) {

@@ -55,6 +55,7 @@ Outcome<> elect(Controller& controller, const std::string& topic, std::int32_t p
 ElectLeadersResponse decide(Controller& controller, const ElectLeadersRequest& request) {
   const Outcome<controller::Election> election = election_of(request.election_type);
   if (!election) return refuse(request, election.error());
+
   const bool all = !request.topic_partitions.has_value();
   ElectLeadersResponse response;
   for (const auto& topic : all ? all_partitions(controller.image()) : *request.topic_partitions) {

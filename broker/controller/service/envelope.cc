@@ -34,7 +34,7 @@ Result<Slice> serve_forwarded(ControllerService& service, const access::Access& 
 template <class Request, access::Rule<Request> rule>
 constexpr ForwardedApi forwarded{Request::api_key, serve_forwarded<Request, rule>};
 
-/// The requests that an envelope may hold, with the rules that they have in
+/// The requests that an envelope may contain. Their access rules are the same as in
 /// broker/server/dispatch.cc.
 constexpr std::array forwarded_apis{
     forwarded<protocol::CreateTopicsRequest, rule::create_topics>,

@@ -13,12 +13,13 @@ using protocol::IncrementalAlterConfigsRequest;
 using protocol::IncrementalAlterConfigsResponse;
 using Resource = IncrementalAlterConfigsRequest::Resource;
 
-/// Returns the list that `change` appends to or subtracts from. All lists that can change are topic
-/// settings or topic defaults.
+/// Returns the current value of the list that `change` edits. Only topic settings and their
+/// broker-level defaults can be edited as lists.
 Outcome<std::string> list_before(const Resource::Config& change,
                                  const metadata::ConfigValues& present) {
   if (change.value->size() > list_bytes_max)
     return ApiError(ErrorCode::invalid_config, "the list is too long");
+
   for (const auto& key : topic_config_table().keys()) {
     if (key.type() != ConfigType::list ||
         (change.name != key.name && change.name != broker_key_of(key.name)))
@@ -37,6 +38,7 @@ Outcome<std::optional<std::string>> value_after(const Resource::Config& change,
   if (operation != ConfigOperation::remove && !change.value) {
     return ApiError(ErrorCode::invalid_request, "null value for configuration key " + change.name);
   }
+
   switch (operation) {
     case ConfigOperation::set: return std::optional(plain_value(*change.value));
     case ConfigOperation::remove: return std::optional<std::string>();

@@ -1,4 +1,4 @@
-// ListPartitionReassignments: lists the replica moves that are in progress.
+// Handles ListPartitionReassignments, which lists the partition reassignments in progress.
 #include "broker/protocol/messages/list_partition_reassignments.h"
 
 #include <map>
@@ -22,6 +22,7 @@ ListPartitionReassignmentsResponse list(const metadata::ClusterImage& image,
     for (const auto& topic : *request.topics)
       asked[topic.name].insert(topic.partition_indexes.begin(), topic.partition_indexes.end());
   }
+
   ListPartitionReassignmentsResponse response;
   for (const auto& [id, topic] : image.topics()) {
     ListPartitionReassignmentsResponse::Topic moves;

@@ -7,9 +7,9 @@
 namespace faultline::control {
 namespace {
 
-// The surviving node of a recovery may have replicated a producer's batches but missed the
-// allocation of its id. If such an id were allocated again, the new producer's first batch would be
-// acknowledged as a duplicate.
+// Advances the next producer id after a quorum recovery. The surviving node may have replicated a
+// producer's batches but missed the allocation of its id. If that id were allocated again, the new
+// producer's first batch would be acknowledged as a duplicate.
 Result<> skip_producer_ids(metadata::ClusterImage& image) {
   constexpr std::int64_t skipped = 1'000'000'000;
   metadata::ProducerIdsRecord ids = image.producer_ids();
@@ -53,6 +53,7 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
         outcome = Error(Errc::invalid_argument, fits.error().detail);
     }
   }
+
   const auto* const elected = std::get_if<raft::NewLeader>(&entry.body);
   if (elected != nullptr && elected->incarnation.is_of_recovery()) TRY(skip_producer_ids(image_));
   position_ = entry.at;

@@ -30,7 +30,7 @@ class MetadataLog final : public quorum::StateMachine {
   void on_records(std::function<void(const std::vector<metadata::Record>&)> listener) {
     records_listener_ = std::move(listener);
   }
-  /// Suspends until image().applied() is `applied` at least. Errors: timed_out, cancelled.
+  /// Suspends until image().applied() is at least `applied`. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
 
   /// Suspends until `holds()` returns true, and checks it again after each change. Errors:

@@ -1,5 +1,5 @@
-// Changes the quorum's voters. The core allows one change at a time, and refuses others. If the
-// reason for a refusal may be temporary, the change is proposed again until the request's timeout.
+// Changes the quorum's voters. The Raft core allows only one change at a time. If the reason for a
+// rejection may be temporary, the change is proposed again until the request times out.
 #pragma once
 
 #include "broker/controller/service/decisions.h"
@@ -46,7 +46,8 @@ Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
     if (outcome.rejection == raft::Rejection::none) return wait_committed(outcome.last, deadline);
     ApiError rejection = api_error_of(outcome.rejection);
     const bool may_pass = rejection.code == ErrorCode::request_timed_out;
-    // The error is based on the voters that this node knows.
+    // A permanent error is based on this node's voter set, which may be stale if it no longer
+    // leads.
     if (!may_pass) TRY(confirm_leadership(deadline));
     const Time next = after(env_.clock.now(), pause);
     if (!may_pass || next > deadline || !sleep_until(next)) return rejection;

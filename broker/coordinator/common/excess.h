@@ -22,9 +22,11 @@ class Excess {
   void add(std::size_t key_bytes) { bytes_ += left(key_bytes, ordinary_bytes_); }
   void remove(std::size_t key_bytes) { bytes_ -= left(key_bytes, ordinary_bytes_); }
 
-  /// Returns how many bytes a key of that size may grow. A new key has size 0.
+  /// Returns the number of bytes by which a key of `key_bytes` may grow. A new key has size 0.
   std::size_t budget_for(std::size_t key_bytes, std::size_t total_bytes) const {
     constexpr std::size_t shares = 256;
+    // Keys may grow freely until the total excess reaches 3/8 of the budget. Beyond that, a key's
+    // excess is limited to one share of what remains below half of the budget.
     const std::size_t of_any_size =
         left(ordinary_bytes_, key_bytes) + left(total_bytes / 8 * 3, bytes_);
     return std::max(of_any_size,

@@ -83,11 +83,12 @@ class StateMachine {
   /// Called when the whole log is replayed and committed. Timers start now.
   virtual void loaded(Step& step) = 0;
 
-  /// When tick() is due, or no_deadline. The driver asks after each step.
+  /// Returns the time when tick() is due, or no_deadline. The driver calls this after each step.
   virtual Time next_deadline() const = 0;
-  /// Does a bounded part of what is due. The driver calls again while next_deadline() has passed.
+  /// Performs a bounded amount of due work. The driver repeats the call until next_deadline() is in
+  /// the future.
   virtual void tick(Step& step) = 0;
-  /// Called when `step.image` is newer than at the last call, or at loaded().
+  /// Called when `step.image` has changed since the previous call to this function or to loaded().
   virtual void metadata_changed(Step& /*step*/) {}
 
   /// Prints the state that is stored in records, one line per item, in any order. The lines are

@@ -30,7 +30,7 @@ struct AssignmentProblem {
   };
 
   std::vector<std::uint32_t> partition_counts;  // The number of partitions of each topic.
-  /// the topics of each subscription, without repeats
+  /// The topics of each subscription, without duplicates.
   std::vector<std::vector<std::uint32_t>> subscriptions;
   std::vector<Member> members;
 };

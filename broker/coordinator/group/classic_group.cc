@@ -35,6 +35,7 @@ ClassicGroup::ClassicGroup(GroupContext& context, ClassicValue stored)
                         value.rebalance_timeout_ms, std::move(terms), value.assignment}));
   }
   stored_bytes_ = member_bytes_;
+  // A record with members but no leader was written during a rebalance (see store_member_id()).
   if (state_ == State::stable && !stored_->leader) prepare_rebalance(context);
 }
 
@@ -110,6 +111,7 @@ void ClassicGroup::renew(GroupContext& context, ClassicMember& member) {
     member.expires = context.timer(member.terms.session_timeout_ms);
 }
 
+/// Fails the member's pending JoinGroup or SyncGroup request, if any, with the error `why`.
 void ClassicGroup::turn_away(GroupContext& context, ClassicMember& member, ErrorCode why) {
   if (member.joining == no_request && member.syncing == no_request) return;
   if (member.joining != no_request) --joined_count_;

@@ -57,7 +57,7 @@ class ClassicGroup {
   Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request,
                  RequestId request_id);
   Outcome<> heartbeat(GroupContext& context, const Claim& claim);
-  /// The caller calls advance() when all members of the request have left.
+  /// The caller must call advance() after removing all the members that the request lists.
   Outcome<> leave(GroupContext& context, const std::string& member_id,
                   const InstanceId& instance_id);
   /// Completes the join phase of the rebalance if there is no member left to wait for.

@@ -34,11 +34,13 @@ Outcome<> ClassicGroup::join(GroupContext& context, const Join& join) {
     advance(context);
     return ApiError(ErrorCode::group_max_size_reached);
   }
+
   const bool has_other_type = !members_.empty() && request.protocol_type != protocol_type_;
   const std::vector<Protocol>* replaced = known == nullptr ? nullptr : &known->terms.protocols;
   if (has_other_type || support_.first_common(join.protocols, replaced) == nullptr) {
     return ApiError(ErrorCode::inconsistent_group_protocol);
   }
+
   if (PromisedIds::needed_by(join)) return context.promised.promise(context, join);
   if (request.member_id.empty() || context.promised.expects(join))
     return admit(context, join, known);
@@ -73,7 +75,7 @@ Outcome<> ClassicGroup::admit(GroupContext& context, const Join& join, ClassicMe
   protocol_type_ = request.protocol_type;
 
   const bool is_new = known == nullptr;
-  const bool quietly = !is_new && gets_id && can_return_quietly(*known, join);
+  const bool skips_rebalance = !is_new && gets_id && can_return_quietly(*known, join);
   const std::string leader_before = leader_;
   if (!is_new) {
     turn_away(context, *known,
@@ -81,7 +83,8 @@ Outcome<> ClassicGroup::admit(GroupContext& context, const Join& join, ClassicMe
     if (take(*known).id == leader_) leader_ = fresh.id;
   }
   ClassicMember& member = add(std::move(fresh));
-  if (quietly && elect_protocol() == protocol_) {
+
+  if (skips_rebalance && elect_protocol() == protocol_) {
     if (state_ == State::stable) store(context);
     renew(context, member);
     // Before version 9 the response cannot tell the leader to skip the assignment, so it names the
@@ -117,7 +120,7 @@ Outcome<> ClassicGroup::check_record(GroupContext& context, std::size_t removed,
 /// Returns whether a restarted static member can keep its assignment without a rebalance.
 bool ClassicGroup::can_return_quietly(const ClassicMember& known, const Join& join) const {
   if (state_ == State::completing) reachable(probes::static_return_amid_sync);
-  // Known bug: the leader's assignment, which is on its way, names the old member id.
+  // Known bug: the leader's in-flight assignment still refers to the old member id.
   if (bug(bugs::kafka_9801) && state_ == State::completing) return true;
   if (state_ != State::stable) return false;
   return protocol_type_ != protocol::consumer_protocol_type ||
@@ -241,6 +244,7 @@ Outcome<> ClassicGroup::sync(GroupContext& context, const protocol::SyncGroupReq
   if (state_ == State::preparing) return ApiError(ErrorCode::rebalance_in_progress);
   if (request.protocol_name.value_or(protocol_) != protocol_)
     return ApiError(ErrorCode::inconsistent_group_protocol);
+
   if (state_ == State::completing && member.id == leader_) TRY(complete_sync(context, request));
   turn_away(context, member, ErrorCode::rebalance_in_progress);
   member.synced = true;

@@ -89,6 +89,7 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMem
   const bool same_id = known != nullptr && known->id == fresh.id;
   if (same_id && known->profile == fresh.profile && known->subscription->first == subscription)
     return known;
+
   TRY(check_records(context, fresh, subscription, known));
   TRY(context.grow(known == nullptr ? 0 : bare_member_bytes + member_bytes(context, *known),
                    bare_member_bytes + member_bytes(context, fresh) +
@@ -100,12 +101,14 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMem
   fresh.holding = std::move(before.holding);
   fresh.remind_at = before.remind_at;
   fresh.must_act_by = before.must_act_by;
+
   ConsumerMember& member = add(context, std::move(fresh), std::move(subscription));
   context.write(RecordType::member, member.id, member.value());
   if (!same_id) {
     context.write(RecordType::target, member.id, TargetValue{by_topic<TopicShare>(member.target)});
     context.write(RecordType::current, member.id, member.holding.value());
   }
+
   if (member.subscription != before.subscription ||
       member.profile.assignor != before.profile.assignor)
     raise_epoch(context);
@@ -180,8 +183,11 @@ Outcome<> ConsumerGroup::leave(GroupContext& context, const std::string& member_
 Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& partitions,
                                       bool transactional, bool knows_epochs) {
   const ConsumerMember& member = *TRY(members_.identify(claim.member_id, std::nullopt));
+  // Classic members and older transactional commits expect errors about generations, not about
+  // member epochs.
   const bool as_generation = (transactional && !knows_epochs) || member.profile.classic;
   if (!as_generation && !knows_epochs) return ApiError(ErrorCode::unsupported_version);
+
   const auto owned_then = [&](const TopicIdPartition& partition) {
     return member.holding.owned_since(partition).value_or(INT32_MAX) <= claim.generation;
   };

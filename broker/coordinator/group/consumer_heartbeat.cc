@@ -13,8 +13,9 @@ namespace {
 using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 
-/// The coordinator asks for an early heartbeat while the member's pattern is still being matched,
-/// or the member's target has not been computed.
+/// The shortest heartbeat interval that the coordinator requests. It requests an early heartbeat
+/// while the member's topic pattern is still being matched or its target assignment is not yet
+/// computed.
 constexpr Duration quickest_interval = 20ms;
 
 /// Returns the reason why the request is invalid, or an empty string if the request is valid.
@@ -60,17 +61,17 @@ Outcome<> check_epoch(const Holding& holding, std::int32_t epoch,
                                                       ": give all partitions up and join again");
 }
 
-/// A heartbeat that has timed out in the client can still arrive and change the member's
-/// assignment. The client never learns that it has missed that response. The coordinator therefore
-/// repeats the assignment once per heartbeat interval, until the member reports that it owns these
-/// partitions.
-void tell_assignment(Time now, ConsumerMember& member, bool tells,
-                     const std::optional<Partitions>& reported,
-                     ConsumerGroupHeartbeatResponse& response) {
-  const bool has_it = reported && *reported == partitions_in(member.holding.assigned);
-  if (has_it) member.remind_at = no_deadline;
-  if (!tells && now < member.remind_at) return;
-  if (!has_it) member.remind_at = now + response.heartbeat_interval_ms * 1ms;
+/// Adds the assignment to `response` if `must_send` is set or a reminder is due. A heartbeat can
+/// time out in the client and still change the member's assignment, and the client never learns
+/// that it missed the response. The coordinator therefore repeats the assignment once per heartbeat
+/// interval, until the member reports that it owns the assigned partitions.
+void attach_assignment(Time now, ConsumerMember& member, bool must_send,
+                       const std::optional<Partitions>& reported,
+                       ConsumerGroupHeartbeatResponse& response) {
+  const bool owns_assignment = reported && *reported == partitions_in(member.holding.assigned);
+  if (owns_assignment) member.remind_at = no_deadline;
+  if (!must_send && now < member.remind_at) return;
+  if (!owns_assignment) member.remind_at = now + response.heartbeat_interval_ms * 1ms;
   response.assignment = {by_topic<ConsumerGroupHeartbeatResponse::TopicPartitions>(
       partitions_in(member.holding.assigned))};
 }
@@ -88,6 +89,7 @@ Outcome<> check_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Cl
                       "the assignors of this broker are " + config.group_consumer_assignors);
     }
   }
+
   if (const auto& pattern = request.subscribed_topic_regex;
       pattern && !pattern->empty() && request.member_epoch >= joining_epoch) {
     if (const Result<Regex> regex = Regex::compile(*pattern); !regex)
@@ -105,6 +107,7 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(
     response.member_epoch = request.member_epoch;
     return response;
   }
+
   const bool joins = request.member_epoch == joining_epoch;
   const bool subscribes = request.subscribed_topic_names || request.subscribed_topic_regex;
   std::optional<Partitions> reported;
@@ -114,7 +117,7 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(
   if (!joins) TRY(check_epoch(known->holding, request.member_epoch, reported));
 
   ConsumerMember& member = *TRY(update(context, request, client, known));
-  const Time news_at = TRY(refresh(context, member, subscribes, client.sees));
+  const Time next_work_at = TRY(refresh(context, member, subscribes, client.sees));
   if (joins) hold(member, {.state = MemberState::waiting});
   const bool moved = reconcile(context, member, request.member_epoch, reported);
   renew(context, member);
@@ -124,16 +127,17 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(
   response.heartbeat_interval_ms =
       effective_group_config(context.config, context.step.image, context.group_id)
           .heartbeat_interval_ms;
-  if (news_at != no_deadline) {
+  if (next_work_at != no_deadline) {
     const auto soon_ms =
-        static_cast<std::int32_t>((news_at - context.step.now + quickest_interval) / 1ms);
+        static_cast<std::int32_t>((next_work_at - context.step.now + quickest_interval) / 1ms);
     response.heartbeat_interval_ms = std::min(response.heartbeat_interval_ms, soon_ms);
   }
+
   // After an error a client sends all fields again, because it may have missed a response. It then
   // gets its assignment again.
-  const bool says_all = subscribes && reported && request.rebalance_timeout_ms >= 0;
-  const bool tells = moved || says_all || request.member_epoch != member.holding.epoch;
-  tell_assignment(context.step.now, member, tells, reported, response);
+  const bool is_full_request = subscribes && reported && request.rebalance_timeout_ms >= 0;
+  const bool must_send = moved || is_full_request || request.member_epoch != member.holding.epoch;
+  attach_assignment(context.step.now, member, must_send, reported, response);
   return response;
 }
 
@@ -154,7 +158,8 @@ Outcome<ConsumerMember*> ConsumerGroup::find_joiner(const std::string& member_id
                   "member " + predecessor->id + " still has this instance id");
 }
 
-/// A field that the request leaves out is unchanged.
+/// Applies the request's profile and subscription to a new or `known` member. Fields that the
+/// request omits keep their values.
 Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context,
                                                const ConsumerGroupHeartbeatRequest& request,
                                                const Client& client, ConsumerMember* known) {
@@ -167,6 +172,7 @@ Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context,
   if (request.server_assignor) profile.assignor = request.server_assignor;
   if (request.rebalance_timeout_ms >= 0)
     profile.rebalance_timeout_ms = request.rebalance_timeout_ms;
+
   if (!joins && !request.subscribed_topic_names && !request.subscribed_topic_regex &&
       profile == known->profile)
     return known;
@@ -185,6 +191,8 @@ Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context,
                known);
 }
 
+/// Handles a heartbeat that leaves the group. A static member that leaves temporarily keeps its
+/// assigned partitions.
 Outcome<> ConsumerGroup::step_out(GroupContext& context,
                                   const ConsumerGroupHeartbeatRequest& request) {
   ConsumerMember& member = *TRY(members_.identify(request.member_id, request.instance_id));

@@ -8,8 +8,9 @@
 namespace faultline::group {
 namespace {
 
-/// After an assignment, a large group pauses about ten times as long as the computation takes. All
-/// members that join during the pause are handled by the next computation.
+/// Returns how long a group waits before it computes its next assignment. A large group waits about
+/// ten times as long as the computation takes. The next computation handles all members that joined
+/// in the meantime.
 Duration rest_after(std::size_t members, const NumberedTopics& topics) {
   const Duration rest = 200ns * static_cast<std::int64_t>(
                                     50 * members + 20 * topics.partition_count + topics.names_seen);
@@ -40,14 +41,18 @@ Outcome<Time> ConsumerGroup::refresh(GroupContext& context, ConsumerMember& memb
     remove(context, member);
     return updated.error();
   }
+
   if (match && *match == Subscriptions::Match::unfinished) return context.step.now;
   return updated && group_.epoch != target_epoch_ ? rests_until_ : no_deadline;
 }
 
+/// Recomputes the target assignment if the group or its topics have changed, unless the pause after
+/// the last computation is still running.
 Outcome<> ConsumerGroup::update_target(GroupContext& context) {
   const metadata::ClusterImage& image = context.step.image;
   if (group_.epoch == target_epoch_ && topics_as_of_ == image.topics_as_of()) return {};
   if (context.step.now < rests_until_) return {};
+
   NumberedTopics topics = TRY(subscriptions_.number(image));
   topics_as_of_ = image.topics_as_of();
   if (topics.hash != group_.topics_hash) {
@@ -55,6 +60,7 @@ Outcome<> ConsumerGroup::update_target(GroupContext& context) {
     context.write(RecordType::group_epoch, {}, group_);
   }
   if (group_.epoch == target_epoch_) return {};
+
   TRY(context.grow(partition_bytes * target_count_, partition_bytes * topics.partition_count));
   rests_until_ = context.step.now + rest_after(members_.size(), topics);
   assign(context, std::move(topics));
@@ -69,6 +75,7 @@ void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
   for (auto& [id, member] : members_) {
     if (members_.find_instance(member.instance_id) != &member) order.push_back(&member);
   }
+
   std::map<Uuid, std::uint32_t> numbers;
   for (std::uint32_t i = 0; i < topics.ids.size(); ++i) numbers[topics.ids[i]] = i;
   for (const ConsumerMember* member : order) {
@@ -85,6 +92,7 @@ void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
   context.note(Note::rebalanced, group_.epoch, name);
   const std::vector<Share> shares =
       name == "range" ? assign_range(topics.problem) : assign_uniform(topics.problem);
+
   Partitions target;
   for (std::size_t i = 0; i < order.size(); ++i) {
     target.clear();
@@ -95,10 +103,12 @@ void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
     context.write(RecordType::target, order[i]->id, TargetValue{by_topic<TopicShare>(target)});
     aim(*order[i], target);
   }
+
   target_epoch_ = group_.epoch;
   context.write(RecordType::target_epoch, {}, TargetEpochValue{target_epoch_});
 }
 
+/// Sets the member's target assignment and updates the group's count of target partitions.
 void ConsumerGroup::aim(ConsumerMember& member, Partitions target) {
   target_count_ = target_count_ - member.target.size() + target.size();
   member.target = std::move(target);

@@ -1,6 +1,6 @@
-// DeferredResponses: holds the responses to JoinGroup and SyncGroup until their handlers collect
-// them. Such a response is often produced by a later step, for the request of another member or for
-// a timer.
+// `DeferredResponses` holds JoinGroup and SyncGroup responses until their handlers collect them.
+// Such a response is often produced in a later step, triggered by another member's request or by a
+// timer.
 #pragma once
 
 #include <map>
@@ -24,7 +24,7 @@ class DeferredResponses {
       std::variant<std::monostate, protocol::JoinGroupResponse, protocol::SyncGroupResponse>;
 
   RequestId open() { return responses_.try_emplace(++last_).first->first; }
-  /// Ends the wait. A response that is given after this call is dropped.
+  /// Stops waiting for the response. A later give() for this request has no effect.
   void close(RequestId request_id) { responses_.erase(request_id); }
 
   /// Returns nullptr while the request has no response. Requires: `request_id` is open.
@@ -33,6 +33,7 @@ class DeferredResponses {
     return std::get_if<Response>(&responses_.at(request_id));
   }
 
+  /// Stores the response and wakes its handler, unless the request has been closed.
   void give(Step& step, RequestId request_id, AnyResponse response) {
     const auto found = responses_.find(request_id);
     if (found == responses_.end()) return;

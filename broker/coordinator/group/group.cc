@@ -80,16 +80,20 @@ void Group::delete_offsets_of_lost_topics(GroupContext& context) {
 
 void Group::expire(GroupContext& context) {
   if (classic && has_members() && classic->state() != ClassicGroup::State::stable) return;
+
   const std::int64_t now_ms = context.step.wall_ms;
   const std::int64_t horizon_ms =
       now_ms - std::int64_t{context.config.offsets_retention_minutes} * 60'000;
   const std::int64_t empty_since_ms =
       classic && !has_members() ? classic->state_since_ms() : INT64_MIN;
+
   std::optional<std::set<std::string>> in_use;
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
     const auto& [partition, entry] = *at++;
     if (!entry.pending.empty()) continue;
     const OffsetValue& value = *entry.committed;
+    // An explicit expiry time takes precedence. Otherwise retention counts from the commit or from
+    // the time the classic group became empty, whichever is later.
     if (value.expire_ms != -1 ? value.expire_ms > now_ms
                               : std::max(value.commit_ms, empty_since_ms) > horizon_ms)
       continue;
@@ -97,6 +101,7 @@ void Group::expire(GroupContext& context) {
     if (!in_use) return;
     if (!in_use->contains(partition.topic)) delete_offset(context, partition);
   }
+
   if (!has_members() && promised.empty() && offsets.entries().empty()) delete_all(context);
 }
 

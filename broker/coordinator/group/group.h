@@ -25,7 +25,8 @@ struct Group {
   /// This flag keeps the group visible after its offsets were deleted, until the next expiry check.
   bool had_offsets = false;
 
-  // The entries that GroupMachine has made for this group in its timers and in the memory budget.
+  // `GroupMachine` records here the group's current timer deadline and its charge to the memory
+  // budget.
   Time wakes = no_deadline;
   std::size_t charged_bytes = 0;
 
@@ -43,12 +44,12 @@ struct Group {
   std::optional<std::set<std::string>> subscribed_topics() const;
   std::size_t bytes() const;
 
-  /// Returns the same errors as ConsumerGroup::upgraded().
+  /// Converts the group to the consumer protocol. Fails like ConsumerGroup::upgraded().
   Outcome<> make_consumer(GroupContext& context);
   void make_classic(GroupContext& context);
   void tick(GroupContext& context);
 
-  /// Writes a tombstone if there is such an offset.
+  /// Deletes the partition's offset, if any, and writes a tombstone for it.
   void delete_offset(GroupContext& context, const TopicPartition& partition);
   void delete_offsets_of_lost_topics(GroupContext& context);
   /// Deletes offsets that are past their retention (KIP-211), and the group if nothing is left.

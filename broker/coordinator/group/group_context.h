@@ -20,8 +20,8 @@ namespace faultline::group {
 
 using InstanceId = std::optional<std::string>;
 
-/// Returns whether a client may learn of the named topic. If the function is empty, the client may
-/// learn of all topics.
+/// A predicate that decides whether a topic is visible to a client. An empty function makes all
+/// topics visible.
 using TopicVisibility = std::function<bool(std::string_view)>;
 
 /// The sender of a request.
@@ -75,14 +75,14 @@ struct GroupContext {
 
   /// Schedules a tick of the group in `ms` milliseconds, and returns the time of that tick.
   Time timer(std::int64_t ms);
-  /// Whether `deadline` has passed. If not, the group gets a tick then.
+  /// Returns whether `deadline` has passed. If not, schedules a tick for that time.
   bool due(Time deadline);
 
   /// Charges the budget for state that grows from `before` to `after` bytes. Errors:
   /// GROUP_MAX_SIZE_REACHED.
   Outcome<> grow(std::size_t before, std::size_t after);
-  /// Limits the size of state that a small request can make the group write again as a whole.
-  /// Errors: GROUP_MAX_SIZE_REACHED.
+  /// Checks that a write of `bytes` fits the record size limit. The check is needed where a small
+  /// request can make the group rewrite a large state. Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<> check_write(std::size_t bytes, std::string_view what);
 };
 

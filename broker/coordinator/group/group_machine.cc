@@ -41,6 +41,7 @@ void GroupMachine::settle(Groups::iterator at, Time wakes) {
     timers_.erase({std::exchange(group.wakes, wakes), id});
     if (wakes != no_deadline) timers_.emplace(wakes, id);
   }
+
   const std::size_t bytes = blank ? 0 : id.size() + group.bytes();
   memory_.resize(std::exchange(group.charged_bytes, bytes), bytes);
   if (blank) groups_.erase(at);
@@ -53,6 +54,7 @@ Result<> GroupMachine::replay(const coordinator::LoggedRecord& logged) {
     if (value) replayed_.emplace(std::move(key), std::move(*value));
     return {};
   }
+
   const auto at = find_or_add(key.group);
   const TopicPartition partition{std::move(key.name), key.partition};
   if (value) {
@@ -84,8 +86,9 @@ void GroupMachine::loaded(Step& step) {
   metadata_changed(step);
 }
 
-// A replica that was offline for longer than tombstones are retained can still have records of a
-// deleted group or member. This function writes new tombstones for them.
+// Rebuilds a group from its replayed records, and writes new tombstones for leftover records of a
+// deleted group or member. A replica can have such records if it was offline for longer than the
+// tombstone retention.
 void GroupMachine::restore(Group& group, GroupContext& context) {
   while (!replayed_.empty() && replayed_.begin()->first.group == context.group_id) {
     const auto record = replayed_.extract(replayed_.begin());
@@ -115,6 +118,7 @@ void GroupMachine::tick(Step& step) {
 }
 
 void GroupMachine::metadata_changed(Step& step) {
+  // Start the next sweep at once if topics were removed, and otherwise at the next expiry check.
   if (!sweep_)
     next_slice_ = removals_as_of_ == step.image.removals_as_of() ? next_expiry_ : step.now;
 }

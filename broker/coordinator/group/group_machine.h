@@ -2,9 +2,9 @@
 // It does no I/O. It corresponds to Kafka's GroupMetadataManager and OffsetMetadataManager
 // together. docs/broker/groups.md has the rules.
 //
-// A request looks up its own group and touches no other group. During a load the machine collects
-// the last record of each key, and it builds the groups at the end. So it does not matter which of
-// the earlier records compaction has removed.
+// A request touches only its own group. While loading, the machine collects the last record of each
+// key and builds the groups at the end. The result is therefore the same whether or not compaction
+// has removed earlier records.
 #pragma once
 
 #include <cstdint>
@@ -116,6 +116,7 @@ class GroupMachine final : public coordinator::StateMachine {
                          group.promised,
                          budget_for(group_id, group),
                          group.wakes};
+
     Outcome<> outcome;
     if constexpr (std::is_void_v<decltype(action(group, context))>) {
       action(group, context);

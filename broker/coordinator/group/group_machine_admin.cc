@@ -45,6 +45,7 @@ protocol::DescribeGroupsResponse::Group GroupMachine::describe_classic(
     if (group->classic) group->classic->describe(description);
     return description;
   }
+
   description.group_state = "Dead";
   if (version >= 6) {
     description.error_code = ErrorCode::group_id_not_found;

@@ -53,6 +53,7 @@ protocol::LeaveGroupResponse GroupMachine::leave(Step& step,
       return code_of(group.classic ? group.classic->leave(context, id, instance_id)
                                    : group.consumer->leave(context, id, instance_id));
     };
+
     if (version < 3) response.error_code = leave_one(request.member_id, std::nullopt);
     for (const auto& [id, instance_id, reason] : request.members)
       response.members.push_back({id, instance_id, leave_one(id, instance_id)});

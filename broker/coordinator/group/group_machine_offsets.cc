@@ -1,4 +1,4 @@
-// The decisions for the requests that commit, fetch and delete offsets. In this file, "commit"
+// The part of `GroupMachine` that commits, fetches and deletes offsets. In this file, "commit"
 // means an offset commit.
 // Sources: KIP-447 (transactions, require_stable), KIP-496 (OffsetDelete).
 #include <algorithm>
@@ -18,13 +18,15 @@ const metadata::TopicImage* topic_with(const metadata::ClusterImage& image, cons
   return topic != nullptr && index >= 0 && index < std::ssize(topic->partitions) ? topic : nullptr;
 }
 
+/// Returns whether the UTF-8 `text` exceeds the limit. Like Kafka, it counts UTF-16 units, so a
+/// four-byte sequence counts twice.
 bool is_too_long(const std::string& text, std::size_t characters_max) {
   if (text.size() > std::min<std::size_t>(bytes_per_character_max * characters_max, INT16_MAX))
     return true;
   std::size_t characters = 0;
   for (const std::uint8_t byte : as_bytes(text)) {
-    const bool begins_one = (byte & 0xC0) != 0x80;
-    characters += byte >= 0xF0 ? 2 : std::size_t{begins_one};
+    const bool starts_character = (byte & 0xC0) != 0x80;
+    characters += byte >= 0xF0 ? 2 : std::size_t{starts_character};
   }
   return characters > characters_max;
 }
@@ -38,6 +40,8 @@ const std::string* name_in(const metadata::ClusterImage& image, const Topic& wan
   return topic == nullptr ? nullptr : &topic->name;
 }
 
+/// Builds one partition's entry of an OffsetFetch response. `entry` is null if the group has no
+/// offset for the partition.
 protocol::OffsetFetchResponse::Topic::Partition fetched(const TopicPartition& partition,
                                                         const Offsets::Entry* entry,
                                                         const metadata::ClusterImage& image,
@@ -66,14 +70,16 @@ Outcome<> GroupMachine::check_committer(Group& group, GroupContext& context,
                                         const Commit& commit) const {
   const bool transactional = commit.producer_id != no_transaction;
   if (bug(bugs::commit_of_old_generation)) return {};
-  // Producers from before KIP-447 do not say for which member they commit.
+  // Producers that predate KIP-447 send no member identity.
   if (transactional && commit.claim.anonymous()) return {};
+
   if (!group.has_members()) {
     if (commit.claim.generation < 0) return {};
     if (!group.is_blank()) return ApiError(ErrorCode::unknown_member_id);
     return ApiError(commit.knows_epochs ? ErrorCode::group_id_not_found
                                         : ErrorCode::illegal_generation);
   }
+
   if (group.classic) return group.classic->check_commit(context, commit.claim, transactional);
   Partitions partitions;
   for (const auto& [partition, value] : commit.offsets)
@@ -83,6 +89,7 @@ Outcome<> GroupMachine::check_committer(Group& group, GroupContext& context,
 
 Outcome<> GroupMachine::store(Group& group, GroupContext& context, Commit& commit) {
   TRY(check_committer(group, context, commit));
+
   // Each record repeats the group id and the topic name, which the request contains only once.
   std::size_t repeated = 0;
   std::size_t before = 0;
@@ -94,6 +101,7 @@ Outcome<> GroupMachine::store(Group& group, GroupContext& context, Commit& commi
   }
   if (!context.check_write(repeated, "the keys of a commit") || !context.grow(before, after))
     return ApiError(ErrorCode::invalid_commit_offset_size);
+
   for (auto& [partition, value] : commit.offsets) {
     context.step.write(encode(
         {{context.group_id, RecordType::offset, partition.topic, partition.partition}, value}));

@@ -80,6 +80,7 @@ const Protocol* ProtocolSupport::first_common(const std::vector<Protocol>& proto
   for (const Protocol& offer : protocols) {
     const auto found = supporters_.find(offer.name);
     std::size_t supporters = found == supporters_.end() ? 0 : found->second;
+    // Ignore the replaced member by counting it as a supporter of every protocol.
     if (replaced != nullptr && find_protocol(*replaced, offer.name) == nullptr) ++supporters;
     if (supporters == members_) return &offer;
   }

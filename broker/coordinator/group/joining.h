@@ -49,10 +49,11 @@ class ProtocolSupport {
   std::map<std::string, std::size_t> supporters_;
 };
 
-/// Member ids that the coordinator has given out, and that have not joined yet (KIP-394). They are
-/// not members, so a client that never receives its id leaves no member behind.
+/// The member ids that the coordinator has issued to clients that have not joined yet (KIP-394).
+/// These clients do not count as members, so a lost response does not create an orphaned member.
 class PromisedIds {
  public:
+  /// Returns whether the client must first obtain a member id and then join again with it.
   static bool needed_by(const Join& join);
   /// Responds to `join` with MEMBER_ID_REQUIRED and a new id. Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<> promise(GroupContext& context, const Join& join);

@@ -40,6 +40,9 @@ struct GroupMemory {
       return std::min(of_group - std::min(of_group, group_bytes),
                       of_all - std::min(of_all, bytes_used));
     };
+
+    // A new group may fill up to 3/4 of the shared budget, and an existing group up to 7/8. The
+    // rest is reserved for existing groups that stay small.
     const std::size_t by_use = group_bytes == 0
                                    ? budget(group_bytes_max, bytes_max / 4 * 3)
                                    : std::max(budget(group_bytes_max, bytes_max / 8 * 7),

@@ -16,6 +16,7 @@
 namespace faultline::group {
 namespace {
 
+/// Converts partitions from topic names to topic ids, and skips unknown topics.
 Partitions partitions_named(const std::vector<protocol::ConsumerProtocolTopic>& topics,
                             const metadata::ClusterImage& image) {
   std::vector<TopicShare> known;
@@ -44,6 +45,7 @@ bool policy_allows(const BrokerConfig& config, std::string_view direction) {
          config.group_consumer_migration_policy == direction;
 }
 
+/// Returns the error for a classic group that cannot be converted to a consumer group.
 ApiError stays_classic(const std::string& why) {
   return {ErrorCode::group_id_not_found,
           "the group is a classic one and cannot be converted: " + why};
@@ -56,6 +58,7 @@ Outcome<> ConsumerGroup::join(GroupContext& context, const Join& join) {
   ConsumerMember* known = members_.find_instance(request.group_instance_id);
   if (!request.member_id.empty() && !context.promised.expects(join))
     known = TRY(members_.identify(request.member_id, request.group_instance_id));
+
   const Protocol* common = classic_support_.first_common(
       join.protocols,
       known != nullptr && known->profile.classic ? &known->profile.classic->protocols : nullptr);
@@ -75,11 +78,13 @@ Outcome<> ConsumerGroup::join(GroupContext& context, const Join& join) {
   context.promised.remove(fresh.id);
   ConsumerMember& member =
       *TRY(enrol(context, std::move(fresh), Subscription::of(std::move(wish->topics), {}), known));
+
   TRY(refresh(context, member, /*has_news=*/true));
   reconcile(context, member, member.holding.epoch,
             partitions_named(wish->owned_partitions, context.step.image));
   renew(context, member);
   member.must_act_by = context.timer(join.rebalance_timeout_ms);
+
   context.deferred.give(context.step, join.request_id,
                         protocol::JoinGroupResponse{.generation_id = member.holding.epoch,
                                                     .protocol_type = request.protocol_type,
@@ -110,6 +115,7 @@ Outcome<> ConsumerGroup::sync(GroupContext& context, const protocol::SyncGroupRe
   }
   if (member.holding.epoch != target_epoch_ && member.holding.state != MemberState::revoking)
     return ApiError(ErrorCode::rebalance_in_progress);
+
   renew(context, member);
   member.must_act_by = no_deadline;
   context.deferred.give(
@@ -125,6 +131,7 @@ Outcome<> ConsumerGroup::heartbeat(GroupContext& context, const Claim& claim) {
   ConsumerMember& member = *TRY(classic_member(claim));
   renew(context, member);
   TRY(refresh(context, member, /*has_news=*/false));
+  // The member must rejoin only if it has partitions to revoke or can move towards its target.
   if (member.holding.revoking.empty() &&
       !ownership_.next(member.holding, member.target, target_epoch_, std::nullopt))
     return {};
@@ -163,8 +170,9 @@ Outcome<std::unique_ptr<ConsumerGroup>> ConsumerGroup::upgraded(GroupContext& co
   return group;
 }
 
+/// Copies the members of `classic` into this group, with their subscriptions and partitions.
 Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classic) {
-  const auto free_of = [&](const std::vector<protocol::ConsumerProtocolTopic>& topics) {
+  const auto unowned_among = [&](const std::vector<protocol::ConsumerProtocolTopic>& topics) {
     Grants grants;
     for (const TopicIdPartition& partition : partitions_named(topics, context.step.image)) {
       if (context.step.image.partition(partition.topic_id, partition.partition) != nullptr &&
@@ -192,7 +200,7 @@ Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classi
     ConsumerMember& member = add(context, {id, old.instance_id, std::move(profile)},
                                  Subscription::of(std::move(wish->topics), {}));
     hold(member, {target_epoch_, target_epoch_, MemberState::stable,
-                  free_of(assignment->assigned_partitions)});
+                  unowned_among(assignment->assigned_partitions)});
     aim(member, partitions_in(member.holding.assigned));
     renew(context, member);
 
@@ -204,7 +212,7 @@ Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classi
   // Between the two rounds of a cooperative rebalance, a member still owns partitions that are in
   // no member's assignment.
   for (const auto& [member, metadata] : adopted) {
-    Grants revoking = free_of(protocol::decode_subscription(*metadata)->owned_partitions);
+    Grants revoking = unowned_among(protocol::decode_subscription(*metadata)->owned_partitions);
     if (revoking.empty()) continue;
     hold(*member, {target_epoch_, target_epoch_, MemberState::revoking, member->holding.assigned,
                    std::move(revoking)});
@@ -230,6 +238,7 @@ ClassicValue ConsumerGroup::downgraded(const GroupContext& context) const {
                      std::nullopt,
                      context.step.wall_ms,
                      {}};
+
   for (const auto& [id, member] : members_) {
     const Profile& profile = member.profile;
     if (!value.protocol)

@@ -51,6 +51,7 @@ void Offsets::put(const TopicPartition& partition, OffsetValue value, std::int64
     for (Pending& pending : entry.pending) pending.superseded = true;
     return commit(partition, entry, std::move(value));
   }
+
   if (const auto earlier = pending_of(entry, producer_id); earlier != entry.pending.end()) {
     bytes_ -= bytes_of(partition, earlier->value, producer_id);
     entry.pending.erase(earlier);
@@ -77,6 +78,7 @@ void Offsets::end_transaction(std::int64_t producer_id, bool committed) {
   const auto transaction = transactions_.extract(producer_id);
   if (transaction.empty()) return;
   bytes_ -= transaction_bytes;
+
   for (const TopicPartition& partition : transaction.mapped()) {
     Entry& entry = entries_.at(partition);
     const auto own = pending_of(entry, producer_id);

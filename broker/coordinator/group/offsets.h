@@ -1,6 +1,6 @@
 // Offsets: the committed offsets of one group, and the pending offsets of open transactions.
 //
-// If two commits name the same partition, the one whose record is later in the log wins, whichever
+// If two commits are for the same partition, the later record in the log wins, regardless of which
 // transaction ends first. This agrees with compaction, which keeps the later record.
 #pragma once
 
@@ -47,7 +47,8 @@ class Offsets {
 
   const std::map<TopicPartition, Entry>& entries() const { return entries_; }
   const Entry* find(const TopicPartition& partition) const;
-  /// Whether a transaction that has written offsets is still open, even if they were erased since.
+  /// Returns whether an open transaction has written offsets. Offsets that were erased later still
+  /// count.
   bool in_transaction() const { return !transactions_.empty(); }
 
   std::size_t bytes() const { return bytes_; }

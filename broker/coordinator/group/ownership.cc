@@ -6,6 +6,7 @@
 namespace faultline::group {
 namespace {
 
+/// Converts a record's topic list to `Grants`. A partition without a stored epoch gets `epoch`.
 Grants grants_in(const std::vector<TopicShare>& topics, std::int32_t epoch) {
   Grants grants;
   for (const auto& [topic_id, partitions, epochs] : topics) {
@@ -25,7 +26,9 @@ std::vector<TopicShare> shares_in(const Grants& grants) {
   return topics;
 }
 
-bool may_have_any(const std::optional<Partitions>& reported, const Grants& grants) {
+/// Returns whether the member may still own any partition in `grants`. Without a report, it is
+/// assumed to own them all.
+bool may_still_own_any(const std::optional<Partitions>& reported, const Grants& grants) {
   return std::any_of(grants.begin(), grants.end(), [&](const auto& grant) {
     return !reported || std::binary_search(reported->begin(), reported->end(), grant.first);
   });
@@ -70,15 +73,17 @@ std::optional<Holding> Ownership::next(const Holding& holding, const Partitions&
                                        std::int32_t target_epoch,
                                        const std::optional<Partitions>& reported) const {
   if (holding.state == MemberState::stable && holding.epoch == target_epoch) return std::nullopt;
-  if (may_have_any(reported, holding.revoking)) return std::nullopt;
+  if (may_still_own_any(reported, holding.revoking)) return std::nullopt;
 
   Holding next{holding.epoch, holding.previous_epoch, MemberState::revoking};
   for (const auto& grant : holding.assigned) {
     (std::binary_search(target.begin(), target.end(), grant.first) ? next.assigned : next.revoking)
         .insert(grant);
   }
-  if (may_have_any(reported, next.revoking)) return next;
+  if (may_still_own_any(reported, next.revoking)) return next;
 
+  // Nothing is left to revoke, so the member enters the target epoch and gets its free target
+  // partitions.
   next.revoking.clear();
   next.epoch = target_epoch;
   for (const TopicIdPartition& partition : target) {

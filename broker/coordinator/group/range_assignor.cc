@@ -6,12 +6,13 @@ namespace faultline::group {
 
 std::vector<Share> assign_range(const AssignmentProblem& problem) {
   const std::vector<std::uint32_t>& counts = problem.partition_counts;
-  std::vector<std::uint32_t> members_of(problem.subscriptions.size());
-  for (const AssignmentProblem::Member& member : problem.members) ++members_of[member.subscription];
+  std::vector<std::uint32_t> member_counts(problem.subscriptions.size());
+  for (const AssignmentProblem::Member& member : problem.members)
+    ++member_counts[member.subscription];
   std::vector<std::uint32_t> subscribers_left(counts.size());
-  for (std::size_t i = 0; i < members_of.size(); ++i) {
+  for (std::size_t i = 0; i < member_counts.size(); ++i) {
     for (const std::uint32_t topic : problem.subscriptions[i])
-      subscribers_left[topic] += members_of[i];
+      subscribers_left[topic] += member_counts[i];
   }
 
   std::vector<std::uint32_t> next(counts.size());

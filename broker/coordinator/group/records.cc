@@ -21,6 +21,8 @@ bool predates_flexible(RecordType type) {
   return type == RecordType::offset || type == RecordType::classic_group;
 }
 
+/// Chooses the version in which a value is written. An offset with an expiry time needs version 1,
+/// the only version with that field. Requires: the record is not a tombstone.
 codec::Format written_format(const Record& record) {
   if (!predates_flexible(record.key.type)) return {0, true};
   const auto* offset = std::get_if<OffsetValue>(&*record.value);
@@ -54,6 +56,7 @@ Result<> decode_value(Bytes bytes, RecordType type, Value& value) {
   codec::Reader reader(Slice::copy_of(bytes), bytes.size());
   codec::Version version = 0;
   if (!reader.integer(version)) return reader.error();
+
   const int flexible = predates_flexible(type) ? plain_version + 1 : 0;
   if (version < 0 || version > flexible)
     return Error(Errc::unsupported, fmt::format("a value of version {}", version));
@@ -69,11 +72,13 @@ Result<> decode_value(Bytes bytes, RecordType type, Value& value) {
 coordinator::StateRecord encode(const Record& record) {
   coordinator::StateRecord encoded{encode_key(record.key), std::nullopt};
   if (!record.value) return encoded;
+
   const codec::Format format = written_format(record);
   codec::Encoder encoder;
   encoder.integer(format.version);
   std::visit([&](const auto& body) { codec::write(encoder, body, format); }, *record.value);
   encoded.value = std::move(encoder).finish_blob();
+
   if (const auto* offset = std::get_if<OffsetValue>(&*record.value))
     encoded.header.assign(offset->topic_id.bytes.begin(), offset->topic_id.bytes.end());
   return encoded;
@@ -88,6 +93,7 @@ Result<Record> decode(const coordinator::LoggedRecord& logged) {
   if (has_name(key.type) && !codec::read(reader, key.name, key_format)) return reader.error();
   if (key.type == RecordType::offset && !reader.integer(key.partition)) return reader.error();
   if (!logged.value) return Record{std::move(key), std::nullopt};
+
   TRY(decode_value(*logged.value, key.type, value));
   auto* offset = std::get_if<OffsetValue>(&value);
   if (offset != nullptr && logged.header.size() == sizeof(Uuid)) {

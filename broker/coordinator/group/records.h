@@ -191,7 +191,7 @@ struct TargetEpochValue {
 struct TopicShare {
   Uuid topic_id;
   std::vector<std::int32_t> partitions;
-  /// in a CurrentValue: the epoch in which the member got each partition
+  /// The epoch in which the member received each partition. Only `CurrentValue` uses this field.
   std::optional<std::vector<std::int32_t>> epochs;
 
   bool operator==(const TopicShare&) const = default;

@@ -21,6 +21,7 @@ std::size_t entry_bytes(const GroupContext& context, const Subscription& subscri
          2 * subscription.pattern.size();
 }
 
+/// Numbers the existing topics of a series of subscriptions, in order of first appearance.
 class TopicNumbering {
  public:
   explicit TopicNumbering(const metadata::ClusterImage& image) : image_(image) {}
@@ -37,7 +38,8 @@ class TopicNumbering {
       const auto [at, is_new] = topics_.try_emplace(name);
       Topic& topic = at->second;
       if (is_new) topic.number = number(image_.topic(name));
-      if (topic.number && std::exchange(topic.last_in, begun_) != begun_)
+      // Skip topics that do not exist or are already in the current subscription.
+      if (topic.number && std::exchange(topic.last_subscription, begun_) != begun_)
         result_.problem.subscriptions.back().push_back(*topic.number);
     }
   }
@@ -48,7 +50,7 @@ class TopicNumbering {
  private:
   struct Topic {
     std::optional<std::uint32_t> number;
-    std::uint32_t last_in = 0;
+    std::uint32_t last_subscription = 0;
   };
 
   std::optional<std::uint32_t> number(const metadata::TopicImage* topic) {
@@ -101,6 +103,7 @@ void Subscriptions::remove(GroupContext& context, Entry* entry) {
   const auto found = patterns_.find(entry->first.pattern);
   entries_.erase(entries_.find(entry->first));
   if (found == patterns_.end() || --found->second.subscriptions > 0) return;
+
   const Pattern& pattern = found->second;
   bytes_ -= names_bytes(pattern.found);
   if (pattern.matched) {
@@ -128,6 +131,7 @@ Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const 
     if (std::exchange(pattern.topics_as_of, as_of) == as_of) return Match::unchanged;
     pattern.next_topic.emplace();
   }
+
   TRY(match_some(context, text, pattern, sees));
   if (pattern.next_topic) return Match::unfinished;
 
@@ -138,6 +142,7 @@ Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const 
     bytes_ -= names_bytes(found);
     return fits.error();
   }
+
   if (pattern.matched) {
     bytes_ -= names_bytes(pattern.matched->topics);
     if (found == pattern.matched->topics) return Match::unchanged;
@@ -147,6 +152,8 @@ Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const 
   return Match::changed;
 }
 
+/// Matches topic names until the work limit is reached. `pattern.next_topic` is then the topic to
+/// continue with, or nullopt if all topics are done.
 Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& text,
                                     Pattern& pattern, const TopicVisibility& sees) {
   // At worst a match runs each instruction of the expression for each byte of the name.

@@ -46,10 +46,11 @@ class Subscriptions {
 
   /// Returns the number of bytes that add() would use.
   std::size_t bytes_to_add(const GroupContext& context, const Subscription& subscription) const;
-  /// The entry is valid until its remove().
+  /// The returned entry is valid until the matching call to remove().
   Entry* add(const GroupContext& context, Subscription subscription);
   void remove(GroupContext& context, Entry* entry);
-  /// Returns: whether a member has that pattern.
+  /// Restores the stored matches of `pattern`. Returns false if no member subscribes to that
+  /// pattern.
   bool restore(const std::string& pattern, PatternValue value);
 
   enum class Match : std::uint8_t { unchanged, changed, unfinished };
@@ -60,7 +61,8 @@ class Subscriptions {
   Outcome<Match> match(GroupContext& context, const std::string& pattern,
                        const TopicVisibility& sees);
 
-  /// Errors: GROUP_MAX_SIZE_REACHED, if the different subscriptions have too many topics together.
+  /// Numbers the subscriptions and their topics for the assignors. Errors: GROUP_MAX_SIZE_REACHED,
+  /// if the distinct subscriptions have too many topics in total.
   Outcome<NumberedTopics> number(const metadata::ClusterImage& image);
   std::set<std::string> topics() const;
   void add_records(const std::string& group_id, std::vector<Record>& records) const;

@@ -68,6 +68,8 @@ class UniformAssignor {
     lightest_[subscription_of(member)] = *ranks.begin();
   }
 
+  // Lets members keep the previous partitions that they still subscribe to. Returns whether each
+  // partition was kept, by topic and partition number.
   std::vector<std::vector<bool>> keep_previous() {
     std::vector<std::vector<bool>> kept;
     for (const std::uint32_t count : problem_.partition_counts) kept.emplace_back(count);
@@ -82,8 +84,8 @@ class UniformAssignor {
         share.push_back({topic, partition});
       }
 
-      // A member gives partitions away from the end of its share. With this order it gives some of
-      // each topic, and not a whole topic.
+      // A member gives partitions away from the end of its share. This order makes it give up a few
+      // partitions of each topic rather than a whole topic.
       std::sort(share.begin(), share.end(), [](NumberedPartition a, NumberedPartition b) {
         return std::pair(a.partition, a.topic) < std::pair(b.partition, b.topic);
       });
@@ -101,14 +103,17 @@ class UniformAssignor {
     return topics;
   }
 
+  // Gives each free partition of `topic` to the subscriber with the fewest partitions.
   void hand_out(std::uint32_t topic, const std::vector<bool>& kept) {
     if (subscriptions_of_[topic].empty() ||
         std::find(kept.begin(), kept.end(), false) == kept.end())
       return;
+
     std::vector<Rank> candidates;
     for (const std::uint32_t subscription : subscriptions_of_[topic])
       candidates.push_back(lightest_[subscription]);
     std::priority_queue takers(std::greater<>(), std::move(candidates));
+
     for (std::uint32_t partition = 0; partition < kept.size(); ++partition) {
       if (kept[partition]) continue;
       const std::uint32_t member = member_of(takers.top());
@@ -141,7 +146,8 @@ class UniformAssignor {
     }
   }
 
-  /// Searches breadth first, so that the chain is as short as possible.
+  /// Finds a member with at least two partitions fewer than `giver`, reachable through a chain of
+  /// transfers. The search is breadth first, so the chain is as short as possible.
   std::optional<std::uint32_t> find_taker(std::uint32_t giver) {
     ++search_;
     reached_.clear();
@@ -163,6 +169,7 @@ class UniformAssignor {
       const std::uint32_t topic = share[index].topic;
       if (std::exchange(topic_seen_[topic], search_) == search_) continue;
       steps_ += subscriptions_of_[topic].size();
+
       Rank best = UINT64_MAX;
       for (const std::uint32_t subscription : subscriptions_of_[topic]) {
         if (subscription_seen_[subscription] >= search_) continue;

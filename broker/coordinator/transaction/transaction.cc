@@ -113,6 +113,7 @@ Blob encode_value(const Transaction& transaction) {
       .previous_producer_epoch = transaction.previous.epoch};
   if (transaction.state != State::empty)
     value.partitions = by_topic<LogValue::Topic>(transaction.partitions);
+
   codec::Encoder encoder;
   encoder.integer(flexible_value);
   codec::write(encoder, value, {flexible_value, true});

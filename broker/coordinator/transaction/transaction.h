@@ -26,10 +26,11 @@ enum class State : std::int8_t {
 
 /// Returns Kafka's name for the state, such as "PrepareCommit".
 std::string_view name_of(State state);
-/// Also accepts the two states that only Kafka's coordinator has.
+/// Returns whether `name` is the name of a state, including the two states that only Kafka's
+/// coordinator has.
 bool is_state_name(std::string_view name);
 
-/// One holder of a transactional id.
+/// A producer id and epoch, which together identify one holder of a transactional id.
 struct Producer {
   std::int64_t id = -1;
   std::int16_t epoch = -1;

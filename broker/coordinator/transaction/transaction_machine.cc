@@ -23,8 +23,8 @@ std::size_t bytes_of(const std::string& id, const Transaction& transaction) {
   return bytes;
 }
 
-// The age is clamped, because the timestamp comes from another broker's clock, which may be ahead
-// or behind by any amount.
+// Returns the age of `then_ms`, clamped to [0, limit]. The timestamp comes from another broker's
+// clock, which may be off by any amount.
 Duration age_within(std::int64_t then_ms, std::int64_t now_ms, Duration limit) {
   return milliseconds(now_ms - std::clamp<std::int64_t>(then_ms, now_ms - limit / 1ms, now_ms));
 }
@@ -49,6 +49,8 @@ const TransactionMachine::Entry* TransactionMachine::find(std::string_view id) c
   return found == entries_.end() ? nullptr : &found->second;
 }
 
+/// Adds an entry to the memory accounting and the timers if `present` is true, and removes it
+/// otherwise.
 void TransactionMachine::track(const Entries::value_type& item, bool present) {
   const auto& [id, entry] = item;
   const std::size_t size = bytes_of(id, entry.transaction);
@@ -88,6 +90,8 @@ void TransactionMachine::erase(const std::string& id) {
   entries_.erase(found);
 }
 
+/// Logs the new state of a transaction and applies it. Requires: an ongoing transaction already has
+/// an entry.
 void TransactionMachine::write(Step& step, const std::string& id, Transaction transaction) {
   const Entry* before = find(id);
   const bool ongoing = transaction.state == State::ongoing;
@@ -97,11 +101,14 @@ void TransactionMachine::write(Step& step, const std::string& id, Transaction tr
   // Known bug: the next coordinator does not know of the partitions, and sends them no marker.
   if (bug(bugs::redpanda_6018) && ongoing)
     return put(id, {std::move(transaction), before->offset, since});
+
   const std::int64_t offset = step.write({encode_key(id), encode_value(transaction)});
   if (transaction.is_prepared()) decisions_.push_back({id, transaction, offset});
   put(id, {std::move(transaction), offset, since});
 }
 
+/// Records the decision to commit or abort. A transaction without partitions needs no markers, so
+/// it completes at once.
 void TransactionMachine::prepare(Step& step, const std::string& id, Transaction transaction,
                                  bool commit, bool bumps) {
   ENSURE(transaction.producer.epoch < exhausted_epoch);
@@ -140,6 +147,8 @@ Outcome<> TransactionMachine::free_memory_for_id(Step& step) {
   return {};
 }
 
+/// Fails if replacing the id's transaction with `next` would grow the entry beyond its memory
+/// budget.
 Outcome<> TransactionMachine::check_excess(const std::string& id, const Transaction& next) const {
   const Entry* entry = find(id);
   const std::size_t before = entry == nullptr ? 0 : bytes_of(id, entry->transaction);
@@ -171,6 +180,7 @@ void TransactionMachine::loaded(Step& step) {
                                      milliseconds(transaction.timeout_ms))
                         : age_within(transaction.updated_ms, step.wall_ms, commons_.id_expiration));
     track(item, true);
+
     // Known bug: the coordinator assumes that the previous coordinator has written the markers.
     if (bug(bugs::prepare_not_resumed)) continue;
     if (transaction.is_prepared()) {
@@ -188,6 +198,7 @@ Time TransactionMachine::next_deadline() const {
 void TransactionMachine::tick(Step& step) {
   if (!idle_.empty() && idle_.begin()->first <= step.now) expire_oldest(step);
   if (ongoing_.empty() || ongoing_.begin()->first > step.now) return;
+
   reachable(probes::transaction_timed_out);
   const std::string id(ongoing_.begin()->second);
   Transaction transaction = entries_.at(id).transaction;

@@ -42,24 +42,25 @@ struct Commons {
   coordinator::Excess excess{4 << 10};
 };
 
-/// A prepared transaction, whose markers are due once its record is committed.
+/// A prepared transaction. Its markers must be sent once its record is committed.
 struct Decision {
   std::string transactional_id;
   Transaction transaction;
   std::int64_t offset = 0;  // The offset of the Prepare* record.
 };
 
+/// The parameters of an EndTxn request.
 struct Ending {
   Producer producer;
   bool commit = false;
   bool bumps = false;  // Whether the request raises the epoch, as in protocol version 2.
 };
 
-/// An unused producer id, if needs_producer_id() has asked for one.
+/// An unused producer id. The caller supplies it if needs_producer_id() returns true.
 using FreshId = std::optional<std::int64_t>;
 
-/// Whether a transaction can have the partition. Errors: UNKNOWN_TOPIC_OR_PARTITION,
-/// INVALID_TOPIC_EXCEPTION.
+/// Checks that the partition can be added to a transaction.
+/// Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION.
 Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic,
                           std::int32_t index);
 

@@ -74,6 +74,8 @@ Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id,
   return producer;
 }
 
+/// Returns the transaction, provided that `producer` holds the id and no commit or abort is in
+/// progress.
 Outcome<const Transaction*> TransactionMachine::held_by(std::string_view id,
                                                         Producer producer) const {
   const Entry* entry = find(id);
@@ -90,12 +92,14 @@ Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer pr
   partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
   if (present->state == State::ongoing && std::ranges::includes(present->partitions, partitions))
     return {};
+
   Transaction next = *present;
   next.partitions.clear();
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));
   if (record_bytes(id, next) > commons_.record_bytes_max)
     return ApiError(ErrorCode::policy_violation);
   TRY(check_excess(id, next));
+
   // Transactions with many partitions may use only seven eighths of the memory. The rest is
   // reserved for ordinary transactions.
   constexpr std::size_t usual_partitions_max = 64;
@@ -103,8 +107,10 @@ Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer pr
                                  ? commons_.bytes_max / 8 * 7
                                  : commons_.bytes_max;
   if (commons_.bytes >= limit) return ApiError(ErrorCode::throttling_quota_exceeded);
+
   if (std::exchange(next.state, State::ongoing) != State::ongoing) next.started_ms = step.wall_ms;
-  // The client has received the last response, so it will not retry that request.
+  // This request proves that the client received its current epoch, so the client will not retry
+  // with the previous epoch.
   next.previous = {};
   write(step, id, std::move(next));
   return {};
@@ -146,6 +152,7 @@ Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, con
   return entry->transaction.holder();
 }
 
+/// Handles an EndTxn request for a transaction that has already ended.
 Outcome<Producer> TransactionMachine::end_again(Step& step, const std::string& id,
                                                 Transaction ended, bool commit, FreshId fresh) {
   if (ended.commits() != commit) return ApiError(ErrorCode::invalid_txn_state);

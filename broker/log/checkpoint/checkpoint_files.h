@@ -6,12 +6,12 @@
 //   compaction-checkpoint     how far the log is compacted (compaction_checkpoint.h)
 //   damaged, torn, salvaged   empty notes: the log may lack acknowledged records (log_checkpoint.h)
 //
-// A file is replaced as a whole: its new content is written and synced beside it, and renamed over
-// it. If that fails at the rename, the disk may hold the old or the new content. The content then
+// A file is replaced as a whole: the new content is written to a temporary file, which is synced
+// and renamed. If the rename fails, the disk may hold the old or the new content. The content then
 // counts as unknown, and the next save writes the file again.
 //
-// Callers read the state to be saved from the log while they hold lock(). Otherwise a slow save
-// could overwrite a newer state with an older one.
+// Callers must hold lock() from the moment they read the log's state until they have saved it.
+// Otherwise a slow save could overwrite a newer state with an older one.
 #pragma once
 
 #include <functional>
@@ -40,7 +40,7 @@ class CheckpointFiles {
     std::optional<ProducerCheckpoint> producers;
   };
 
-  /// `config` is the log's live configuration, which may change later. It outlives this.
+  /// `config` is the log's live configuration, which may change later. It must outlive this object.
   CheckpointFiles(const LogContext& context, const std::string& directory, const LogConfig& config,
                   Contents contents)
       : context_(context), directory_(directory), config_(config), contents_(std::move(contents)) {}
@@ -67,7 +67,7 @@ class CheckpointFiles {
   Result<bool> mark_damaged() {
     return leave_note(context_.disk, directory_, damage_file, deadline());
   }
-  /// Removes one of the notes of log_checkpoint.h, if it is there. Suspends. Errors: as the disk.
+  /// Removes a marker file (see log_checkpoint.h), if it exists. Suspends. Errors: as the disk.
   Result<> remove_note(std::string_view note);
 
  private:

@@ -20,6 +20,7 @@ Result<CompactionCheckpoint> CompactionCheckpoint::decode(Bytes bytes) {
     if (lines[i].key != keys[i] || lines[i].numbers.size() != 1)
       return Error(Errc::corrupt, "compaction checkpoint: unknown line");
   }
+
   const CompactionCheckpoint checkpoint{lines[0].numbers[0], lines[1].numbers[0],
                                         lines[2].numbers[0]};
   if (checkpoint.clean_end < 0 || checkpoint.reach < checkpoint.clean_end) {

@@ -23,6 +23,7 @@ Result<LogCheckpoint> LogCheckpoint::decode(Bytes bytes) {
     if (lines[i].key != keys[i] || lines[i].numbers.size() != 1)
       return Error(Errc::corrupt, "log checkpoint: unknown line");
   }
+
   LogCheckpoint checkpoint{lines[0].numbers[0], lines[1].numbers[0], lines[2].numbers[0],
                            lines[3].numbers[0] == 1, page_cache};
   if (checkpoint.log_start < 0 || checkpoint.recovery_point < checkpoint.log_start ||

@@ -40,14 +40,17 @@ struct LogCheckpoint {
 };
 
 inline constexpr std::string_view checkpoint_file = "log-checkpoint";
-/// Notes: empty files that say why a log may lack records which it has acknowledged. A note is
-/// durable before the evidence is removed, and stays until the replica leads or follows again.
+
+/// A note is an empty marker file whose name explains why a log may lack acknowledged records. A
+/// note is durable before the evidence is removed, and stays until the replica leads or follows
+/// again.
 /// This file records that a sync failed, or that the log did not wait for a sync.
 inline constexpr std::string_view damage_file = "damaged";
-/// a tail that looked like an interrupted write was cut off
+/// This file records that the log was truncated because its tail looked like an interrupted write.
 inline constexpr std::string_view torn_file = "torn";
 /// This file records that an operator has discarded damaged batches.
 inline constexpr std::string_view salvage_file = "salvaged";
+
 /// Creates a note in `directory`, durably. Returns: whether it was not there before. Suspends.
 /// Errors: as the disk.
 Result<bool> leave_note(Disk& disk, const std::string& directory, std::string_view note,

@@ -1,4 +1,4 @@
-// The compaction status of one log that operators see in addition to its checkpoint.
+// The progress of a log's compaction. Operators see it in addition to the compaction checkpoint.
 #pragma once
 
 #include <cstdint>

@@ -98,6 +98,7 @@ class Compactor::Pass {
 
       offset = found->next_offset;
       bytes_read_ += static_cast<std::int64_t>(found->bytes);
+      // A pass reads every byte twice.
       progress_.percent = static_cast<std::int8_t>(100 * bytes_read_ /
                                                    (2 * (plan_.clean_bytes + plan_.dirty_bytes)));
     }
@@ -117,6 +118,7 @@ class Compactor::Pass {
     return rewrite_.draft() == nullptr ? Result<>() : install();
   }
 
+  // Returns whether `segment` may be merged into the new segment that is being written.
   bool joins_draft(const compaction::SegmentFacts& segment) const {
     const LogConfig& config = log_.config();
     const bool expires = config.deletes && config.retention_ms >= 0;
@@ -135,6 +137,8 @@ class Compactor::Pass {
     return true;
   }
 
+  // Installs the new segment, and tells the log whether anything was purged since the previous
+  // installation.
   Result<> install() {
     return rewrite_.install(std::exchange(purged_installed_, filter_.purged_count()) !=
                             filter_.purged_count());
@@ -209,6 +213,7 @@ Result<> Compactor::run(const CompactorBudget& budget, CompactionProgress& progr
                ? Result<>()
                : Pass(*this, rewrite, due, budget, progress).run();
   });
+
   progress.percent = -1;
   progress.failure.reset();
   if (done || done.error() == Errc::closed || done.error() == Errc::cancelled) return done;

@@ -8,6 +8,8 @@
 namespace faultline {
 namespace {
 
+/// Forgets each aborted transaction that ended in `segment`, unless its marker is in the sorted
+/// list `abort_markers`.
 void forget_emptied_transactions(PartitionLog& log, const Segment& segment,
                                  const std::vector<std::int64_t>& abort_markers) {
   for (const replication::EndedTransaction& ended :
@@ -40,9 +42,9 @@ Result<> LogRewrite::check(const PartitionLog& log, std::uint64_t times_started_
   return {};
 }
 
-// Every change to a file name runs on one of the log's fibers, and the log waits for that fiber
-// before it releases its directory. The fiber outlives a cancelled caller, so `change` must own all
-// data that it uses.
+// Runs `change` with the segments locked. Every change to a file name runs on one of the log's
+// fibers, and the log waits for that fiber before it releases its directory. The fiber outlives a
+// cancelled caller, so `change` must own all data that it uses.
 Result<> LogRewrite::locked(std::function<Result<>(PartitionLog&)> change) {
   TRY(check());
   return on_own_fiber(

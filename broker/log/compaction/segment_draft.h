@@ -1,5 +1,5 @@
-// SegmentDraft: a rewritten segment while it is written to a temporary file. It joins fillers that
-// follow each other, and builds the segment's index as it goes.
+// SegmentDraft writes a rewritten segment to a temporary file. It merges consecutive fillers (empty
+// batches left by compaction), and builds the segment's index as it goes.
 #pragma once
 
 #include <cstdint>

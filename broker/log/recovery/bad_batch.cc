@@ -12,13 +12,16 @@ Result<bool> was_written_whole(File& file, DiskTimeout timeout, std::uint64_t po
   const Result<BatchHeader> header =
       read_batch_header(TRY(file.read_at(position, batch_header_bytes, timeout.deadline())));
   if (!header || header->bytes > file_bytes - position) return false;
+
   const Slice batch = TRY(file.read_at(position, header->bytes, timeout.deadline()));
   if (batch.size() < header->bytes || batch_checksum_matches(batch)) return false;
+
   const auto is_zero = [](Bytes bytes) {
     return std::ranges::all_of(bytes, [](std::uint8_t byte) { return byte == 0; });
   };
   // One zero byte at the end is normal. It means that the last record has no headers.
   if (is_zero(batch.bytes().last(2))) return false;
+
   for (std::size_t at = 0; at < batch.size();) {
     const std::size_t count =
         std::min<std::size_t>(sector_bytes - (position + at) % sector_bytes, batch.size() - at);

@@ -33,7 +33,7 @@ std::optional<std::int64_t> DamagedLog::noted_high_watermark() const {
                 : std::nullopt;
 }
 
-// The checksum of a batch does not cover its leader epoch.
+// Checks the batch's leader epoch against the known epochs, because the checksum does not cover it.
 bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const {
   if (header.leader_epoch < std::max(epoch_before, 0)) return false;
   const std::optional<std::int32_t> saved = files_.epochs.epoch_at(header.base_offset);
@@ -66,7 +66,9 @@ Result<SegmentInspection> DamagedLog::inspect(std::int64_t offset) const {
       continue;
     }
 
-    // As in recovery, anything else is the end of the log, or an interrupted write.
+    // No valid batch follows. As in recovery, this is damage only if the missing records were
+    // durable, the bytes are unreadable, or the bad batch was written completely. Otherwise it is
+    // the end of the log or an interrupted write.
     const bool has_bytes = inspection.end_position < inspection.file.bytes;
     const bool is_damage =
         std::max(inspection.end, files_.checkpoint.log_start) < durable_end() ||
@@ -100,6 +102,7 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
     return header ? std::optional(*header) : std::nullopt;
   };
   const std::optional<BatchHeader> bad = TRY(header_at(gap.position));
+
   // The checksum does not cover the base offset, and a misdirected write leaves a valid batch at a
   // wrong position. So the offset must agree with the bad batch, the next batch, or the known end
   // of the segment.
@@ -109,17 +112,20 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
       return false;
     if (header.next_offset() > next_segment || !has_right_epoch(header, inspection.last_epoch))
       return false;
+
     if (bad && gap.position + bad->bytes == found.position &&
         gap.begin + bad->last_offset_delta + 1 == header.base_offset)
       return true;
     if (const std::optional<BatchHeader> next = TRY(header_at(found.position + header.bytes)))
       if (next->base_offset == header.next_offset()) return true;
+
     if (found.position + header.bytes != inspection.file.bytes) return false;
     if (next_segment != no_next_segment) return header.next_offset() == next_segment;
     // After a power loss the known end may be out of date. If the last batch follows a lost write,
     // nothing else could confirm its offset.
     return header.next_offset() == durable_end() || (!bad && header.next_offset() > durable_end());
   };
+
   const std::optional<FoundBatch> later =
       TRY(find_later_batch(file, timeout_, gap.position, inspection.file.bytes, may_follow));
   gap.bytes = (later ? later->position : inspection.file.bytes) - gap.position;
@@ -131,7 +137,8 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
   gap.end = durable_end();
   if (known_ && known_->end == gap.end) gap.epoch_after = known_->leader_epoch;
   if (gap.end > gap.begin) return gap;
-  // Only the damaged batch itself says how many offsets it has.
+  // The gap is past the durable end, so only the damaged batch's header can give its number of
+  // offsets.
   gap.end = bad && !bad->thinned ? gap.begin + bad->last_offset_delta + 1 : gap.begin + 1;
   return gap;
 }
@@ -141,6 +148,7 @@ Result<DurableExtent> DamagedLog::extent_of_files() const {
                                files_);
   const std::int64_t start = files_.checkpoint.log_start;
   std::int64_t end = start;
+
   for (auto segment = files_.segments.rbegin(); segment != files_.segments.rend() && end == start;
        ++segment) {
     const SegmentInspection inspection = TRY(all_durable.inspect(segment->base_offset));

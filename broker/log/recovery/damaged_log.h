@@ -58,8 +58,8 @@ class DamagedLog {
                                  const std::optional<DurableExtent>& known);
 
   const LogFiles& files() const { return files_; }
-  /// The highest watermark that this replica has noted; nothing if its newest note is lost. Later
-  /// records may be committed too.
+  /// Returns the highest recorded high watermark, or nothing if the `DurableExtent` is lost.
+  /// Records above that watermark may be committed too.
   std::optional<std::int64_t> noted_high_watermark() const;
   /// Scans the segment that holds `offset`, or that should hold it.
   Result<SegmentInspection> inspect(std::int64_t offset) const;
@@ -73,16 +73,17 @@ class DamagedLog {
 
   /// A source returns one or more whole batches for a gap. The first batch holds `offset`.
   using Source = std::function<Result<Slice>(const LogGap& gap, std::int64_t offset)>;
-  /// Takes another replica's batches from `offset` on, and returns the batches that were in the
-  /// gap. (leader epoch, offset) identifies a batch.
+  /// Given another replica's `batches` starting at `offset`, returns those that were originally in
+  /// the gap. A batch is identified by its leader epoch and offset.
   /// Errors: not_found (none).
   Result<Slice> originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const;
   /// Returns empty batches that fill the gap from `offset` on, with one batch for each leader
   /// epoch.
   Slice fillers(const LogGap& gap, std::int64_t offset) const;
-  /// `compacted`: the log may have removed records, which must not come back. So a gap in its
-  /// middle is only filled with as many bytes as it had. Errors: as `source`; not_found (the
-  /// batches have another length).
+  /// Rewrites the segment, filling its gaps from `source`. If the log is `compacted`, removed
+  /// records must not come back, so the replacement for an interior gap must have the gap's exact
+  /// size.
+  /// Errors: as `source`; not_found (the replacement has a different size).
   Result<> rewrite(const SegmentInspection& inspection, const Source& source, bool compacted) const;
 
   /// Returns whether the log can be truncated at the segment's first gap and keep the earlier
@@ -92,14 +93,14 @@ class DamagedLog {
   /// gap if `source` has every offset. Requires: can_cut().
   Result<std::int64_t> first_lacking(const SegmentInspection& inspection,
                                      const Source& source) const;
-  /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
+  /// Truncates the log at `end`, which must be in a gap. Fills the gaps before `end` from `source`.
   /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
   Result<> cut(SegmentInspection inspection, std::int64_t end, const Source& source) const;
   /// Deletes the records below `offset`, as retention does. Open the log anew afterwards.
   Result<> raise_start(std::int64_t offset) const;
   /// Writes LogFiles::checkpoint, to replace a checkpoint file that is missing or damaged.
   Result<> replace_checkpoint() const;
-  /// Leaves the note that an operator gives up records of this log.
+  /// Records on disk that an operator has accepted the loss of records from this log.
   Result<> note_salvage() const;
 
  private:

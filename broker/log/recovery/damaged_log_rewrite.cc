@@ -44,12 +44,13 @@ class DamagedLog::Draft {
       end_ = header.next_offset();
       rest = rest.from(header.bytes);
     }
+
     pending_.push_back(batches);
     pending_bytes_ += batches.size();
     return pending_bytes_ < write_bytes ? Result<>() : flush();
   }
 
-  /// Adds the good batches that lie in `old` between two positions.
+  /// Copies the valid batches of `old` between the file positions `from` and `to`.
   Result<> copy(File& old, std::uint64_t from, std::uint64_t to) {
     BatchWalker walker(old, timeout_, from, to);
     while (TRY(walker.next(BatchWalker::Depth::checksums))) TRY(add(walker.batch()));
@@ -86,10 +87,12 @@ Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset,
   // same epoch, the logs are equal up to the earlier of these batches. So the other replica's
   // batches are correct up to its first batch of the epoch that follows the gap.
   const bool leads_to_next_epoch = reaches_epoch(batches, gap.epoch_after, gap.end);
+
   std::size_t bytes = 0;
   for (std::int64_t next = offset; next < gap.end;) {
     const Result<BatchHeader> header = read_batch_header(batches.from(bytes));
     if (!header || header->bytes > batches.size() - bytes || header->thinned) break;
+    // If the log starts inside a batch, that batch begins before the wanted offset.
     const bool holds_start = next == files_.checkpoint.log_start &&
                              header->base_offset >= gap.begin && header->base_offset < next;
     const bool fits = (header->base_offset == next || holds_start) &&
@@ -184,8 +187,8 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
   return disk_.sync_dir(directory_, timeout_.deadline());
 }
 
-// A compacted log cannot be truncated, because compaction may have removed records that later
-// records had superseded. A log also must not end with a wrong leader epoch.
+// The compacted part of a log cannot be truncated: that could drop a record whose older versions
+// are already gone. A log also must not end with a wrong leader epoch.
 bool DamagedLog::can_cut(const SegmentInspection& inspection) const {
   return files_.checkpoint_state == LogFiles::Checkpoint::read && !inspection.gaps.empty() &&
          !inspection.epoch_falls &&

@@ -35,6 +35,8 @@ Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& direc
   return {};
 }
 
+/// Reads the checkpoint file. If it is missing or damaged, derives a checkpoint from the first
+/// segment and `known`.
 Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& directory,
                          const std::optional<DurableExtent>& known, LogFiles& files) {
   if (files.has(checkpoint_file)) {
@@ -46,6 +48,7 @@ Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& dir
     if (checkpoint) files.checkpoint = *checkpoint;
     if (checkpoint) return {};
   }
+
   std::int64_t start = files.segments.empty() ? 0 : files.segments.front().base_offset;
   if (known) start = std::max(start, known->log_start);
   // It is unknown whether the log has acknowledged records before their sync.
@@ -57,8 +60,7 @@ Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& dir
   return {};
 }
 
-// Segments below the log start exist if a crash has undone their removal, or came before their
-// removal.
+// Segments can remain below the log start if a crash prevented or undid their removal.
 void drop_segments_below_start(LogFiles& files) {
   std::size_t dead = 0;
   while (dead + 1 < files.segments.size() &&
@@ -90,6 +92,7 @@ Result<LogFiles> LogFiles::read(Disk& disk, DiskTimeout timeout, const std::stri
   for (DirectoryEntry& entry : TRY(disk.list(directory, timeout.deadline()))) {
     if (!entry.is_directory) files.names.push_back(std::move(entry.name));
   }
+
   const auto content_of = [&](std::string_view name) -> Result<Slice> {
     if (!files.has(name)) return Slice();
     return TRY(read_log_file(disk, timeout, directory + "/" + std::string(name))).value_or(Slice());
@@ -98,6 +101,7 @@ Result<LogFiles> LogFiles::read(Disk& disk, DiskTimeout timeout, const std::stri
     files.epochs = std::move(*epochs);
   if (const auto compaction = CompactionCheckpoint::decode(TRY(content_of(compaction_file))))
     files.compaction = *compaction;
+
   TRY(find_segments(disk, timeout, directory, files));
   TRY(read_checkpoint(disk, timeout, directory, known, files));
   drop_segments_below_start(files);

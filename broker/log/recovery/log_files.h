@@ -1,5 +1,5 @@
-// LogFiles: what the directory of a log says before any batch is read. Recovery starts from it
-// (recovery.h), and so does the repair of a log that recovery has refused (damaged_log.h).
+// `LogFiles` describes a log's directory without reading any batch. It is the starting point for
+// recovery (recovery.h), and for repair if recovery refuses the log (damaged_log.h).
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@
 
 namespace faultline {
 
-/// The offsets that a log has had on its disk, according to a record outside its directory. The
-/// record may be older than the log, and never claims more than the log had.
+/// The range of offsets that a log has made durable. The extent is stored outside the log's
+/// directory. It may be out of date, but never claims more than the log had.
 struct DurableExtent {
   std::int64_t log_start = 0;
   std::int64_t end = 0;

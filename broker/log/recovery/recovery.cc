@@ -29,7 +29,7 @@ class Recovery {
  private:
   Result<> read_files();
   Result<> read_producers();
-  Result<> drop_half_dropped();
+  Result<> finish_interrupted_reset();
   Result<> walk_all();
   Result<> close_walked(Segment& segment);
   Result<std::optional<BatchHeader>> next_durable(BatchWalker& walker) const;
@@ -127,6 +127,8 @@ Result<> Recovery::read_producers() {
   return {};
 }
 
+/// Applies the batch to both candidate producer states. run() chooses between them once the log end
+/// is known.
 void Recovery::note_producer(const BatchHeader& header) {
   if (!header.has_producer()) return;
   producers_.appended(header.producer(), {});
@@ -138,6 +140,8 @@ void Recovery::note_producer(const BatchHeader& header) {
   producers_since_save_.transactions().watermark_reached(log_.checkpoint.high_watermark);
 }
 
+/// Checks that the batch starts at offset `expected`, and that its leader epoch is consistent with
+/// the log. A damaged marker is accepted only if the producer file already covers it.
 Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected) const {
   if (header.base_offset != expected) {
     return Error(Errc::corrupt,
@@ -147,11 +151,12 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
     return Error(Errc::corrupt,
                  fmt::format("the marker at offset {} is damaged", header.base_offset));
   }
+
   const std::optional<std::int32_t> latest = log_.epochs.latest();
   const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
-  const bool goes_back = header.leader_epoch < latest.value_or(0);
+  const bool epoch_decreases = header.leader_epoch < latest.value_or(0);
   const bool is_ruled_out = !saved && known_ && known_->rules_out(header);
-  if (goes_back || is_ruled_out) {
+  if (epoch_decreases || is_ruled_out) {
     return Error(Errc::corrupt,
                  fmt::format("leader epoch {} at offset {}", header.leader_epoch, expected));
   }
@@ -240,6 +245,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes,
   }
 }
 
+/// Returns true if the invalid batch at `position` is damaged, and false if it may be a torn write.
 Result<bool> Recovery::is_damage(File& file, std::uint64_t position,
                                  std::uint64_t file_bytes) const {
   if (lacks_durable()) return true;
@@ -247,8 +253,8 @@ Result<bool> Recovery::is_damage(File& file, std::uint64_t position,
   return was_written_whole(file, timeout_, position, file_bytes);
 }
 
-// A disk cannot append bytes to a sector that it cannot read. A scan of the headers may have
-// skipped the last sector.
+// Checks that the log's last sector is readable, because a disk cannot append to an unreadable
+// sector. A scan of the headers may have skipped this sector.
 Result<> Recovery::check_appendable() {
   if (log_.segments.empty() || log_.segments.back()->written_bytes == 0) return {};
   Segment& last = *log_.segments.back();
@@ -290,6 +296,8 @@ Result<> Recovery::close_walked(Segment& segment) {
   return {};
 }
 
+/// Scans the segments in order to find the valid prefix of the log, and removes everything after
+/// that prefix.
 Result<> Recovery::walk_all() {
   const LogCheckpoint& checkpoint = log_.checkpoint;
   end_ = files_.segments.empty() ? checkpoint.log_start : files_.segments.front().base_offset;
@@ -323,13 +331,13 @@ Result<> Recovery::walk_all() {
     return corrupt(fmt::format("the log ends at {}, and has had more on its disk", end_));
   TRY(check_appendable());
   TRY(cut(index));
-  if (end_ < log_.compaction.reach) TRY(drop_half_dropped());
+  if (end_ < log_.compaction.reach) TRY(finish_interrupted_reset());
   return end_ < checkpoint.log_start ? drop_all() : Result<>();
 }
 
-// The crash happened while the log was being reset. The remaining segments may lack records that
-// were superseded by records in segments that are now deleted.
-Result<> Recovery::drop_half_dropped() {
+// Completes a log reset that a crash interrupted. The remaining segments cannot be kept: compaction
+// may have removed their records in favour of newer records, which the reset then deleted.
+Result<> Recovery::finish_interrupted_reset() {
   if (promises())
     return corrupt(
         fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
@@ -355,8 +363,8 @@ Result<> Recovery::drop_all() {
   return {};
 }
 
-// Truncates the last valid segment after its last valid batch, and marks the files from
-// `first_removed` on for removal.
+// Removes the segment files from index `first_removed` on, and truncates the last valid segment
+// after its last valid batch.
 Result<> Recovery::cut(std::size_t first_removed) {
   for (std::size_t i = files_.segments.size(); i > first_removed; --i) {
     report_.cut_bytes += files_.segments[i - 1].bytes;
@@ -364,6 +372,7 @@ Result<> Recovery::cut(std::size_t first_removed) {
     ++report_.segments_removed;
     TRY(context_.disk.remove(path_of(files_.segments[i - 1].text()), timeout_.deadline()));
   }
+
   if (log_.segments.empty()) return {};
   Segment& last = *log_.segments.back();
   if (last.written_bytes == tail_file_bytes_) return {};
@@ -373,6 +382,7 @@ Result<> Recovery::cut(std::size_t first_removed) {
   return file->truncate(last.written_bytes, timeout_.deadline());
 }
 
+/// Removes leftover files, and syncs the segments that may not be durable yet.
 Result<> Recovery::make_durable() {
   // A process may have been killed between the rename of a rewritten segment and the sync of its
   // name.
@@ -425,20 +435,21 @@ Result<RecoveredLog> Recovery::run() {
   log_.log_end = end_;
   report_.log_end = end_;
   if (end_ < log_.checkpoint.high_watermark || log_.checkpoint.page_cache) TRY(note_damage());
-  const bool closed_here = log_.checkpoint.clean && end_ == log_.checkpoint.recovery_point;
+  const bool closed_cleanly = log_.checkpoint.clean && end_ == log_.checkpoint.recovery_point;
   using Verdict = RecoveryReport::Verdict;
   if (is_new) {
     report_.verdict = Verdict::created;
   } else if (report_.cut_bytes != 0) {
     report_.verdict = Verdict::torn_tail;
   } else {
-    report_.verdict = closed_here ? Verdict::clean : Verdict::recovered;
+    report_.verdict = closed_cleanly ? Verdict::clean : Verdict::recovered;
   }
+
   // If the producer file extends past the log end, the log has lost batches since the file was
   // written. Remove the file. Otherwise a later recovery would trust it once the log has grown to
   // that offset again.
-  const bool file_fits = !producers_lost_ && log_.saved_producers.end_offset <= end_;
-  if (!file_fits) {
+  const bool producer_file_usable = !producers_lost_ && log_.saved_producers.end_offset <= end_;
+  if (!producer_file_usable) {
     files_.leftovers.emplace_back(producer_file);
     log_.saved_producers = {};
   }
@@ -451,11 +462,13 @@ Result<RecoveredLog> Recovery::run() {
   }
   log_.epochs.merge_noted(epochs, end_);
   log_.epochs.drop_before(log_.checkpoint.log_start);
-  const ProducerStates& producers = file_fits ? producers_since_save_ : producers_;
+
+  const ProducerStates& producers = producer_file_usable ? producers_since_save_ : producers_;
   log_.producers = producers.entries();
   log_.ended_transactions = producers.transactions().ended_below(end_);
   // Known bug: the records of aborted transactions are treated as committed.
   if (bug(bugs::aborts_forgotten)) log_.ended_transactions.clear();
+
   // A segment that compaction has reached does not grow again. The next segment has no file until
   // its first write.
   const bool all_closed = !log_.segments.empty() &&

@@ -1,26 +1,27 @@
 // Recovery: turns the files that a crash has left in a partition's directory into a log that can be
 // served.
 //
-// The directory may contain (runtime/disk.h): a torn or zero-filled range anywhere above the last
-// sync, a file longer or shorter than its data, batches of an undone truncation after newer
-// batches, names that came back or never became durable, and temporary files. It must contain
-// everything below the recovery point of the checkpoint, and below the end of the DurableExtent. So
+// After a crash, the directory may contain torn or zero-filled ranges after the last sync, files of
+// the wrong length, and temporary files (runtime/disk.h). Truncated batches may reappear after
+// newer batches, removed files may reappear, and new files may be missing. However, all data below
+// the checkpoint's recovery point or below the end of the `DurableExtent` must be present. So
+// recovery scans the log in two parts:
 //
-//   below the recovery point   headers are walked. (The checksums of these batches are checked
-//                              whenever they are read.)
-//   from there on              every checksum is verified, offsets must go on without a gap and
-//                              epochs must not fall.
+// - Below the recovery point, it reads the headers. The checksums of these batches are verified
+//   whenever they are read.
+// - From the recovery point on, it verifies every checksum. Offsets must be contiguous, and epochs
+//   must not decrease.
 //
-// The first batch that fails is *damaged* if it must be there, if all of it was written, or if the
-// disk cannot read it. Then the log is refused and stays as it is, since cutting would drop
-// acknowledged records; damaged_log.h repairs it. Otherwise the batch looks *torn*, and is cut off
-// with everything after it. Damage can look the same, so the log keeps a note of the cut, and the
-// replica does not lead until the other replicas have been asked (docs/broker/fault-model.md;
-// Alagappan et al., FAST 2018, section 3.3).
+// The first invalid batch is *damaged* if it was known to be durable, was written completely, or is
+// unreadable. Recovery then refuses the log and leaves it unchanged, since truncation would drop
+// acknowledged records; damaged_log.h repairs it. Otherwise the batch is considered *torn*, and the
+// log is truncated there. Damage can look like a torn write, so the truncation is recorded on the
+// disk. The replica does not lead until the other replicas have been consulted
+// (docs/broker/fault-model.md; Alagappan et al., FAST 2018, section 3.3).
 //
-// Batches that are kept above the recovery point are written once more in place and synced: after a
-// failed sync the page cache can show bytes that the disk does not have and that a later sync does
-// not write (the fsync trap). The log is not served before that.
+// Before the log is served, recovery rewrites and syncs the valid batches above the recovery point.
+// After a failed sync, the page cache can hold bytes that are missing on the disk, and a later sync
+// alone would not write them (the fsync trap).
 #pragma once
 
 #include <cstdint>

@@ -42,13 +42,15 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
     if (!is_over) fence(written.error());
     return written.error();
   }
+
   if (const Result<> synced = file->sync(timeout().deadline()); !synced) {
     sync_failed(synced.error());  // The failed sync also covered new batches in this file.
     return synced.error();
   }
+
   context_.trace.emit(trace_log_repaired,
                       {{"log", directory_}, {"offset", position.begin}, {"bytes", batches.size()}});
-  // Reads may have met the damage again meanwhile.
+  // Concurrent reads may have reported the same damage again, so discard their reports.
   segment.suspects.erase(segment.suspects.lower_bound(position.begin),
                          segment.suspects.lower_bound(position.end));
   // If the damage existed when the log was opened, the index was built from damaged batches. The

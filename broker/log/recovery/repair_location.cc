@@ -13,6 +13,7 @@ Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& 
   const auto refused = [&](std::string_view why) {
     return Error(Errc::invalid_argument, fmt::format("{} is not repaired: {}", directory, why));
   };
+
   const Result<BatchHeader> first = read_batch_header(batches);
   if (!first) return refused("no batch");
   const std::int64_t begin = first->base_offset;
@@ -20,6 +21,7 @@ Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& 
     return refused("the log does not hold these offsets");
   const SegmentPtr segment = segments.holding(begin);
   if (begin >= segment->next_offset) return refused("the log does not hold these offsets");
+
   // A segment that was never rewritten can still have compacted batches that it copied from the
   // leader. A damaged record count also makes a batch look compacted.
   const bool same_length =
@@ -40,6 +42,9 @@ Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& 
     end = header->next_offset();
     at += header->bytes;
   }
+
+  // The index gives only the boundaries of the run, so the copies must start or end at one of these
+  // boundaries.
   const bool from_begin = begin == run.base_offset;
   const bool to_end = end == run.next_offset;
   const bool fits = from_begin && to_end ? batches.size() == run.bytes : batches.size() < run.bytes;

@@ -25,19 +25,20 @@ namespace faultline {
 
 struct RepairLocation {
   SegmentPtr segment;
-  std::int64_t begin = 0;  // offsets
+  std::int64_t begin = 0;  // The offset of the first batch.
   std::int64_t end = 0;
   std::uint64_t position = 0;  // The file position of the first batch.
 };
 
-/// Errors: invalid_argument: these are not the batches that were written there, or it is not known
-/// where they begin.
+/// Returns where `batches` belong in the log.
+/// Errors: invalid_argument if they are not copies of the original batches, or if their file
+/// position cannot be determined.
 Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& segments,
                                        const EpochCache& epochs, std::int64_t written_end,
                                        const std::string& directory);
 
-/// Whether the segment's index may have wrong timestamps, as it was made from `old` and not from
-/// `batches`.
+/// Returns whether the timestamps in the damaged bytes `old` differ from those in the intact
+/// `batches`. If so, the segment's index may be wrong.
 bool misleads_index(const Slice& old, const Slice& batches);
 
 }  // namespace faultline

@@ -19,6 +19,8 @@ Result<Slice> ZeroFillingFile::read_at(std::uint64_t offset, std::size_t count, 
   if (offset >= bytes_) return Slice();
   Result<Slice> all = file_->read_at(offset, count, deadline);
   if (all || all.error() != Errc::io_error) return all;
+
+  // Retry page by page, and leave zeros for the unreadable pages.
   Buffer bytes(static_cast<std::size_t>(std::min<std::uint64_t>(count, bytes_ - offset)));
   std::fill_n(bytes.data(), bytes.size(), 0);
   for (std::size_t at = 0; at < bytes.size();) {

@@ -1,5 +1,5 @@
-// ZeroFillingFile: a file for reading only, in which the pages that the disk cannot read are zeros.
-// Checksums then show which batches these pages belong to.
+// ZeroFillingFile is a read-only file that returns zeros for unreadable pages. The batch checksums
+// then reveal which batches are affected.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,8 @@ namespace faultline {
 
 class ZeroFillingFile final : public File {
  public:
-  /// A file that is not there is empty. Suspends. Errors: as Disk::open.
+  /// Opens the file at `path`, treating a missing file as empty. Suspends.
+  /// Errors: as Disk::open.
   static Result<std::unique_ptr<ZeroFillingFile>> open(Disk& disk, const std::string& path,
                                                        Time deadline);
 

@@ -1,9 +1,8 @@
-// The 61 bytes in front of every record batch (magic 2), as far as a log must understand them:
-// where the batch lies in the sequence of offsets, how long it is, which leader wrote it, its
-// newest timestamp, its producer and its checksum. The checksum covers everything from the
-// attributes to the end, so that base offset and leader epoch can be stamped by the leader without
-// touching it. protocol::BatchView wants a whole batch; here the header alone is enough, which is
-// what lets the log walk over a segment without reading it all.
+// Parses the 61-byte header of a record batch (magic 2). The log needs only the offsets, length,
+// leader epoch, newest timestamp, producer and checksum. The checksum covers everything from the
+// attributes on, so the leader can set the base offset and leader epoch without recomputing it.
+// Unlike protocol::BatchView, this parser does not need the whole batch, so the log can scan a
+// segment without reading all of it.
 //
 // Reference: Kafka documentation, "Record Batch"; docs/internals/formats/segment.md.
 #pragma once
@@ -57,8 +56,8 @@ struct BatchHeader {
 /// Errors: truncated (less than a header); corrupt (no batch of magic 2 starts here).
 Result<BatchHeader> read_batch_header(Bytes bytes);
 
-/// Whether the checksum of the whole batch is right. Requires: read_batch_header(batch) succeeded
-/// and gave batch.size().
+/// Returns whether the batch's checksum is correct.
+/// Requires: `batch` is exactly one batch with a valid header.
 bool batch_checksum_matches(Bytes batch);
 
 /// Reads the header of a complete batch in memory. Errors: corrupt.

@@ -28,6 +28,7 @@ Result<std::optional<BatchHeader>> BatchWalker::next(Depth depth) {
   if (position_ >= end_) return std::optional<BatchHeader>();
   if (end_ - position_ < batch_header_bytes)
     return Error(Errc::corrupt, "the file ends inside a batch header");
+
   TRY(fill(batch_header_bytes));
   const std::size_t skip = static_cast<std::size_t>(position_ - run_position_);
   BatchHeader header = TRY(read_batch_header(run_.bytes().subspan(skip)));
@@ -36,6 +37,7 @@ Result<std::optional<BatchHeader>> BatchWalker::next(Depth depth) {
     TRY(fill(header.bytes));
     header = TRY(read_batch_header(run_.bytes()));
   }
+
   if (depth == Depth::checksums) {
     TRY(fill(header.bytes));
     batch_ = run_.part(static_cast<std::size_t>(position_ - run_position_), header.bytes);

@@ -32,9 +32,10 @@ class BatchWalker {
   BatchWalker(File& file, DiskTimeout timeout, std::uint64_t position, std::uint64_t end)
       : file_(file), timeout_(timeout), position_(position), end_(end) {}
 
-  /// Reads the batch at position() and moves on to the next one. Returns: nothing at the end.
-  /// Suspends: a read now and then.
-  /// Errors: corrupt (no whole, right batch here; position() stays on it); else as File::read_at.
+  /// Returns the header of the batch at position() and advances past the batch. Returns nothing at
+  /// the end. Suspends when the buffer must be refilled.
+  /// Errors: corrupt if the batch is incomplete or invalid (the position does not advance);
+  /// otherwise as File::read_at.
   Result<std::optional<BatchHeader>> next(Depth depth);
 
   /// Returns the file position of the next batch.

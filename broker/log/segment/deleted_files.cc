@@ -28,6 +28,7 @@ void DeletedFiles::remove_due() {
     const Result<> closing = closing_.wait(std::min(due, look_again));
     if (closing.has_value() || !(closing.error() == Errc::timed_out)) break;
     if (due > look_again) continue;
+
     files_.pop_front();
     const Time deadline = after(context_.clock.now(), config_.io_timeout());
     Result<> removed = context_.disk.remove(next.path, deadline);

@@ -1,5 +1,5 @@
-// DeletedFiles: removes the files of segments that the log has given up, file.delete.delay.ms after
-// they were renamed, or at once if the disk is full.
+// DeletedFiles removes the files of deleted segments. It waits for file.delete.delay.ms after a
+// file is renamed, unless the disk is full.
 //
 // Removing a large file can block for a long time, so a separate fiber does it and nothing waits
 // for that fiber. When the log closes, the remaining files stay, and the next opening removes them.
@@ -22,7 +22,7 @@ class DeletedFiles {
   DeletedFiles(const LogContext& context, const LogConfig& config, Event& closing, TaskGroup& tasks)
       : context_(context), config_(config), closing_(closing), tasks_(tasks) {}
 
-  /// Takes over a renamed file; start_removing() has to follow.
+  /// Schedules a renamed file for removal. The caller must then call start_removing().
   void add(std::string path);
   void start_removing();
 

@@ -66,12 +66,14 @@ bool LogSegments::must_roll(const BatchHeader& header) const {
   // Offsets inside a segment are 32-bit in Kafka's index files.
   if (header.last_offset() - active.base_offset > std::numeric_limits<std::int32_t>::max())
     return true;
+
   // Tiny segments must not use up the broker's descriptors and memory.
   constexpr std::uint64_t small_segment_bytes = 64 << 20;
   const LogCommons* commons = context_.commons;
   const bool too_many =
       commons != nullptr && (commons->segments.full() || commons->closing_segments.full());
   if (too_many && active.assigned_bytes < small_segment_bytes) return false;
+
   const std::int64_t bytes_max =
       std::min(config_.segment_bytes, context_.disk_budget().segment_bytes_max);
   if (active.assigned_bytes + header.bytes > static_cast<std::uint64_t>(bytes_max)) return true;
@@ -121,6 +123,7 @@ Result<> LogSegments::sync(Segment& segment) {
   // that failed.
   if (bug(bugs::fsync_trap) && !synced) synced = file->sync(timeout().deadline());
   TRY(synced);
+
   if (covered > segment.synced_bytes) TRY(file->check_in_place());
   if (!segment.name_durable) {
     TRY(context_.disk.sync_dir(directory_, timeout().deadline()));
@@ -131,8 +134,8 @@ Result<> LogSegments::sync(Segment& segment) {
   return {};
 }
 
-// Syncs the older segments too. The active segment is always synced here, and unsynced() then stops
-// at it and would miss an older segment that still needs a sync.
+// The older segments must be synced together with the active segment. unsynced() searches backwards
+// and stops at the first synced segment, so it would miss them afterwards.
 Result<> LogSegments::sync_all() {
   // The list is copied, because retention may remove segments while this fiber waits.
   const std::vector<SegmentPtr> segments = segments_;
@@ -151,6 +154,7 @@ Result<bool> LogSegments::cut(std::int64_t end) {
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
     segments_.pop_back();
   }
+
   if (!last->has_file()) return true;
   if (end < last->next_offset) TRY(last->cut(context_.disk, timeout(), end));
   if (last->next_offset < end) return false;

@@ -79,15 +79,15 @@ class LogSegments {
   Result<> write(Segment& segment, std::span<const Slice> batches);
   /// Returns the segments with written batches that are not synced, oldest first.
   std::vector<SegmentPtr> unsynced() const;
-  /// Makes the segment's name durable, and all bytes that were written to it before this call.
+  /// Syncs the segment's directory entry and all bytes written before this call.
   Result<> sync(Segment& segment);
-  /// Makes all segments durable, and all changes to their names.
+  /// Syncs all segments and their directory.
   Result<> sync_all();
-  /// Cuts the files so that the log ends at `end`. Not durable before sync_all().
-  /// Requires: lock() is held or `end` is in the active segment; nothing is written meanwhile;
-  /// `end` is a batch's start, the log's start, or its end.
-  /// Returns: whether the log does end there. If not, the log starts inside the batch that was cut
-  /// off, and the batches before it lie below its start.
+  /// Truncates the files so that the log ends at `end`. The change is not durable until sync_all().
+  /// Requires: lock() is held or `end` is in the active segment; there are no concurrent writes;
+  /// `end` is a batch's start, the log start or the log end.
+  /// Returns: false if the files now end before `end`. This happens when the log start is inside a
+  /// removed batch, so that all remaining batches are below the log start.
   Result<bool> cut(std::int64_t end);
   /// Removes all files, newest first, durably. Requires: begin_at() follows.
   Result<> remove_files();
@@ -99,8 +99,8 @@ class LogSegments {
   /// closed segments.
   void close_file(const SegmentPtr& segment);
 
-  // --- rewriting (replace_segments.cc); those with a Result suspend, and require that lock() is
-  // held ---
+  // --- rewriting (replace_segments.cc) ---
+  // The functions that return a `Result` suspend, and require that lock() is held.
 
   /// Creates an empty segment of a new generation, with the path of its temporary file. The segment
   /// is not part of the log.
@@ -112,10 +112,10 @@ class LogSegments {
   /// Returns how often install() has replaced segments. Data read from a replaced segment is read
   /// again.
   std::uint64_t times_replaced() const { return times_replaced_; }
-  /// A file that is not there is no error.
+  /// Removes a file. A missing file is not an error.
   Result<> remove_file(const std::string& path);
-  /// Removes, durably, the files that rewrites up to `end` have made or replaced and that are not
-  /// part of the log.
+  /// Durably removes the unused files left by rewrites up to offset `end`. These are files that a
+  /// rewrite created or replaced.
   Result<> remove_stray_files(std::int64_t end);
 
   // --- damage ---
@@ -125,7 +125,8 @@ class LogSegments {
   std::optional<LogDamage> take_damage(std::int64_t log_start);
   bool has_damage() const;
 
-  /// Returns what is wrong, if anything. The log must not be in the middle of a cut.
+  /// Returns a description of the first violated invariant, if any. Requires: no truncation is in
+  /// progress.
   std::optional<std::string> check_invariants(std::int64_t log_start, std::int64_t durable_end,
                                               std::int64_t written_end) const;
 

@@ -57,6 +57,8 @@ void Segment::seal() {
   closing_ = {};
 }
 
+/// Keeps `opened` for later reads. If too many files are open for reading, the oldest is released
+/// first.
 void Segment::keep_for_reads(std::shared_ptr<File> opened) {
   if (commons_ != nullptr) {
     if (commons_->read_files.size() >= commons_->read_files_max) {
@@ -90,10 +92,10 @@ Error Segment::corrupt_at(std::uint64_t position, std::string_view what) const {
   return Error(Errc::corrupt, fmt::format("{} at {}: {}", path, position, what));
 }
 
-// Calls visit(position, header) for each batch until `visit` returns false or the written part
-// ends. The walk begins at `position`, where the batch with offset `expected` starts. The headers
-// must be consecutive. If a header is not, either that header or the previous header may be
-// damaged.
+// Calls visit(position, header) for each written batch until `visit` returns false. The walk begins
+// at `position`, where the batch with offset `expected` starts. An invalid or out-of-sequence
+// header fails with `corrupt`. Both that batch and the previous batch are then added to `suspects`,
+// because either header may be the damaged one.
 template <class Visit>
 Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position,
                        std::int64_t expected, Visit&& visit, BatchWalker::Depth depth) {
@@ -108,6 +110,7 @@ Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position,
       suspects.insert({before, expected});
       return corrupt_at(at, next ? "not the batch that was written here" : next.error().detail);
     }
+
     const BatchHeader& header = **next;
     if (!visit(at, header)) return {};
     before = expected;
@@ -134,6 +137,7 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
                                  const ReadLimits& limits) {
   ENSURE(offset >= base_offset);
   ENSURE(offset < next_offset);
+
   const std::uint64_t cuts = cuts_;
   std::uint64_t start = read_on_position_;
   // A sequential read starts at a batch boundary. In other reads, the batch that holds `offset` may
@@ -150,6 +154,7 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   std::size_t wanted = static_cast<std::size_t>(
       std::min<std::uint64_t>(std::max(limits.max_bytes, batch_header_bytes), left));
   Slice run = TRY(file->read_at(start, wanted, timeout.deadline()));
+  // If the first batch is larger than the limit, read it again in full.
   if (limits.min_one_batch && run.size() >= batch_header_bytes) {
     const Result<BatchHeader> first = read_batch_header(run);
     if (first.has_value() && first->bytes > run.size() && first->bytes <= left) {
@@ -174,6 +179,7 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
       if (!result.batches.empty()) break;
       return corrupt_at(start + at, "not the batch that was written here, or damaged");
     }
+
     if (header->next_offset() > limits.upper_bound) break;
     if (header->bytes > limits.max_bytes && !(limits.min_one_batch && result.batches.empty()))
       break;
@@ -183,13 +189,15 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
     expected = header->next_offset();
     at += header->bytes;
   }
+
   // A reader is charged only for the batches that it gets, so they must not keep a much larger
   // buffer in memory.
   if (at < run.size() / 2) {
     for (Slice& batch : result.batches) batch = Slice::copy_of(batch.bytes());
   }
-  // The position is not saved after a truncation, because these batches may be gone. It is not
-  // saved after an empty read either, because `offset` may not be a batch boundary.
+
+  // Remember where a sequential reader will continue. Skip this after a truncation, because these
+  // batches may be gone, and after an empty read, because `offset` may not be a batch boundary.
   if (cuts == cuts_ && !result.batches.empty()) {
     read_on_offset_ = result.next_offset;
     read_on_position_ = start + at;
@@ -228,10 +236,11 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout
 
 Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from,
                                               std::int64_t to) {
-  // The index does not know where the newest batch ends, but no walk is needed if the whole segment
-  // is below `to`.
+  // Use the index if the segment's newest batch is known to be in range. The index does not store
+  // where that batch ends, so the whole segment must be below `to`.
   if (index.max_timestamp_offset() >= from && next_offset <= to)
     return Newest{index.max_timestamp(), index.max_timestamp_offset()};
+
   Newest newest;
   TRY(walk(disk, timeout, 0, base_offset, [&](std::uint64_t, const BatchHeader& header) {
     if (header.next_offset() > to) return false;
@@ -249,6 +258,7 @@ Result<> Segment::cut(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
   const Result<> truncated = opened->truncate(position.position, timeout.deadline());
   ++cuts_;
   TRY(truncated);
+
   index.clear();
   read_on_offset_ = -1;
   written_bytes = position.position;

@@ -1,10 +1,9 @@
 // Segment: one file of a partition's log. It holds consecutive batches, and is named after the
 // offset of its first batch.
 //
-// A segment knows how far its file is written and how far it is synced; it decides nothing. Only
-// the last segment of a log grows. Every read checks that a batch has the expected offset (which
-// finds misdirected writes) and the right checksum (which finds bit rot), and else fails with
-// `corrupt`.
+// A segment tracks how much of its file is written and synced, but leaves all decisions to the log.
+// Only the last segment of a log grows. Every read checks each batch's offset to detect misdirected
+// writes, and its checksum to detect bit rot. A mismatch fails with `corrupt`.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +22,7 @@
 
 namespace faultline {
 
-/// The end of a removed segment's file name, until the file is removed.
+/// The suffix of a file whose segment has left the log and is waiting to be deleted.
 inline constexpr std::string_view deleted_suffix = ".deleted";
 
 class Segment {
@@ -44,7 +43,7 @@ class Segment {
 
   // Constant once the segment is in a log.
   std::string path;
-  std::int64_t generation = 0;  // SegmentName
+  std::int64_t generation = 0;  // See SegmentName::generation.
 
   // Volatile.
   std::int64_t next_offset;          // The offset after the written batches.
@@ -80,8 +79,8 @@ class Segment {
   bool is_open() const { return file_ != nullptr; }
   /// Returns whether a file with this segment's name may exist.
   bool has_file() const { return written_bytes != 0 || is_open(); }
-  /// Call it when the segment does not grow any more: thins the index and closes the file, once
-  /// running reads have ended.
+  /// Thins the index and releases the file, which closes when the reads in progress have finished.
+  /// Call it when the segment has stopped growing.
   void seal();
 
   /// Reads whole batches, starting with the batch that holds `offset`.
@@ -91,26 +90,31 @@ class Segment {
   Result<ReadResult> read(Disk& disk, DiskTimeout timeout, std::int64_t offset,
                           const ReadLimits& limits);
 
-  /// The base offset of the first batch that ends after `from` and whose newest timestamp is at
-  /// least `timestamp`; next_offset if there is none. Errors: as find.
+  /// Returns the base offset of the first batch with a timestamp of at least `timestamp`, or
+  /// `next_offset` if there is none. Batches that end at or before `from` are skipped. Errors: as
+  /// find.
   Result<std::int64_t> batch_at_timestamp(Disk& disk, DiskTimeout timeout, std::int64_t timestamp,
                                           std::int64_t from);
-  /// The first batch with the greatest timestamp among those that end after `from` and at or before
-  /// `to`.
+
   struct Newest {
     std::int64_t timestamp = SparseIndex::no_timestamp;
     std::int64_t batch_offset = 0;
   };
+
+  /// Returns the batch with the greatest timestamp, or the first such batch in a tie. Only batches
+  /// whose end offset is in (`from`, `to`] count.
   Result<Newest> newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from, std::int64_t to);
-  /// Cuts the file so that `offset`, or the start of the batch that holds it, is the end, and
-  /// indexes again what is left. No sync.
+
+  /// Truncates the file at the start of the batch that holds `offset`, and rebuilds the index. Does
+  /// not sync.
   /// Requires: base_offset <= offset < next_offset.
   Result<> cut(Disk& disk, DiskTimeout timeout, std::int64_t offset);
-  /// Returns the number of cuts begun plus the number of cuts ended. The sum is odd while the file
-  /// may be shorter than written_bytes says.
+  /// Returns a counter that cut() increments both before and after truncating the file. While it is
+  /// odd, the file may be shorter than `written_bytes`.
   std::uint64_t cuts() const { return cuts_; }
 
-  /// Indexes the file again, by the headers in it. Errors: as find; the index has not changed then.
+  /// Rebuilds the index from the batch headers in the file. Errors: as find. An error leaves the
+  /// index unchanged.
   Result<> index_again(Disk& disk, DiskTimeout timeout);
 
   /// The batches between two adjacent index entries. Their position is known without reading them.
@@ -129,12 +133,13 @@ class Segment {
            (read_on_offset_ < 0 || read_on_position_ <= written_bytes);
   }
 
-  /// The file position and header of the batch that holds `offset`.
-  /// Errors: corrupt; otherwise as File::read_at.
   struct Location {
     std::uint64_t position = 0;
     BatchHeader header;
   };
+
+  /// Returns the file position and header of the batch that holds `offset`.
+  /// Errors: corrupt; otherwise as File::read_at.
   Result<Location> find(Disk& disk, DiskTimeout timeout, std::int64_t offset);
 
  private:

@@ -25,15 +25,19 @@ std::optional<SegmentName> SegmentName::parse(std::string_view text) {
     if (*number < 0 || *number == INT64_MAX) return std::nullopt;
     at = stopped + 1;
   }
+
   const bool has_offsets = name.generation == 0 || name.base_offset < name.next_offset;
   return has_offsets && name.text() == text ? std::optional(name) : std::nullopt;
 }
 
 std::vector<SegmentName> take_replaced(std::vector<SegmentName>& names) {
+  // Visit the newest generation first, and keep each segment unless it overlaps a segment that was
+  // already kept.
   std::sort(names.begin(), names.end(), [](const SegmentName& a, const SegmentName& b) {
     return std::tie(a.generation, a.base_offset, a.next_offset) >
            std::tie(b.generation, b.base_offset, b.next_offset);
   });
+
   std::map<std::int64_t, SegmentName> kept;
   std::vector<SegmentName> replaced;
   for (const SegmentName& name : names) {
@@ -44,6 +48,7 @@ std::vector<SegmentName> take_replaced(std::vector<SegmentName>& names) {
       kept.emplace(name.base_offset, name);
     }
   }
+
   names.clear();
   for (const auto& [base_offset, name] : kept) names.push_back(name);
   return replaced;

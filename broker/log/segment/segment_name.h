@@ -34,7 +34,7 @@ inline std::string segment_file_name(std::int64_t base_offset) {
   return SegmentName{base_offset}.text();
 }
 
-/// The end of a rewritten segment's file name until the file is complete.
+/// The suffix of a rewritten segment's file while it is still being written.
 inline constexpr std::string_view draft_suffix = ".tmp";
 
 /// Removes and returns the names of segments that share offsets with a newer segment. Leaves the

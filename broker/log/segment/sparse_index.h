@@ -1,12 +1,12 @@
 // The two in-memory sparse indexes of a segment. They map an offset or a timestamp to a file
 // position shortly before it.
 //
-// There is one entry for each interval of log bytes, not for each batch; from the entry's position
-// a reader walks over batch headers. Both indexes are rebuilt from the segment when it is opened,
-// so a wrong index cannot outlive a restart, and a reader checks the base offset of what it finds.
-// When a segment is sealed its indexes are thinned. Old data is read in long runs, where a walk of
-// some tens of KiB before the first batch does not matter. A terabyte of log then costs megabytes
-// of memory, not gigabytes.
+// There is one entry per interval of log bytes, not per batch. A reader walks the batch headers
+// from the entry's position and verifies their base offsets. Both indexes are rebuilt when the
+// segment is opened, so a wrong index cannot survive a restart.
+//
+// Sealing a segment thins its indexes. Old data is read in long runs, so an initial walk of some
+// tens of KiB does not matter. A terabyte of log then costs megabytes of memory, not gigabytes.
 #pragma once
 
 #include <cstddef>
@@ -39,15 +39,18 @@ class SparseIndex {
   const Entry* at_or_before(std::int64_t offset) const;
   /// Returns the first entry after `offset`, or nullptr if the segment ends first.
   const Entry* first_after(std::int64_t offset) const;
-  /// The last entry in front of which every batch is older than `timestamp`, or nullptr.
+  /// Returns the last entry where a search for `timestamp` can safely begin, or nullptr. All
+  /// batches before that entry are older than `timestamp`.
   const Entry* before_timestamp(std::int64_t timestamp) const;
 
-  /// The newest timestamp of all, and the base offset of the first batch that has it.
+  /// These return the segment's newest timestamp, and the base offset of the first batch with that
+  /// timestamp.
   std::int64_t max_timestamp() const { return max_timestamp_; }
   std::int64_t max_timestamp_offset() const { return max_timestamp_offset_; }
   std::size_t size() const { return entries_.size(); }
-  /// Returns whether the newest entries increase and lie below `position`, where the segment ends.
-  /// Entries are only appended, so an entry with a wrong position was the newest at some time.
+  /// Returns whether the last two entries are in order and point below `position`, the end of the
+  /// segment. Checking only these is enough, because every entry is the last entry when it is
+  /// added.
   bool ends_below(std::uint64_t position) const;
 
  private:

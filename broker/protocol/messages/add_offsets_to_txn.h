@@ -1,4 +1,4 @@
-// AddOffsetsToTxn: adds the partition that stores a group's offsets to a transaction.
+// AddOffsetsToTxn adds a group's offsets partition to a transaction.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// AddRaftVoter: makes an observer of the metadata quorum a voter (KIP-853). A voter is identified
-// by its node and by the directory that holds its persistent Raft state.
+// AddRaftVoter promotes an observer of the metadata quorum to a voter (KIP-853). A voter is
+// identified by its node id and by the directory that holds its persistent Raft state.
 #pragma once
 
 #include <cstdint>

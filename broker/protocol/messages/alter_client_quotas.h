@@ -1,5 +1,5 @@
-// AlterClientQuotas: sets or removes single quotas of entities (KIP-546). The changes of one entity
-// are made together.
+// AlterClientQuotas sets or removes individual client quotas (KIP-546). All changes to one entity
+// are applied together.
 #pragma once
 
 #include <cstdint>

@@ -81,8 +81,8 @@ struct ApiVersionsResponse {
   std::int64_t finalized_features_epoch = -1;
   std::vector<FinalizedFeature> finalized_features;
   bool zk_migration_ready = false;
-  /// The value of quorum::Node::history_conflict() (a Faultline extension). An excluded node serves
-  /// no other request.
+  /// The value of quorum::Node::history_conflict() (a Faultline extension). A node excluded by such
+  /// a conflict serves only ApiVersions.
   std::string history_conflict;
 
   bool operator==(const ApiVersionsResponse&) const = default;

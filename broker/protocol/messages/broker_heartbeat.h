@@ -16,15 +16,16 @@ namespace faultline::protocol {
 struct BrokerHeartbeatRequest {
   static constexpr ApiKey api_key = ApiKey::broker_heartbeat;
 
-  /// The end of a log, if the controller has asked for it. Ours: see
-  /// docs/internals/formats/wire.md.
+  /// The end of a log, reported at the controller's request. This is a Faultline extension (see
+  /// docs/internals/formats/wire.md).
   struct LogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;
     std::int32_t leader_epoch = -1;  // The epoch of the log's last batch.
     std::int64_t end_offset = 0;     // The value is -1 if no log could be opened.
     bool torn = false;               // Whether recovery has truncated the end of the log.
-    // The former end of a log that is closed because of damage; -1 for all other logs.
+    // If the log is closed because of damage, these fields hold its former end. Otherwise they are
+    // -1.
     std::int32_t former_leader_epoch = -1;
     std::int64_t former_end_offset = -1;
 
@@ -66,8 +67,8 @@ struct BrokerHeartbeatRequest {
 struct BrokerHeartbeatResponse {
   static constexpr ApiKey api_key = ApiKey::broker_heartbeat;
 
-  /// A partition of which no replica is known to have all committed records. Ours: see
-  /// docs/internals/formats/wire.md.
+  /// A partition whose log end the controller needs, because no replica is known to have all
+  /// committed records. This is a Faultline extension (see docs/internals/formats/wire.md).
   struct WantedLogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;

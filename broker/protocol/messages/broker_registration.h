@@ -1,8 +1,7 @@
-// BrokerRegistration: a broker that has started sends its id, its listeners and its directories to
-// the controller, and gets a broker epoch. The epoch distinguishes its requests from requests of
-// earlier incarnations (KIP-631). Version 3 names the epoch of a preceding clean shutdown
-// (KIP-966). Version 4 is for features whose lowest level is 0, which version 3 and below leave
-// out.
+// At startup, a broker sends BrokerRegistration to the controller with its id, listeners and
+// directories. It receives a broker epoch, which distinguishes its requests from those of earlier
+// incarnations (KIP-631). Version 3 adds the epoch of the last clean shutdown (KIP-966). Version 4
+// can also list features with a minimum level of 0.
 #pragma once
 
 #include <cstdint>
@@ -52,7 +51,7 @@ struct BrokerRegistrationRequest {
     }
   };
 
-  /// A log that may lack records that it once acknowledged. This is a Faultline extension (see
+  /// A log that may have lost acknowledged records. This is a Faultline extension (see
   /// docs/internals/formats/wire.md).
   struct DamagedLog {
     Uuid topic_id;
@@ -77,9 +76,9 @@ struct BrokerRegistrationRequest {
   /// Proves a clean shutdown by giving the epoch of the incarnation that shut down.
   std::int64_t previous_broker_epoch = -1;
   std::vector<DamagedLog> damaged;
-  /// The logs in which recovery truncated a tail that looked like an interrupted write.
+  /// The logs that recovery truncated because they appeared to end in an interrupted write.
   std::vector<DamagedLog> torn;
-  bool all_torn = false;  // Whether the broker has no evidence that any log is complete.
+  bool all_torn = false;  // True if the broker cannot prove that any of its logs is complete.
 
   bool operator==(const BrokerRegistrationRequest&) const = default;
 

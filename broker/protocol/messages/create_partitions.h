@@ -1,4 +1,4 @@
-// CreatePartitions: `count` is the wanted total, not the increase.
+// CreatePartitions adds partitions to topics. `count` is the new total, not the increase.
 #pragma once
 
 #include <cstdint>

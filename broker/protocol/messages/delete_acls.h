@@ -1,4 +1,4 @@
-// DeleteAcls: removes the ACLs that filters match. The results are in the order of the request
+// DeleteAcls removes the ACLs that match the given filters. The results are in request order
 // (KIP-140, KIP-290).
 #pragma once
 

@@ -1,4 +1,4 @@
-// DescribeClientQuotas: the quotas that are set for the entities that match a filter (KIP-546).
+// DescribeClientQuotas returns the quotas of all entities that match a filter (KIP-546).
 #pragma once
 
 #include <cstdint>

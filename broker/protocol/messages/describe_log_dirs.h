@@ -39,7 +39,7 @@ struct DescribeLogDirsRequest {
   }
 };
 
-/// A Faultline extension that says how far a replica is compacted.
+/// The compaction progress of a replica (a Faultline extension).
 struct ReplicaCompaction {
   std::int64_t clean_end = -1;  // The value is -1 if the topic is not compacted.
   std::int64_t log_end = -1;
@@ -120,7 +120,7 @@ struct DescribeLogDirsResponse {
   /// The directories that refuse writes for lack of space. May include a metadata.log.dir, which
   /// has no entry in `results`.
   std::vector<std::string> full_log_dirs;
-  /// The quorum port accepts peers without credentials, although clients need a login.
+  /// True if the quorum port accepts unauthenticated peers even though clients must log in.
   bool is_quorum_port_open = false;
 
   bool operator==(const DescribeLogDirsResponse&) const = default;

@@ -1,7 +1,7 @@
-// DescribeQuorum: the leader of the metadata quorum, and how much of the log its voters and
-// observers have (KIP-595). Version 1 adds when each replica was last heard from and last caught up
-// (KIP-836). Version 2 adds the replica's endpoints and the directory that holds its durable state
-// (KIP-853). Times come from the leader's wall clock, in milliseconds; -1 means unknown.
+// DescribeQuorum returns the leader of the metadata quorum and the replication progress of its
+// voters and observers (KIP-595). Version 1 adds the times at which each replica last fetched and
+// last caught up (KIP-836). Version 2 adds each replica's endpoints and directory id (KIP-853).
+// Times come from the leader's wall clock, in milliseconds; -1 means unknown.
 #pragma once
 
 #include <cstdint>

@@ -15,9 +15,9 @@
 
 namespace faultline::protocol {
 
-/// The position where one page ends and the next page begins. This struct is not nested in a
-/// message, because clang rejects an optional of a nested struct with default member initializers
-/// inside the enclosing struct.
+/// The position where one page ends and the next begins. The struct is not nested in a message
+/// because it has default member initializers: clang would reject a std::optional of it inside the
+/// enclosing struct.
 struct DescribeTopicPartitionsCursor {
   std::string topic_name;
   std::int32_t partition_index = 0;

@@ -1,5 +1,5 @@
-// DescribeUserScramCredentials: which users have a SCRAM credential, and with how many iterations
-// (KIP-554).
+// DescribeUserScramCredentials returns the mechanism and iteration count of each user's SCRAM
+// credentials (KIP-554).
 #pragma once
 
 #include <cstdint>

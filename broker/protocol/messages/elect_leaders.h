@@ -16,7 +16,7 @@ namespace faultline::protocol {
 
 enum class ElectionType : std::int8_t {
   preferred = 0,  // Elects the first replica, if that replica is in the ISR.
-  /// Elects any live replica if there is no leader. Records that only other replicas have are lost.
+  /// Elects any live replica if there is no leader. Records missing from that replica are lost.
   unclean = 1,
 };
 

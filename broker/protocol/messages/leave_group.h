@@ -1,5 +1,5 @@
-// LeaveGroup: members leave a classic group. From version 3 on an administrator can remove static
-// members with it (KIP-345).
+// LeaveGroup removes members from a classic group. Since version 3, an administrator can use it to
+// remove static members (KIP-345).
 #pragma once
 
 #include <cstdint>

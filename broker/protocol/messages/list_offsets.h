@@ -1,7 +1,7 @@
-// ListOffsets: the offset at a point in time. These timestamps have special meanings: -1 (latest),
-// -2 (earliest), -3 (greatest timestamp, version 7), -4 (earliest local, version 8), -5 (latest in
-// tiered storage, version 9) and -6 (next to go to tiered storage, version 11). Version 0, which
-// responded with lists of offsets, is not served.
+// ListOffsets looks up a partition's offset by timestamp. These timestamps have special meanings:
+// -1 (latest), -2 (earliest), -3 (greatest timestamp, version 7), -4 (earliest local, version 8),
+// -5 (latest in tiered storage, version 9) and -6 (next to go to tiered storage, version 11).
+// Version 0, which returned lists of offsets, is not served.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// OffsetCommit: a group stores the offsets from which its members go on reading. Version 9 is for
-// members of KIP-848 groups. Version 10 names topics by their ids.
+// OffsetCommit stores the offsets at which a group's members resume reading. Version 9 is for
+// members of KIP-848 groups. Version 10 identifies topics by id.
 #pragma once
 
 #include <cstdint>

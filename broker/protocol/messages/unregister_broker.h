@@ -1,4 +1,4 @@
-// UnregisterBroker: removes a broker that will not come back from the metadata (KIP-500).
+// UnregisterBroker removes a permanently stopped broker from the metadata (KIP-500).
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// UpdateFeatures: moves the levels that the cluster has agreed on for features, all of a request or
-// none (KIP-584, KIP-778). From version 2 there is one error for the whole request instead of one
-// for each feature.
+// UpdateFeatures changes the cluster-wide feature levels. Either all updates in a request are
+// applied, or none (KIP-584, KIP-778). Since version 2, the response has one error for the whole
+// request instead of one per feature.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// WriteTxnMarkers: a coordinator, or an administrator who aborts a hanging transaction, has leaders
-// append commit or abort markers.
+// WriteTxnMarkers asks partition leaders to append commit or abort markers. It is sent by the
+// transaction coordinator, or by an administrator to abort a hanging transaction.
 #pragma once
 
 #include <cstdint>

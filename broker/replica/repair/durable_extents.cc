@@ -16,7 +16,7 @@ constexpr TracePoint extents_unreadable{"replicas.extents_unreadable", TraceLeve
 constexpr Duration extents_write_interval = 1ms;
 constexpr Duration extents_sync_interval = 1s;
 
-// A slot never lies across two sectors, so a power loss leaves its old or its new content.
+// A slot never spans two sectors, so a power loss leaves either its old or its new content.
 constexpr std::size_t slot_bytes = 64;
 constexpr std::size_t slots_per_page = 4096 / slot_bytes;
 constexpr std::size_t extents_bytes_max = 64 << 20;
@@ -91,6 +91,7 @@ void DurableExtents::note(const TopicIdPartition& log, const DurableExtent& exte
   const std::size_t slot = found->second;
   if (is_new && free_slots_.erase(slot) == 0) slots_.emplace_back();
   if (slots_[slot] && slots_[slot]->extent == extent) return;
+
   // If the log's checkpoint is lost, only this entry keeps deleted records from coming back.
   if (slots_[slot] && slots_[slot]->extent.log_start != extent.log_start) sync_urgent_.set();
   slots_[slot] = Entry{log, extent};
@@ -132,7 +133,8 @@ Result<> DurableExtents::withdraw(const TopicIdPartition& log) { return lower(lo
 
 Result<> DurableExtents::give_up(const TopicIdPartition& log) { return lower(log, Entry{log, {}}); }
 
-// The log keeps its slot until the file certainly no longer contains the log's entry.
+// Durably replaces the log's entry with `entry`, or removes it if `entry` is empty. The slot is
+// freed only after the removal is durable.
 Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<Entry>& entry) {
   if (!slot_of_.contains(log)) return {};
   const Mutex::Guard syncing = TRY(syncing_.lock());
@@ -168,10 +170,12 @@ void DurableExtents::write_in_background() {
     const std::uint64_t changes = changes_noted_;
     const Result<> written = write_changed();
     if (!written && written.error() == Errc::cancelled) return;
+
     changes_written_ = changes;
     written_.notify_all();
     unsynced_.set();
     if (!written) rewrite_all();
+
     const Result<> paused = write_awaited_.wait(after(env_.clock.now(), extents_write_interval));
     if (!paused && paused.error() == Errc::cancelled) return;
   }
@@ -182,9 +186,11 @@ void DurableExtents::sync_in_background() {
     const Result<> urged = sync_urgent_.wait(after(env_.clock.now(), extents_sync_interval));
     if (!urged && urged.error() == Errc::cancelled) return;
     sync_urgent_.reset();
+
     if (!changed_slots_.empty()) wake_writer();
     if (const Result<> written = wait_written(); !written && written.error() == Errc::cancelled)
       return;
+
     unsynced_.reset();
     const Result<Mutex::Guard> syncing = syncing_.lock();
     if (!syncing) return;
@@ -193,8 +199,8 @@ void DurableExtents::sync_in_background() {
   }
 }
 
-// After a failure the file may understate how much is durable, which is safe. All slots are written
-// again, at the latest before the next sync.
+// Marks all slots for rewriting after a failed write or sync. They are written before the next
+// sync. Until then the file may understate how much is durable, which is safe.
 void DurableExtents::rewrite_all() {
   for (std::size_t slot = 0; slot < slots_.size(); ++slot) changed_slots_.insert(slot);
 }
@@ -207,6 +213,7 @@ Result<> DurableExtents::write_changed() {
     TRY(env_.disk.sync_dir("", deadline()));
     file_ = std::move(opened);
   }
+
   for (std::size_t next = 0; changed_slots_.lower_bound(next) != changed_slots_.end();) {
     const auto first = changed_slots_.lower_bound(next);
     const auto following =
@@ -236,6 +243,7 @@ Result<> DurableExtents::write_slots(std::size_t first, std::size_t end) {
     store_be<std::int64_t>(at + high_watermark_at, entry.extent.high_watermark);
     store_be<std::uint32_t>(at + checksum_at, crc32c(Bytes(at, checksum_at)));
   }
+
   const std::vector<Slice> pieces{std::move(bytes).freeze()};
   return file_->write_at(first * slot_bytes, pieces, no_deadline);
 }

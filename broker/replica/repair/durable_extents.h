@@ -1,15 +1,15 @@
-// DurableExtents: one file that says how far each log of this broker is durable.
+// DurableExtents: one file that records the durable offset range (the extent) of each log on this
+// broker.
 //
-// A log cannot show by itself that its end, its last segment or its whole directory is missing:
-// what is left looks like a shorter log. So this record is kept apart from the logs, as the persist
-// records of protocol-aware recovery are (Alagappan et al., FAST 2018, section 3.3.3). An
-// acknowledgement waits until the file is written, which is what counts after `kill -9`. It does
-// not wait for a second sync: the file is synced within a second, which is what counts after a
-// power loss.
+// A log cannot detect that it has lost its tail, its last segment or its whole directory, because
+// the remainder looks like a shorter log. So the extents are stored apart from the logs, like the
+// persist records of protocol-aware recovery (Alagappan et al., FAST 2018, section 3.3.3). An
+// acknowledgement waits until this file is written, so that the entry survives `kill -9`. It does
+// not wait for the sync that protects against a power loss, which follows within a second.
 //
-// An entry may be older than its log, but must never claim more. So it is withdrawn, durably,
-// before the log is cut. Without the whole file, no log is known to be whole. Format:
-// docs/internals/formats/partition.md.
+// An entry may lag behind its log, but must never claim records that the log lacks. So the entry is
+// durably removed before the log is truncated. If this file is missing or damaged, no log is known
+// to be complete. Format: docs/internals/formats/partition.md.
 #pragma once
 
 #include <cstddef>
@@ -37,22 +37,24 @@ class DurableExtents {
   /// Reads the file, if there is one. Call it first. Suspends. Errors: as the disk.
   Result<> load();
 
-  /// Whether the file is gone or damaged, and the controller does not know yet.
+  /// Returns whether the file is missing or damaged, and this has not yet been reported to the
+  /// controller.
   bool is_incomplete() const { return is_incomplete_; }
   void note_loss_reported();
 
   std::optional<DurableExtent> of(const TopicIdPartition& log) const;
   std::vector<TopicIdPartition> logs() const;
 
-  /// The log has this extent on its disk. Does not suspend: the file is written in the background.
+  /// Records that `extent` of the log is durable. Does not suspend: the file is written in the
+  /// background.
   void note(const TopicIdPartition& log, const DurableExtent& extent);
-  /// Waits until what has been noted is written, or its write has failed. Errors: timed_out (the
-  /// disk hangs), cancelled.
+  /// Waits until all earlier note() calls are written to the file, or the write has failed. Errors:
+  /// timed_out (the disk hangs), cancelled.
   Result<> wait_written();
-  /// Syncs what has been noted without the usual delay. Does not suspend.
+  /// Requests a sync of the file without the usual delay. Does not suspend.
   void sync_soon();
-  /// Removes the log's entry, durably. Suspends. Errors: as the disk; the entry may still be in the
-  /// file then.
+  /// Durably removes the log's entry. Suspends. After a disk error, the entry may still be in the
+  /// file.
   Result<> withdraw(const TopicIdPartition& log);
   /// Works like withdraw(), but leaves an empty extent, so that the broker still reports the loss
   /// of the log.

@@ -14,6 +14,7 @@ Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId re
   request.replica_state = {replication::no_broker, read.self_epoch};
   request.max_bytes = read.bytes_max;
   request.isolation_level = read.committed ? 1 : 0;
+
   auto& topic = request.topics.emplace_back();
   topic.topic_id = read.partition.topic_id;
   auto& wanted = topic.partitions.emplace_back();
@@ -21,6 +22,7 @@ Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId re
   wanted.current_leader_epoch = read.leader_epoch;
   wanted.fetch_offset = read.offset;
   wanted.partition_max_bytes = read.bytes_max;
+
   protocol::FetchResponse response = TRY(peers.read(replica, request, deadline));
   if (response.responses.empty() || response.responses.front().partitions.empty())
     return Error(Errc::malformed, "no response");

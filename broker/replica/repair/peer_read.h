@@ -1,5 +1,5 @@
-// Reads from another replica for a repair. They take no part in replication there
-// (Fetcher::repairs()).
+// Reads batches from another replica for a repair. That replica does not treat the requests as
+// follower fetches (see Fetcher::repairs()).
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace faultline {
 struct PeerRead {
   TopicIdPartition partition;
   metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
-  /// The other replica must lead or follow in this epoch. With no_epoch it needs no role.
+  /// The other replica must lead or follow in this epoch. `no_epoch` disables the check.
   std::int32_t leader_epoch = replication::no_epoch;
   std::int64_t offset = 0;
   std::int32_t bytes_max = 0;
@@ -24,8 +24,8 @@ struct PeerRead {
 
 using PeerResponse = protocol::FetchResponse::Topic::Partition;
 
-/// Returns: the response, which may have an error code. Suspends. Errors: whatever keeps it from
-/// coming.
+/// Returns the replica's response, which may contain an error code. Suspends. Fails only if no
+/// response for the partition arrives.
 Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica,
                                     const PeerRead& read, Time deadline);
 

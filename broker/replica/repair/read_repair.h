@@ -14,8 +14,8 @@ namespace faultline {
 
 class ReadRepair {
  public:
-  /// `begin()` starts a repair and does not suspend. `changed` is notified when a repair makes
-  /// progress, and by the owner when its role ends.
+  /// `begin()` must start a repair without suspending. This class notifies `changed` when a repair
+  /// progresses or ends. The owner must notify it when the replica's role ends.
   ReadRepair(std::function<void()> begin, Condition& changed)
       : begin_(std::move(begin)), changed_(changed) {}
 
@@ -24,7 +24,7 @@ class ReadRepair {
   void start() {
     if (!std::exchange(runs_, true)) begin_();
   }
-  /// The repair has written good copies over some of the damage.
+  /// Records that the repair has replaced some damaged batches with intact copies.
   void progressed() {
     ++times_progressed_;
     last_failure_ = -1;
@@ -43,15 +43,15 @@ class ReadRepair {
     failures_.erase(offset);
     if (last_failure_ == offset) last_failure_ = -1;
   }
-  /// The repair can do no more about the damage that is known.
+  /// Records that the repair has finished, whether or not damage remains.
   void ended() {
     runs_ = false;
     changed_.notify_all();
   }
 
   std::uint64_t times_progressed() const { return times_progressed_; }
-  /// Waits until a repair has progressed more than `times`, has ended, or `over()` holds. Starts
-  /// one if there was no progress since. Suspends.
+  /// Waits until times_progressed() exceeds `times`, the repair ends, or `over()` returns true.
+  /// First starts a repair if the count still equals `times`. Suspends.
   /// Returns: whether there was progress, so that another read may succeed.
   template <class Over>
   bool wait(std::uint64_t times, Time deadline, Over over) {

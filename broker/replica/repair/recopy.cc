@@ -22,6 +22,7 @@ class AbortedBatches {
       firsts_.emplace(aborted.producer_id, aborted.first_offset);
   }
 
+  // Returns whether `batch` holds aborted records. A control batch ends its producer's transaction.
   bool includes(const protocol::BatchView& batch) {
     const auto begin = firsts_.lower_bound({batch.producer_id(), INT64_MIN});
     const auto end = firsts_.upper_bound({batch.producer_id(), batch.last_offset()});
@@ -54,6 +55,7 @@ Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read
       TRY(read_batch_header(rest));
       const protocol::BatchView given = TRY(protocol::BatchView::parse(rest));
       const protocol::BatchView batch = compaction::clipped(given, offset, end);
+      // The batch must continue at `offset`. It may begin earlier only at the log start.
       const bool follows = batch.base_offset() == offset ||
                            (batch.base_offset() < offset && offset <= log.log_start());
       const bool fits = follows && offset < batch.next_offset() && batch.next_offset() <= end;
@@ -106,6 +108,8 @@ Result<> recopy(Partition& partition, std::int64_t damaged_offset, const ReadCom
 
     const VisitBatch look = [&](const protocol::BatchView&) { return rewrite.check(); };
     PurgeDigest before = TRY(read_copy(log, read, begin, end, look));
+    // If the other replica has purged records in this range, copy from the log start (see
+    // recopy.h).
     if (before != 0 && begin > log.log_start()) {
       begin = log.log_start();
       before = TRY(read_copy(log, read, begin, end, look));

@@ -25,11 +25,13 @@ bool was_compacted(const PartitionLog& log) {
   return log.config().compaction || log.compaction().reach != 0;
 }
 
-// A damaged header can make a segment look compacted.
+// Like was_compacted(), but also counts segments that look thinned. That evidence is uncertain,
+// because a damaged header can have the same effect.
 bool may_be_compacted(const PartitionLog& log) {
   return was_compacted(log) || std::ranges::any_of(log.segments().all(), &Segment::thinned);
 }
 
+/// Reads [`begin`, `end`) from the disk. Returns the first offset whose data is lost, if any.
 std::optional<std::int64_t> first_unreadable(PartitionLog& log, std::int64_t begin,
                                              std::int64_t end) {
   std::size_t read_bytes = 1 << 20;
@@ -74,16 +76,19 @@ std::optional<std::int64_t> Repair::run() {
              beyond_repair ? std::nullopt : partition_.log().take_damage()) {
     if (given_up.contains(damage->begin)) continue;
     Result<> repaired = attempt(*damage);
-    // Replicas that are catching up, and disks that fail for a moment, get a second chance.
+    // Retry once before closing the log, because another replica may be catching up, or the disk
+    // failure may be transient.
     if (!repaired && calls_for_closing(*damage) &&
         sleep_until(after(env_.clock.now(), second_chance))) {
       repaired = attempt(*damage);
       if (!repaired) beyond_repair = calls_for_closing(*damage);
     }
+
     if (repaired) continue;
     given_up.insert(damage->begin);
     if (!beyond_repair) report_failure(*damage, repaired.error());
   }
+
   partition_.repairs().ended();
   return beyond_repair;
 }
@@ -116,11 +121,11 @@ void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   partition_.repairs().failed_at(damage.begin, damage.end);
 }
 
-// Returns the offset of the damage if the log should be closed. Closing helps if a replica that can
-// lead has the batch, or has deleted the batch by retention. If the log is not compacted, a copy on
-// any replica is enough. Closing also helps if a leader's damaged, uncommitted batch blocks its
-// followers. A leader that has the only copy of a committed batch keeps its log open, because it
-// can serve all other records.
+// Returns the offset of the damage if the log should be closed. Closing helps in three cases:
+// - A replica that can lead has the batch, or has deleted it by retention.
+// - The log is not compacted, and any other replica has the batch.
+// - This replica leads, and the damaged batch is uncommitted and blocks the followers.
+// A leader with the only copy of a committed batch keeps its log open to serve the other records.
 std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   if (config_.others.empty()) return std::nullopt;
   // Known bug, second part: as in Kafka, a leader keeps leading although it cannot read its log.
@@ -165,8 +170,8 @@ Result<BrokerId> Repair::repair(const LogDamage& damage) {
   bool does_not_fit = false;
   for (const BrokerId other : config_.others) {
     const Time deadline = after(env_.clock.now(), config_.timeout);
-    // Either start offset works if the other replica is intact. But the other replica may be
-    // damaged at an earlier offset, or may lack later batches.
+    // Try two start offsets. Either works if the other replica is intact, but it may be damaged at
+    // an earlier offset or lack later batches.
     for (const std::int64_t begin : {damage.met_at, damage.begin}) {
       const Result<Slice> copy = copy_from(other, begin, damage, deadline);
       const Result<bool> repaired =
@@ -177,6 +182,7 @@ Result<BrokerId> Repair::repair(const LogDamage& damage) {
       does_not_fit = does_not_fit || last == Errc::invalid_argument;
     }
   }
+
   return does_not_fit && may_be_compacted(partition_.log()) ? copy_segments(damage) : last;
 }
 
@@ -210,6 +216,7 @@ Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDam
     const Result<protocol::Records> records = read(other, offset, damage.bytes, deadline);
     if (!records && batches.empty()) return records.error();
     if (!records || records->empty()) break;
+
     // The batches may begin before `offset` and extend past the damaged range.
     for (Slice rest = records->joined(); !rest.empty() && offset < damage.end;) {
       const BatchHeader header = TRY(read_batch_header(rest));
@@ -220,6 +227,7 @@ Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDam
       offset = header.next_offset();
     }
   }
+
   if (batches.empty()) return Error(Errc::not_found, "the other replica does not have it");
   return concatenate(batches);
 }

@@ -1,13 +1,13 @@
-// Repair: when a replica's disk has lost batches, fetches them from other replicas and writes them
-// to their old position. The replica keeps leading or following meanwhile.
+// Repair fetches the batches that a replica's disk has lost from other replicas, and writes them
+// back in place. The replica keeps leading or following meanwhile.
 //
-//   a read meets damage -> Partition -> Repair -> Peers::read, replica by replica ->
-//   PartitionLog::repair -> the read goes on
+// When a read finds damage, Partition starts a Repair. It calls Peers::read on one replica after
+// another and passes the batches to PartitionLog::repair. The original read then continues.
 //
-// Any replica can be the source, with or without a role, and serves all that it has. The log checks
-// that the fetched batches are the lost ones. Two replicas can be damaged at the same offset and
-// ask each other. So a read for a repair never starts a second repair, which could wait for the
-// first (OnDamage::refuse).
+// Any replica can serve as the source for any part of its log, even if it is neither leader nor
+// follower. The log verifies that the fetched batches match the lost ones. Two replicas may be
+// damaged at the same offset and ask each other. To avoid a deadlock, a read on behalf of a repair
+// never starts another repair (OnDamage::refuse).
 //
 // Some damage cannot be repaired in place, such as an unreadable sector or a batch that no other
 // replica has. restore.cc repairs such damage while the log is closed.
@@ -25,24 +25,25 @@
 namespace faultline {
 
 struct RepairConfig {
-  /// brokers that may have a copy, in the order in which they are asked
+  /// The brokers that may have a copy, in the order to try them.
   std::vector<BrokerId> others;
   metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
   Duration timeout{};  // The timeout for each broker that is asked.
 };
 
-/// Returns the first offset whose repair has failed and that still cannot be read. Reads the disk,
-/// because retention, truncation or a later repair may have removed the damage. Like any read that
-/// finds damage, this starts another repair, since a replica may have come back. Returns at once if
-/// no repair has failed. Suspends.
+/// Returns the first offset that is still unreadable after a failed repair. Returns at once if no
+/// repair has failed. Otherwise it rereads the disk, because retention, truncation or a later
+/// repair may have removed the damage. If the damage remains, the read starts another repair, since
+/// a replica may have come back. Suspends.
 std::optional<std::int64_t> first_unrepaired(Partition& partition);
 
 class Repair {
  public:
   Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config);
 
-  /// Repairs the damage that the partition's log has found, and tells the partition. Suspends.
-  /// Returns: an offset whose damage requires closing the log.
+  /// Repairs the damage found in the partition's log, and reports the result to the partition.
+  /// Suspends.
+  /// Returns: the offset of the damage if the log must be closed.
   std::optional<std::int64_t> run();
 
  private:

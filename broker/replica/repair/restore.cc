@@ -51,6 +51,7 @@ void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
                 .former_end = written_end_of(partition.log())};
   if (partition.leads() && partition.leading()->latest_offset_known())
     damage.committed_end = partition.high_watermark();
+
   env_.trace.emit(log_closed, {{"partition", partition.name()}, {"offset", offset}});
   partition.end_role();
   slot.leaving = std::exchange(slot.partition, nullptr);
@@ -82,6 +83,7 @@ void Replicas::note_reports_done() {
 Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target& target) {
   if (slot.report != Report::done || !is_registered())
     return wait_for_other_target(slot, restore_pause);
+
   const Damage damage = *slot.damage;
   ++slot.damage->attempts;
   // Returns true if the log is now open, or if recovery rejected it because of another segment.
@@ -99,18 +101,20 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     const SegmentInspection inspection = TRY(log.inspect(*damage.offset));
     const bool compacted = target.config.compacts() || log.files().compaction.reach != 0;
     pause = std::max(pause, pause_per_inspection * (env_.clock.now() - began));
+
     Result<> repaired = rewrite_gaps(id, log, inspection, compacted);
     if (!repaired && repaired.error() != Errc::not_found && repaired.error() != Errc::no_space)
       return repaired;
     if (repaired && TRY(reopen(inspection.file.base_offset))) return {};
 
-    const bool is_lacking = !repaired && repaired.error() == Errc::not_found && may_give_up;
+    const bool has_no_source = !repaired && repaired.error() == Errc::not_found && may_give_up;
     if (const std::optional<std::int64_t> start =
-            is_lacking ? deleted_elsewhere(id, target, log, inspection) : std::nullopt) {
+            has_no_source ? deleted_elsewhere(id, target, log, inspection) : std::nullopt) {
       env_.trace.emit(log_trimmed, {{"partition", to_string(slot.name)}, {"log_start", *start}});
       return log.raise_start(*start);
     }
-    if (is_lacking && log.can_cut(inspection)) {
+
+    if (has_no_source && log.can_cut(inspection)) {
       const DamagedLog::Source copy = batches_of_others(id, log);
       const std::int64_t end =
           compacted ? inspection.gaps.front().begin : TRY(log.first_lacking(inspection, copy));
@@ -127,9 +131,11 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
       }
     }
   }
-  // In this case an operator has given up a lost directory.
+
+  // This is true if an operator has abandoned a lost log directory.
   const bool is_given_up = !damage.offset && damage.former_end.offset == 0;
   if (is_given_up) return drop_damaged(id, slot);
+
   // If the broker has repaired one segment and now fails to read another, it restarts the count of
   // attempts before it drops the log.
   const bool is_other_damage =
@@ -137,6 +143,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
   if (is_other_damage) slot.damage->attempts = 0;
   if (may_give_up && !is_other_damage && other_leads(id, slot, target))
     return drop_damaged(id, slot);
+
   if (damage.attempts == attempts_before_giving_up) {
     env_.trace.emit(log_waits,
                     {{"partition", to_string(target.name)},
@@ -146,6 +153,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
   return wait_for_other_target(slot, pause);
 }
 
+/// Returns a source that tries each other replica until one supplies the missing batches.
 DamagedLog::Source Replicas::batches_of_others(const TopicIdPartition& id, const DamagedLog& log) {
   return [this, id, &log](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
     const PeerRead wanted{.partition = id,
@@ -189,8 +197,8 @@ Result<PeerResponse> Replicas::first_batch_of(BrokerId other, const TopicIdParti
   return read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
 }
 
-/// Returns an offset inside a gap or at its end, below which another replica has deleted all
-/// records.
+/// Returns a new log start if another replica has already deleted the first records of a gap. The
+/// returned offset is inside the gap or at its end.
 std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id,
                                                         const Target& target, const DamagedLog& log,
                                                         const SegmentInspection& inspection) {
@@ -198,6 +206,7 @@ std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& 
   if (target.state.leader != replication::no_broker ||
       log.files().checkpoint_state != LogFiles::Checkpoint::read)
     return {};
+
   for (const LogGap& gap : inspection.gaps) {
     const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
     if (gap.end <= first) continue;
@@ -223,6 +232,7 @@ bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target,
   if (target.config.min_insync_replicas < 2 || target.config.flush_messages != 1) return false;
   if (others.empty() || others.size() + 1 != target.state.replicas.size()) return false;
   if (offset < log.noted_high_watermark().value_or(INT64_MAX)) return false;
+
   const std::optional<std::int32_t> epoch = log.files().epochs.epoch_at(offset);
   return std::ranges::all_of(others, [&](BrokerId other) {
     const Result<PeerResponse> response = first_batch_of(other, id, offset);
@@ -234,8 +244,8 @@ bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target,
   });
 }
 
-// The metadata names a leader until its session expires, even if the leader is dead and its disk is
-// lost. This log could then be the only copy, so the leader must confirm that it leads.
+// The metadata lists a leader until its session expires, even if it is dead and its disk is lost.
+// This log could then be the only copy, so the leader is asked to confirm its role.
 bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target) {
   if (target.state.leader == replication::no_broker || target.state.leader == config_.broker_id)
     return false;

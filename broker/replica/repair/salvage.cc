@@ -13,6 +13,7 @@ Result<std::vector<SegmentInspection>> damaged_segments(const DamagedLog& log) {
   for (const SegmentName& segment : log.files().segments) {
     if (segment.base_offset > offsets.front()) offsets.push_back(segment.base_offset);
   }
+
   std::vector<SegmentInspection> damaged;
   for (const std::int64_t offset : offsets) {
     SegmentInspection inspection = TRY(log.inspect(offset));
@@ -52,6 +53,7 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     if (!segments.empty() || report.lost_checkpoint) reports.push_back(std::move(report));
   }
 
+  // Also report non-empty logs whose directories have disappeared.
   for (const TopicIdPartition& id : directories.extents().logs()) {
     const DurableExtent extent = *directories.extents().of(id);
     if (!present.contains(id) && extent.end > 0 && !directories.directories().is_offline(id))

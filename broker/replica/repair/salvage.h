@@ -1,9 +1,9 @@
 // Salvage: when no other copy of a log exists, an operator discards its damaged batches and keeps
 // the rest.
 //
-// The broker does not run meanwhile. Empty batches replace the damaged ones, so every other record
-// keeps its offset. The log is marked as salvaged: if it ever follows another replica, which may
-// have the records, it is copied again from that replica.
+// The broker must be stopped. Empty batches replace the damaged ones, so all other records keep
+// their offsets. The log is marked as salvaged. If it later follows a leader, it is copied again,
+// because that leader may have the discarded records.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ namespace faultline {
 inline constexpr std::string_view salvage_remedy =
     "start the other replicas; if none has the records, see `faultline salvage --help`";
 
-/// What is damaged in one log.
+/// Describes the damage in one log.
 struct LogDamageReport {
   struct Offsets {
     std::int64_t begin = 0;

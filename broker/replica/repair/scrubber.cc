@@ -34,10 +34,12 @@ void Scrubber::run() {
       pieces += pieces_of(*partition);
       pass.push_back(partition);
     }
+
     // Start at a random partition, because a broker may never run long enough to finish a pass.
     if (!pass.empty())
       std::ranges::rotate(pass,
                           pass.begin() + static_cast<std::ptrdiff_t>(random.below(pass.size())));
+
     const Duration pause = std::min(interval_ / pieces, longest_pause);
     if (!sleep_until(after(env_.clock.now(), pause))) return;
     for (const std::weak_ptr<Partition>& partition : pass) {

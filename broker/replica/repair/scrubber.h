@@ -1,9 +1,9 @@
 // Scrubber: reads all logs of this broker again and again, so that damage is found while other
 // replicas still have the records.
 //
-// Consumers may not read old records for weeks, and other disks decay, too. The scrubber reads
-// piece by piece with pauses, so that one pass takes a given time, however much there is; a broker
-// with few records has almost nothing to do. The partition repairs the damage that is found.
+// Old records may go unread for weeks while the other replicas' disks decay too. The scrubber reads
+// in small pieces and pauses between them, spreading each pass over a configured interval. A broker
+// with little data therefore does little work. The partition repairs any damage found.
 #pragma once
 
 #include <cstdint>

@@ -28,9 +28,9 @@ struct EpochEnd {
 
 class EpochCache {
  public:
-  /// Enters `epoch` at `start_offset`, unless it is known or older than the newest one. Removes
-  /// epochs that start at or after `start_offset`: they have no batches. Returns: whether anything
-  /// changed.
+  /// Records that `epoch` starts at `start_offset`, provided it is newer than all known epochs.
+  /// Removes epochs that start after `start_offset`, since they have no batches.
+  /// Returns: whether anything changed.
   bool assign(std::int32_t epoch, std::int64_t start_offset);
 
   /// Call this after truncating the log. Forgets epochs that start at or after `end_offset`.
@@ -42,9 +42,9 @@ class EpochCache {
   /// first remaining epoch starts there.
   void drop_before(std::int64_t log_start);
 
-  /// Adds epochs without batches from `noted`, the epoch file, to a cache that was made from the
-  /// batches of a log up to `log_end`. The batches are right: if `noted` says that an epoch starts
-  /// where there is a batch of a lower epoch, its entry is older than that batch, and is ignored.
+  /// Adds the epochs that have no batches from `noted`, the contents of the epoch file. This cache
+  /// must have been built from the log's batches up to `log_end`. The batches take precedence: an
+  /// entry of `noted` is ignored as stale if the batch at its start offset has a lower epoch.
   void merge_noted(const EpochCache& noted, std::int64_t log_end);
 
   std::optional<std::int32_t> latest() const;

@@ -1,6 +1,6 @@
-// The checks that a leader makes before it reads for a fetch: the leader epoch that the client
-// knows, the range, and whether the two logs diverge (KIP-320, KIP-595). The checks run in this
-// order, and each has its own response.
+// Before serving a fetch, a leader checks the client's leader epoch, the offset range, and whether
+// the two logs diverge (KIP-320, KIP-595). The checks run in this order, and each has its own
+// response.
 #pragma once
 
 #include <cstdint>

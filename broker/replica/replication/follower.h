@@ -1,30 +1,30 @@
-// Follower: the rules by which a replica copies its leader's log. They say what to fetch, and what
-// to do with a response.
+// `Follower` holds the rules for copying a leader's log. It decides what a replica fetches and how
+// it handles each response.
 //
-//   - A response counts only if leader epoch and fetch offset are still those of the request: a
-//     late response, from before an election or a truncation, is about another log, or fences an
-//     epoch that is over (KAFKA-7786).
-//   - A diverging log is truncated where the epochs diverge, and never at another offset: not at
-//     the follower's own watermark (KIP-101), and not at the end of an epoch that the follower has
-//     never had (KIP-279). In that case it truncates to the end of the epoch before it, and asks
-//     again.
-//   - A log whose records were all deleted is compared like any other: an uncleanly elected
-//     leader's log may end before this one starts, and the follower must not miss what the leader
-//     appends up to there.
-//   - A log that is empty after a cut notes its leader's epoch, so that the next leader has an
-//     epoch to compare. If a crash comes before the note, the log starts over where the leader's
-//     log starts.
-//   - A cut, of files and directory, is durable before the next fetch, since that tells the leader
-//     the new log end.
-//   - A cut comes before the response's high watermark is taken over: that is about the leader's
-//     records.
-//   - If the leader's log starts after the follower's end, the leader has deleted records that the
-//     follower lacks: the follower drops everything and starts over there. If a fetch is out of
-//     range for another reason, the follower fetches again; it never truncates to the leader's end.
-//   - A leader whose log starts inside a batch does not know any more where its first epoch began,
-//     and a follower may have diverged before that. If the follower would keep only records that
-//     the leader has deleted, or the leader's batch does not fit its end, it starts over there,
-//     too.
+// - A response is ignored if the leader epoch or the fetch offset has changed since the request.
+//   Such a response predates an election or a truncation, so it describes a different log or fences
+//   an old epoch (KAFKA-7786).
+// - A diverging log is truncated exactly where the epochs diverge, never at the follower's own high
+//   watermark (KIP-101). If the leader reports an epoch that the follower never had, the follower
+//   truncates to the end of its own preceding epoch and asks again (KIP-279).
+// - Logs are compared even if all of the follower's records were deleted. After an unclean
+//   election, the leader's log may end before the follower's log starts. The follower must not miss
+//   the records that the leader appends in that gap.
+// - If a truncation empties the log, the follower records its leader's epoch, so that the next
+//   leader has an epoch to compare. If the follower crashes before that, it starts over at the
+//   leader's log start.
+// - A truncation must be durable, in the files and in the directory, before the next fetch reports
+//   the new log end to the leader.
+// - The follower truncates before it adopts the response's high watermark, because that watermark
+//   refers to the leader's records.
+// - If the leader's log starts after the follower's log ends, the leader has deleted records that
+//   the follower lacks. The follower discards its log and starts over at the leader's log start. If
+//   a fetch is out of range for another reason, the follower retries. It never truncates to the
+//   leader's log end.
+// - If the leader's log starts inside a batch, the leader no longer knows where its first epoch
+//   began, and a follower may have diverged earlier. The follower therefore also starts over if it
+//   would keep only records that the leader has deleted, or if the leader's batch does not align
+//   with the follower's log end.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,7 @@
 
 namespace faultline::replication {
 
-/// The follower's own log, which is durable to its end when it fetches.
+/// The follower's own log. The whole log is durable whenever the follower fetches.
 struct FollowerLog {
   std::int64_t start = 0;
   std::int64_t end = 0;
@@ -81,21 +81,22 @@ struct StartOver {
 };
 /// Fetch again after a pause; newer metadata may have come by then.
 struct FetchAgain {};
-/// The leader has a newer epoch. Fetching goes on when the metadata have it too, with another
-/// Follower.
+/// The leader has a newer epoch. Once that epoch appears in the metadata, a new `Follower` resumes
+/// fetching.
 struct AwaitMetadata {};
 using FollowerStep =
     std::variant<IgnoreResponse, AppendRecords, TruncateLog, StartOver, FetchAgain, AwaitMetadata>;
 
 class Follower {
  public:
-  /// There is one Follower per leader epoch. Before the first fetch, do what first_step() says.
+  /// There is one `Follower` per leader epoch. Carry out first_step() before the first fetch.
   Follower(std::int32_t leader_epoch, std::int64_t high_watermark);
 
   FollowerStep first_step(const FollowerLog& log) const;
   bool awaits_metadata() const { return awaits_metadata_; }
   /// Requires: !awaits_metadata().
   FetchPosition position(const FollowerLog& log) const;
+  /// Decides what the driver must do with the response to the fetch at position `asked`.
   FollowerStep check(const FetchPosition& asked, const FetchResult& response,
                      const FollowerLog& log);
 
@@ -122,13 +123,14 @@ class Follower {
 /// log end before it fetches.
 bool notes_epoch_after_cut(const FollowerLog& log);
 
-/// The leader epoch by which the controller compares this log with others, to find the most
-/// complete one; no_epoch: the log has no records of any epoch.
+/// Returns the leader epoch that the controller uses to rank this log when it looks for the most
+/// complete replica. Returns `no_epoch` if the log has no records of any epoch.
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark);
 
-/// Returns the offset to which a follower truncates its log, given the epoch end `leaders` from the
-/// leader's response. The result is at most log.end, and is below log.start if no record can stay.
-/// If the follower has no records of that epoch, the next fetch may require a further truncation.
+/// Returns the offset to which a follower must truncate its log. `leaders` is the epoch end that
+/// the leader reported. The result is at most log.end, and is below log.start if no record can
+/// stay. If the follower has no records of that epoch, the next fetch may require a further
+/// truncation.
 std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log);
 
 }  // namespace faultline::replication

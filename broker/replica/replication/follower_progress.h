@@ -1,10 +1,10 @@
 // FollowerProgress: what a leader knows of one follower, from that follower's fetches alone.
 //
 // A follower appends, syncs, and only then fetches, so its fetch offset is both its log end and its
-// durable end. It counts as caught up if it asks for the leader's current end. If it asks for the
-// end that the leader had at its previous fetch, it was caught up *at that time*. Without this
-// second rule, a follower under a steady load of small writes would never be in sync, because the
-// leader always has a little more by the time the follower asks.
+// durable end. It is caught up now if it fetches from the leader's current log end. It was caught
+// up at the time of its previous fetch if it has reached the leader's log end of that time. Without
+// this second rule, a follower would never be in sync under a steady load of small writes, because
+// the leader's log grows between any two fetches.
 //
 // Source: Kafka's Replica.updateFetchState; KIP-903 for the broker epoch.
 #pragma once
@@ -27,8 +27,8 @@ struct FollowerFetch {
 
 class FollowerProgress {
  public:
-  /// Returns the state at an election. ISR members count as caught up for one lag time. Other
-  /// followers must fetch first.
+  /// Returns a follower's initial state after an election. ISR members count as caught up until the
+  /// maximum lag time has passed. Other followers must fetch first.
   static FollowerProgress at_election(bool in_sync, Time now);
 
   /// Records a fetch that was served while the leader's log ended at `leader_end`.
@@ -39,8 +39,8 @@ class FollowerProgress {
   /// leader's log ended at the fetch offset.
   void was_caught_up(Time at);
 
-  /// Records that the follower cannot write. Until its next fetch the follower gets no lag time, so
-  /// it counts as caught up only while it has the whole log.
+  /// Records that the follower cannot write. Until its next fetch, no lag is tolerated: the
+  /// follower counts as caught up only while it has the whole log.
   void cannot_write();
 
   /// Returns the follower's durable log end, or nothing before its first fetch from this leader.
@@ -55,7 +55,7 @@ class FollowerProgress {
   std::optional<std::int64_t> log_start_;
   std::optional<std::int64_t> broker_epoch_;
   std::optional<Time> caught_up_at_;
-  // These describe the previous fetch.
+  // The time of the previous fetch, and the leader's log end at that time.
   std::optional<Time> fetched_at_;
   std::int64_t leader_end_then_ = -1;
 };

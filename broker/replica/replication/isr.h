@@ -1,4 +1,4 @@
-// Isr: a leader's in-sync set: the committed one, and the one that it has proposed (KIP-497).
+// `Isr` tracks a leader's committed in-sync replica set and its proposed change (KIP-497).
 //
 // The leader proposes one change at a time to the controller, as a compare-and-set on the partition
 // epoch. Until the outcome is known, two sets matter. The controller would elect from the
@@ -7,16 +7,17 @@
 // already have accepted it. A member proposed for removal counts until the removal is committed,
 // since it may still be elected.
 //
-//   accepted            the response's ISR is committed
-//   INELIGIBLE_REPLICA  the controller says that the partition epoch was right and nothing was
-//                       done: back to the committed set. But if the proposal was sent more than
-//                       once, another copy may still arrive, and be accepted when the member is
-//                       eligible again. So its members count until another change has made every
-//                       copy void. If need be, that change only raises the partition epoch
-//   may be retried      lost, timed out, not the controller: the outcome is unknown, and the same
-//                       proposal is sent again
-//   refused             anything else: the outcome is unknown, too; the maximal set stays until
-//                       newer metadata come
+// The controller's response has one of four outcomes:
+// - Accepted: the ISR in the response is committed.
+// - INELIGIBLE_REPLICA: the partition epoch was right and nothing changed, so the leader reverts to
+//   the committed set. But if the proposal was sent more than once, a delayed copy may be accepted
+//   once the replica is eligible again. The proposed members therefore stay in the maximal ISR
+//   until a later change invalidates all copies. If necessary, the leader proposes a change that
+//   only raises the partition epoch.
+// - Retriable (lost, timed out, not the controller): the outcome is unknown, and the leader resends
+//   the proposal.
+// - Refused (any other error): the outcome is also unknown, and the maximal ISR stays unchanged
+//   until newer metadata arrives.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +28,8 @@
 
 namespace faultline::replication {
 
-/// A member with the broker epoch under which it fetched: an incarnation that is gone cannot be
-/// admitted (KIP-903).
+/// An ISR member and the broker epoch of its fetch. The epoch lets the controller reject an earlier
+/// incarnation of the broker (KIP-903).
 struct IsrMember {
   BrokerId broker = no_broker;
   std::int64_t broker_epoch = unknown_broker_epoch;
@@ -55,7 +56,7 @@ struct IsrResponse {
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   BrokerIds isr;
-  /// The minimum that the controller used for its decision, or 0 if it is unknown.
+  /// The min.insync.replicas value that the controller used, or 0 if it is unknown.
   std::int32_t min_insync_replicas = 0;
   /// Whether another copy of the request may still arrive. This field applies to every kind of
   /// response.
@@ -69,8 +70,8 @@ class Isr {
   const PartitionState& committed() const { return committed_; }
   bool in_maximal(BrokerId id) const;
   BrokerIds maximal() const;
-  /// Whether a new proposal may be made: none is under way, and none is left whose outcome is
-  /// unknown.
+  /// Returns whether a new proposal may be made. This requires that no request is in flight and
+  /// that the outcome of the last proposal is known.
   bool may_propose() const { return !in_flight_.has_value() && !pending_.has_value(); }
   /// Returns whether the leader must make a proposal, even if the proposal only repeats the
   /// committed ISR.

@@ -78,8 +78,7 @@ LeaderEffects Leader::log_moved(const LeaderLog& log, Time now) {
 
 LeaderEffects Leader::tick(Time now) {
   LeaderEffects effects = settle(now);
-  // A leader that can propose another ISR never waits for a follower that has exceeded the maximum
-  // lag time.
+  // Invariant: unless a proposal is outstanding, no ISR member exceeds the maximum lag time.
   if (isr_.may_propose()) {
     for (const auto& [id, follower] : followers_) {
       if (!contains(isr_.committed().isr, id)) continue;
@@ -94,14 +93,16 @@ LeaderEffects Leader::tick(Time now) {
 LeaderEffects Leader::on_response(const IsrResponse& response, Time now) {
   const std::int32_t before = isr_.committed().partition_epoch;
   LeaderEffects effects;
-  // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be
-  // committed without them.
+
+  // Adopt the controller's minimum ISR size. Replicas that left the ISR while it was below that
+  // size can still be elected, so nothing may be committed without them.
   const bool news =
       response.kind == IsrResponse::Kind::accepted && response.partition_epoch > learned_epoch_;
   if (news) told_ = {response.min_insync_replicas, response.partition_epoch};
   effects.propose = isr_.on_response(response);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
+
   // A replica that was ineligible a moment ago is still ineligible, so the next proposal waits for
   // a fetch, a tick or newer metadata.
   if (!effects.propose && response.kind != IsrResponse::Kind::ineligible_replica)
@@ -113,6 +114,7 @@ LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insy
                               Time now) {
   const bool other_minimum = learn_minimum(state, min_insync_replicas);
   const bool newer = isr_.learned(state);
+
   for (const BrokerId id : isr_.committed().replicas) {
     if (id != config_.self) followers_.try_emplace(id);
   }
@@ -120,6 +122,7 @@ LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insy
     return !contains(isr_.committed().replicas, entry.first);
   });
   forget_old_incarnations(now);
+
   LeaderEffects effects = settle(now);
   effects.isr_changed = newer || other_minimum;
   return effects;
@@ -135,8 +138,8 @@ bool Leader::learn_minimum(const PartitionState& state, std::int32_t min_insync_
   return minimum() != before;
 }
 
-// The position of a follower's earlier incarnation does not count for the current incarnation,
-// which must fetch first. A follower that is still in the ISR counts as caught up for one lag time.
+// Resets the progress of followers whose broker has restarted, because the new incarnation must
+// fetch first. A follower still in the ISR counts as caught up until the maximum lag time passes.
 void Leader::forget_old_incarnations(Time now) {
   for (auto& [id, follower] : followers_) {
     const auto broker = brokers_.find(id);
@@ -149,6 +152,7 @@ void Leader::forget_old_incarnations(Time now) {
   }
 }
 
+/// Advances the high watermark if possible, and proposes an ISR change if one is needed.
 LeaderEffects Leader::settle(Time now) {
   LeaderEffects effects;
   effects.watermark_moved = advance_watermark(now);
@@ -218,6 +222,7 @@ bool Leader::belongs(BrokerId id, Time now) const {
   if (id == config_.self) return true;
   if (lags(id, now)) return false;
   if (contains(isr_.committed().isr, id)) return true;
+
   const FollowerProgress& follower = followers_.at(id);
   const std::int64_t end = follower.log_end().value_or(-1);
   const bool has_committed = end >= high_watermark_;
@@ -242,6 +247,7 @@ std::optional<IsrProposal> Leader::propose_change(Time now) {
   };
   if (std::ranges::all_of(committed.replicas, stays_as_it_is) && !isr_.must_propose())
     return std::nullopt;
+
   std::vector<IsrMember> wanted;
   for (const BrokerId id : committed.replicas) {
     if (!stays_as_it_is(id) && belongs(id, now)) reachable(probes::isr_grows, id);

@@ -2,11 +2,11 @@
 // which replicas should be in sync, and which produce requests are done. Leader has no log: its
 // driver reports the log's offsets.
 //
-// The high watermark is the least of the leader's own *durable* end and the log ends of all
-// followers that it must wait for: the members of the maximal ISR, and followers that are caught up
-// and may join it. Otherwise a follower that joins might never catch up with the watermark. It
-// moves only while the committed ISR has its minimum, and never back: a record below it is on the
-// disks of all replicas that the controller could elect.
+// The high watermark is the minimum of the leader's own *durable* end and the log ends of two kinds
+// of follower: members of the maximal ISR (isr.h), and caught-up followers that may join the ISR.
+// Without the second kind, a joining follower might never reach the watermark. The watermark never
+// decreases, and advances only while the committed ISR has its minimum size. Every record below it
+// is therefore on the disks of all replicas that the controller could elect.
 //
 // Each leader epoch has its own Leader object. When the metadata names a new epoch, the driver
 // creates a new object, even if the same broker leads. Produce requests that were waiting in the
@@ -32,8 +32,8 @@ struct LeaderConfig {
   Duration lag_time_max = std::chrono::seconds(30);  // replica.lag.time.max.ms
 };
 
-/// The offsets of the leader's log. With flush.messages above 1, `durable_end` holds the written
-/// end.
+/// The offsets of the leader's log. If flush.messages is above 1, `durable_end` also covers records
+/// that are written but not yet synced.
 struct LeaderLog {
   std::int64_t start = 0;
   std::int64_t durable_end = 0;
@@ -43,8 +43,8 @@ struct LeaderLog {
 /// Whether the records for a fetch could be read. A failed read tells nothing about the follower.
 enum class ReadOutcome : std::uint8_t { done, failed };
 
-/// What the driver has to do after a step: first wake requests that wait for the watermark or the
-/// ISR, then send.
+/// The driver's tasks after a step. It first wakes the requests that wait for the watermark or the
+/// ISR, and then sends the proposal.
 struct LeaderEffects {
   bool watermark_moved = false;
   /// Whether the committed ISR has changed. If so, waiting requests must check again.
@@ -79,14 +79,14 @@ class Leader {
   /// caught up. That holds if the follower is in sync and has the whole log, and the whole log is
   /// committed. A fetch session does not read such a partition (KIP-227).
   bool is_at_rest(const FollowerFetch& fetch) const;
-  /// Records that the follower repeated a fetch that was at rest, most recently at time `at`. Call
-  /// this before reporting that the log end has moved. Otherwise a follower of an idle partition
-  /// would seem to lag at the first write.
+  /// Records that the follower kept repeating `fetch` until time `at`, while is_at_rest(fetch) was
+  /// true. Call this before reporting that the log end has moved. Otherwise a follower of an idle
+  /// partition would seem to lag at the first write.
   void rested_until(const FollowerFetch& fetch, Time at);
-  /// A follower has reported that it cannot write: it leaves the ISR if it lacks records. Requires:
-  /// it is a follower.
+  /// Reports that a follower cannot write. The follower leaves the ISR if it lacks records.
+  /// Requires: `follower` follows this partition.
   LeaderEffects cannot_write(BrokerId follower, Time now);
-  /// Something was appended or has become durable.
+  /// Reports that records were appended or have become durable.
   LeaderEffects log_moved(const LeaderLog& log, Time now);
   /// Proposes to remove lagging followers from the ISR. Call this function several times per lag
   /// time.
@@ -102,7 +102,8 @@ class Leader {
   std::int64_t high_watermark() const { return high_watermark_; }
   const Isr& isr() const { return isr_; }
 
-  /// Checked before an append with acks=all. If false, the response is NOT_ENOUGH_REPLICAS.
+  /// Returns whether the committed ISR has its minimum size. If not, an append with acks=all gets
+  /// NOT_ENOUGH_REPLICAS.
   bool enough_replicas() const;
   /// Returns the status of an acks=all append that was made in `leader_epoch` and ends at
   /// `end_offset`.
@@ -112,9 +113,9 @@ class Leader {
   /// leader returned.
   bool latest_offset_known() const { return high_watermark_ >= epoch_start_; }
   const std::map<BrokerId, FollowerProgress>& followers() const { return followers_; }
-  /// The least log start of all replicas that may lead next: this one, those that are or may be in
-  /// the ISR, could join it soon, or may be in the ELR. No record below it can come back with
-  /// another leader. Nothing while one of them has not fetched yet.
+  /// Returns the lowest log start of all possible next leaders, so no record below it can reappear
+  /// after an election. These are this replica, the maximal ISR, the replicas that could soon join
+  /// the ISR, and the possible ELR members. Returns nullopt until all such followers have fetched.
   /// Source: Kafka's Partition.lowWatermarkIfLeader, which takes the live replicas.
   std::optional<std::int64_t> low_watermark() const;
 
@@ -123,11 +124,11 @@ class Leader {
   void check_invariants() const;
 
  private:
-  /// The minimum by which the controller has decided about the ISR. It may be newer than this
-  /// broker's metadata.
+  /// The minimum ISR size that the controller reported when it accepted a proposal. It may be newer
+  /// than this broker's metadata.
   struct ToldMinimum {
     std::int32_t min_insync_replicas = 0;
-    /// The epoch of that decision. Metadata from this epoch on have the minimum, too.
+    /// The partition epoch of that response. Metadata of this epoch or later includes the minimum.
     std::int32_t partition_epoch = 0;
   };
   bool learn_minimum(const PartitionState& state, std::int32_t min_insync_replicas);

@@ -2,13 +2,13 @@
 // and so does its successor, so copies may arrive at any later time. A late copy must not end the
 // producer's next transaction.
 //
-//   an older producer epoch, or coordinator epoch   refused (KIP-98)
-//   a marker that bumps the epoch (KIP-890)         a copy if the partition has that epoch already
-//   a marker that does not                          a copy if the partition has a marker of that
-//                                                   decision, or of a later one
+// - A marker with an older producer epoch or coordinator epoch is refused (KIP-98).
+// - A marker that bumps the epoch (KIP-890) is a copy if the partition already has that epoch.
+// - Any other marker is a copy if the partition already has a marker for the same coordinator
+//   decision or a later one.
 //
-// The last rule is not Kafka's: docs/internals/decisions/0019-transactions.md. Followers append
-// what their leader has appended.
+// Kafka does not have the last rule (see docs/internals/decisions/0019-transactions.md). Followers
+// copy their leader's markers without checking them.
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,7 @@ using BrokerId = std::int32_t;
 using BrokerIds = std::vector<BrokerId>;
 
 inline constexpr BrokerId no_broker = -1;
-/// Fetches of old versions have no broker epoch, and it is not checked.
+/// Old Fetch versions carry no broker epoch. This value makes the leader skip the epoch check.
 inline constexpr std::int64_t unknown_broker_epoch = -1;
 
 inline bool contains(const BrokerIds& ids, BrokerId id) {

@@ -40,8 +40,8 @@ namespace faultline::replication {
 /// How many batches of a producer are remembered: as many as a client may have in flight.
 inline constexpr std::size_t remembered_batches = 5;
 
-/// Which coordinator has sent a marker, and for which decision in its log; -1 where that is not
-/// known.
+/// Identifies the coordinator that sent a marker, and the commit or abort decision in its log. A
+/// field is -1 if it is unknown.
 struct MarkerSource {
   std::int32_t coordinator_epoch = -1;
   std::int64_t decision_offset = -1;
@@ -115,20 +115,21 @@ class ProducerStates {
   /// Whether to accept a client's batch, before it is appended. Changes nothing.
   ProducerVerdict check(const ProducerBatch& batch) const;
 
-  /// A batch has been appended, by a client or by replication, or was found in the log. Requires:
-  /// batch.producer_id >= 0.
+  /// Records a batch that was appended by a client or by replication, or was found in the log.
+  /// Requires: batch.producer_id >= 0.
   void appended(const ProducerBatch& batch, Time now);
 
-  /// After this call, only a truncation can take back appends below `offset`.
+  /// Discards the undo records below `offset`, which becomes the settled offset. Only a truncation
+  /// can remove earlier appends after that.
   void settle(std::int64_t offset);
 
   /// Returns the batches with sequence numbers that take_back(end) would undo, newest first.
   /// Requires: `end` is at or above the settled offset.
   std::vector<ProducerBatch> numbered_from(std::int64_t end) const;
 
-  /// Appends from `end` on were taken back, or truncated.
-  /// Returns: the producers whose earlier state is not known any more. They are forgotten, and must
-  /// be read back from the log. None if `end` is at or above the settled offset.
+  /// Undoes the appends at or after `end`, because they were rolled back or truncated.
+  /// Returns: the producers whose earlier state is no longer known and must be read back from the
+  /// log. The list is empty if `end` is at or above the settled offset.
   std::vector<ProducerId> take_back(std::int64_t end);
 
   /// Forgets producers that have been idle for `age`, except those with an unstable transaction.
@@ -150,8 +151,8 @@ class ProducerStates {
 
  private:
   struct Undo {
-    /// The first offset would not work: a log can start inside a batch, and can be truncated to its
-    /// start.
+    /// The batch's last offset. Its first offset would not work here, because a log can start
+    /// inside a batch and can be truncated to its start.
     std::int64_t last_offset;
     ProducerId producer_id;
     std::optional<ProducerEntry> before;

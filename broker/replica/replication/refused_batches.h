@@ -1,19 +1,20 @@
 // RefusedBatches: the batches of idempotent producers that a broker has refused, and that their
 // clients will send again.
 //
-// A client has up to five batches of a partition in flight. If the first batch is refused for a
-// reason that ends at once, the next batch arrives after a gap in the sequence. The producer state
-// alone would store that batch if the producer is new (KAFKA-15591), and otherwise respond with
-// OUT_OF_ORDER_SEQUENCE_NUMBER. After that error librdkafka aborts its transaction, or raises its
-// epoch in all partitions, which duplicates batches whose outcome it does not know. So such a batch
-// is *deferred*: it gets an error that every client retries.
+// A client has up to five batches in flight per partition. If the first batch is refused with a
+// short-lived error, the next batch arrives with a gap in its sequence numbers. `ProducerStates`
+// alone would accept that batch from a new producer (KAFKA-15591), and would otherwise return
+// OUT_OF_ORDER_SEQUENCE_NUMBER. On that error librdkafka aborts its transaction or raises its epoch
+// in all partitions. Raising the epoch duplicates the batches whose outcome is unknown. The broker
+// therefore *defers* such a batch: it returns an error that every client retries.
 //
 // A client may have abandoned the refused batch. Clients begin each round of retries with their
-// oldest batch. So when the oldest deferred batch keeps arriving for `abandoned_after`, and no
-// earlier batch arrives, the producer state decides about it.
+// oldest batch. So if the oldest deferred batch keeps arriving for `abandoned_after`, and no
+// earlier batch arrives, the broker stops deferring and applies the normal sequence checks.
 //
-// The table belongs to the broker and has topics by name, because a batch can be refused before its
-// partition exists here. docs/internals/decisions/0024-full-disks.md has the alternatives.
+// The table is broker-wide and identifies topics by name, because a batch can be refused before its
+// partition exists on this broker. docs/internals/decisions/0024-full-disks.md discusses the
+// alternatives.
 #pragma once
 
 #include <cstddef>
@@ -47,25 +48,25 @@ struct SequenceRange {
 class RefusedBatches {
  public:
   static constexpr Duration abandoned_after = 2s;
-  /// Replaces abandoned_after if the refusal is only presumed. Usually there was no refusal: the
-  /// topic was recreated, or the state has expired.
+  /// The shorter timeout that applies after presume_refused(). Usually such a gap has another
+  /// cause: the topic was recreated, or the producer state has expired.
   static constexpr Duration presumed_for = 200ms;
-  /// Above this limit, the stream whose last refusal is the oldest is forgotten. An entry matters
-  /// only for about one round trip.
+  /// Above this limit, the least recently refused stream is evicted. An entry matters only for
+  /// about one round trip.
   static constexpr std::size_t streams_max = 10'000;
 
   /// Records that the batch got a retriable error, or that its append was taken back.
   void refused(const ProducerStream& stream, SequenceRange batch);
-  /// The batches before `first_sequence` may have been refused by another broker. Does nothing if a
-  /// refusal is known.
+  /// Records that another broker may have refused the batches before `first_sequence`. Does nothing
+  /// if the stream already has an entry.
   void presume_refused(const ProducerStream& stream, std::int32_t first_sequence);
-  /// The log has the stream up to `last_sequence`.
+  /// Records that the log contains the stream's batches up to `last_sequence`.
   void stored(const ProducerStream& stream, std::int32_t last_sequence);
-  /// The refusals under the name `from` were of the partition that is now known as `to`.
+  /// Moves the refusals of `from` to `to`, which is the same stream under the partition's new name.
   void rename(const ProducerStream& from, const ProducerStream& to);
 
-  /// Whether a batch has to wait for an earlier one. Ask only about a batch that does not continue
-  /// what the log has.
+  /// Returns whether a batch must wait for an earlier, refused batch. Call this only if the batch
+  /// does not continue the producer's sequence in the log.
   bool defers(const ProducerStream& stream, std::int32_t first_sequence, Time now);
 
   bool contains(const ProducerStream& stream) const { return streams_.contains(stream); }
@@ -88,7 +89,7 @@ class RefusedBatches {
   void forget(Streams::iterator stream);
 
   Streams streams_;
-  /// streams in the order of their last refusal
+  /// The streams, ordered by their last refusal.
   std::map<std::uint64_t, Streams::iterator> by_turn_;
   std::uint64_t last_turn_ = 0;
 };

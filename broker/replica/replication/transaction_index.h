@@ -1,10 +1,10 @@
-// TransactionIndex: what readers of committed records have to know of one partition's transactions
+// `TransactionIndex` tracks the transactions of one partition for read_committed consumers
 // (KIP-98).
 //
 // A transaction is *unstable* from its first batch until the high watermark has passed its marker.
-// The first offset of the oldest unstable transaction is the last stable offset. After that a
-// committed transaction is forgotten. An aborted one is remembered for as long as the log has its
-// marker, because consumers must be told to skip its records.
+// The last stable offset is the first offset of the oldest unstable transaction. A committed
+// transaction is forgotten once it is stable. An aborted transaction is kept while its marker is in
+// the log, because consumers need to know which records to skip.
 #pragma once
 
 #include <cstddef>
@@ -34,9 +34,9 @@ class TransactionIndex {
   /// Forgets the committed transactions that are stable now.
   void watermark_reached(std::int64_t high_watermark);
   /// Call this when the log was truncated to `end`. Forgets every transaction without a marker
-  /// below `end`. The caller begins the open transactions again.
+  /// below `end`. The caller must then call begin() again for each open transaction.
   void cut(std::int64_t end);
-  /// The log has no markers below `log_start` any more.
+  /// Forgets the transactions whose markers are below `log_start`.
   void drop_before(std::int64_t log_start);
   /// Call this when compaction has removed this marker. The transaction's records were removed
   /// earlier.
@@ -60,9 +60,9 @@ class TransactionIndex {
     }
   };
 
-  /// keyed by first offset; an open transaction has its marker at INT64_MAX
+  /// The unstable transactions by first offset. An open transaction has marker offset INT64_MAX.
   std::map<std::int64_t, EndedTransaction> unstable_;
-  /// for unstable transactions that have ended
+  /// Maps the marker offset to the first offset for each unstable transaction that has ended.
   std::map<std::int64_t, std::int64_t> first_by_marker_;
   std::set<EndedTransaction, ByProducer> aborted_;
 };

@@ -32,26 +32,27 @@ class Access {
   /// Returns whether the sender passes every check. All checks below require that this is false.
   bool is_unrestricted() const { return authorizer_ == nullptr; }
 
-  /// Returns whether the operation is allowed. Use this where false is not a refusal: to filter a
-  /// listing, or to find which of two rights the sender has.
+  /// Returns whether the operation is allowed, without logging a denial. Use this to filter a
+  /// listing, or to find out which of two rights the sender has.
   bool allows(Operation operation, ResourceType type, std::string_view name) const;
   bool allows_on_cluster(Operation operation) const {
     return allows(operation, ResourceType::cluster, acl::cluster_name);
   }
   bool allows_some(Operation operation, ResourceType type) const;
 
-  /// Logs a refusal. Errors: TOPIC_, GROUP_, CLUSTER_ or TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
+  /// Checks the operation, and logs it if it is denied. Errors: TOPIC_, GROUP_, CLUSTER_ or
+  /// TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
   Outcome<> require(Operation operation, ResourceType type, std::string_view name) const;
   Outcome<> require_on_cluster(Operation operation) const {
     return require(operation, ResourceType::cluster, acl::cluster_name);
   }
-  /// Checks a topic that a request names by `id` or, if the id is zero, by `name`. An id that this
-  /// node does not know is refused here, because the node may learn it before the handler looks it
-  /// up. Errors: TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_ID.
+  /// Checks access to the topic with this `id` or, if the id is zero, with this `name`. An unknown
+  /// id is refused here. Otherwise the topic could appear before the handler looks it up, and
+  /// escape the check. Errors: TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_ID.
   Outcome<> require_on_topic(Operation operation, std::string_view name, const Uuid& id) const;
 
-  /// Clears the operations that are not allowed in a bit field of authorized operations (KIP-430).
-  /// A field that the request has not asked for stays as it is.
+  /// Clears the bits of forbidden operations in an authorized-operations field (KIP-430). Leaves
+  /// the field unchanged if the client did not request it.
   void restrict(std::int32_t& operations, ResourceType type, std::string_view name) const;
 
   /// The image may change during pause().

@@ -6,7 +6,8 @@
 namespace faultline::rule {
 namespace {
 
-/// `results` points to the list of resources in the response.
+/// Serves the permitted resources and appends an error for each denied resource. `results` is the
+/// response's list of resources.
 template <class Request, class Response, class Results>
 Response screen_resources(const Screening<Request>& screening, Operation operation,
                           Results Response::* results) {
@@ -20,6 +21,7 @@ Response screen_resources(const Screening<Request>& screening, Operation operati
       default: return access.require_on_cluster(operation);
     }
   });
+
   Response response = screening.serve_rest(screening.request.resources, denied);
   for (const auto& [resource, why] : denied) {
     auto& result = (response.*results).emplace_back();

@@ -15,7 +15,8 @@ auto take_denied_groups(const Access& access, std::vector<std::string>& ids, Ope
   });
 }
 
-/// `ids` is the request's list of groups.
+/// Describes the groups that the sender may see, and adds an error for each of the others. `ids` is
+/// the request's list of groups.
 template <class Request, class Response = client::ResponseTo<Request>>
 Response screen_descriptions(const Screening<Request>& screening, std::vector<std::string>& ids) {
   const auto denied = take_denied_groups(screening.access, ids, Operation::describe);
@@ -24,6 +25,7 @@ Response screen_descriptions(const Screening<Request>& screening, std::vector<st
     screening.access.pause();
     screening.access.restrict(group.authorized_operations, ResourceType::group, group.group_id);
   }
+
   for (const auto& [id, why] : denied) {
     auto& group = response.groups.emplace_back();
     group.group_id = id;
@@ -45,8 +47,8 @@ Outcome<> require_assigned_topics(const Access& access,
   return {};
 }
 
-/// Checks a request that changes the offsets of topics. If `whole` is an error, every topic gets
-/// that error.
+/// Checks a request that changes the offsets of topics. `whole` is the result of the request-level
+/// check; if it is an error, every topic gets that error.
 template <class Request, class Response = client::ResponseTo<Request>>
 Response screen_offsets(const Screening<Request>& screening, const Outcome<>& whole) {
   constexpr bool has_ids = requires(typename Request::Topic topic) { topic.topic_id; };
@@ -57,6 +59,7 @@ Response screen_offsets(const Screening<Request>& screening, const Outcome<>& wh
         if constexpr (has_ids) id = topic.topic_id;
         return screening.access.require_on_topic(Operation::read, topic.name, id);
       });
+
   Response response = whole ? screening.serve_rest(screening.request.topics, denied) : Response();
   for (const auto& [topic, why] : denied) {
     auto& result = response.topics.emplace_back();
@@ -96,6 +99,7 @@ OffsetFetchResponse fetch_offsets_of_one(const Screening<OffsetFetchRequest>& sc
   OffsetFetchResponse response = serve_if(allowed, screening);
   if (allowed) hide_offsets(screening.access, response.topics, !request.topics);
   if (allowed || screening.version > 1 || !request.topics) return response;
+
   for (const auto& topic : *request.topics) {  // Version 1 has no top-level error code.
     response.topics.push_back({topic.name, {}});
     for (const std::int32_t index : topic.partition_indexes)
@@ -115,12 +119,14 @@ FindCoordinatorResponse describe_keys(const Screening<FindCoordinatorRequest>& s
   const auto check = [&](const std::string& key) {
     return screening.access.require(Operation::describe, type, key);
   };
+
   if (screening.version < many_keys_since) {
     const Outcome<> allowed = check(request.key);
     FindCoordinatorResponse response = serve_if(allowed, screening);
     if (!allowed) response.node_id = response.port = -1;
     return response;
   }
+
   const auto denied = take_denied(screening.access, request.coordinator_keys, check);
   FindCoordinatorResponse response =
       request.coordinator_keys.empty() ? FindCoordinatorResponse() : screening.serve();
@@ -202,6 +208,7 @@ OffsetDeleteResponse delete_offsets(const Screening<OffsetDeleteRequest>& screen
 OffsetFetchResponse fetch_offsets(const Screening<OffsetFetchRequest>& screening) {
   constexpr Version many_groups_since = 8;
   if (screening.version < many_groups_since) return fetch_offsets_of_one(screening);
+
   const Access& access = screening.access;
   std::vector<OffsetFetchRequest::Group>& groups = screening.request.groups;
   const auto denied = take_denied(access, groups, [&](const auto& group) {
@@ -211,6 +218,7 @@ OffsetFetchResponse fetch_offsets(const Screening<OffsetFetchRequest>& screening
   for (const OffsetFetchRequest::Group& group : groups) {
     if (!group.topics) with_all_topics.insert(group.group_id);
   }
+
   OffsetFetchResponse response = screening.serve_rest(groups, denied);
   for (auto& group : response.groups)
     hide_offsets(access, group.topics, with_all_topics.contains(group.group_id));

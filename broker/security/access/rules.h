@@ -45,7 +45,8 @@ client::ResponseTo<Request> read_group(const Screening<Request>& screening) {
 
 // topic_rules.cc
 
-/// Needs Describe on each topic. A request for all topics omits the hidden topics.
+/// Needs Describe on each topic. A request for all topics omits those that the sender may not
+/// describe (the hidden topics).
 protocol::ListOffsetsResponse describe_topics(
     const Screening<protocol::ListOffsetsRequest>& screening);
 protocol::DescribeTopicPartitionsResponse describe_topics(
@@ -90,8 +91,8 @@ protocol::IncrementalAlterConfigsResponse alter_configs(
 /// Needs Describe on each group or transactional id.
 protocol::FindCoordinatorResponse describe_keys(
     const Screening<protocol::FindCoordinatorRequest>& screening);
-/// Needs Read on the group, and Describe on all topics that the member names. The coordinator omits
-/// hidden topics from a pattern.
+/// Needs Read on the group, and Describe on all topics that the member lists. For a subscription by
+/// pattern, the coordinator omits the topics that the sender may not describe.
 protocol::ConsumerGroupHeartbeatResponse subscribe(
     const Screening<protocol::ConsumerGroupHeartbeatRequest>& screening);
 /// Needs Describe on each group.

@@ -1,5 +1,5 @@
-// Screening: the view that an API's access rule has of a decoded request, before the request
-// reaches its handler.
+// Screening: gives an API's access rule the decoded request, the sender's permissions and a way to
+// call the handler.
 //
 // A rule removes the parts of a request that the sender may not do, lets the handler serve the
 // rest, and adds the errors to the response. It also removes the entries of a listing that the
@@ -68,8 +68,7 @@ struct Denied {
   ApiError why;
 };
 
-/// Removes the elements for which `check(element)`, an Outcome, is an error. Returns: those
-/// elements. May suspend.
+/// Removes and returns the elements for which `check(element)` returns an error. May suspend.
 template <class Element, class Check>
 std::vector<Denied<Element>> take_denied(const Access& access, std::vector<Element>& elements,
                                          const Check& check) {

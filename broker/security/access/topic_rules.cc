@@ -51,6 +51,8 @@ Response screen_partitions(const Screening<Request>& screening, Operation operat
   return response;
 }
 
+/// Reduces the bit set of authorized cluster operations to those that the sender may perform.
+/// INT32_MIN means that the set was not requested.
 void restrict_on_cluster(const Access& access, std::int32_t& operations) {
   if (operations != INT32_MIN && !access.allows_on_cluster(Operation::describe)) operations = 0;
   access.restrict(operations, ResourceType::cluster, acl::cluster_name);
@@ -66,6 +68,7 @@ Outcome<> check_deletion(const Access& access, DeleteTopicsRequest::Topic& topic
       return ApiError(ErrorCode::unknown_topic_or_partition);
     return access.require(Operation::remove, ResourceType::topic, *topic.name);
   }
+
   Outcome<> allowed = access.require_on_topic(Operation::remove, "", topic.topic_id);
   const metadata::TopicImage* known = access.image().topic(topic.topic_id);
   if (!allowed && known != nullptr &&
@@ -91,6 +94,7 @@ OffsetForLeaderEpochResponse describe_topics(
   const auto denied = take_denied(access, screening.request.topics, [&](const auto& topic) {
     return access.require(Operation::describe, ResourceType::topic, topic.topic);
   });
+
   OffsetForLeaderEpochResponse response = screening.serve();
   for (const auto& [topic, why] : denied) {
     response.topics.push_back({topic.topic, {}});

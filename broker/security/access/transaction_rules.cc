@@ -76,6 +76,7 @@ DescribeTransactionsResponse describe_transactions(
       take_denied(access, screening.request.transactional_ids, [&](const std::string& id) {
         return access.require(Operation::describe, ResourceType::transactional_id, id);
       });
+
   DescribeTransactionsResponse response = screening.serve();
   for (Transaction& described : response.transaction_states)
     hide(access, described.topics, ResourceType::topic, &Transaction::Topic::topic);

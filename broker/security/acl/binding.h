@@ -95,11 +95,12 @@ struct Filter {
   bool matches(const Binding& binding) const;
 };
 
-/// Errors: INVALID_REQUEST, with what is wrong.
+/// Errors: INVALID_REQUEST, with a message that explains the problem.
 Outcome<> check(const Binding& binding);
 Outcome<> check(const Filter& filter);
 
-/// "Topic", "Prefixed", "Allow", "DescribeConfigs"; "Unknown" for a number that has no meaning.
+/// Each returns a name such as "Topic", "Prefixed", "Allow" or "DescribeConfigs", or "Unknown" for
+/// an undefined value.
 std::string_view to_string(ResourceType type);
 std::string_view to_string(PatternType type);
 std::string_view to_string(Permission permission);

@@ -7,6 +7,8 @@
 namespace faultline::acl {
 namespace {
 
+/// Returns whether the binding applies to `operation`. An allowing binding may also imply Describe
+/// or DescribeConfigs.
 bool includes_operation(const Binding& binding, Operation operation) {
   const Operation own = binding.operation;
   if (own == operation || own == Operation::all) return true;
@@ -16,8 +18,8 @@ bool includes_operation(const Binding& binding, Operation operation) {
                                               own == Operation::remove || own == Operation::alter);
 }
 
-/// A socket that listens on IPv6 reports an IPv4 peer as "::ffff:10.0.0.1", and a link-local peer
-/// with its zone, "fe80::1%eth0".
+/// Strips the IPv4-mapping prefix and the zone from an address. A socket that listens on IPv6
+/// reports an IPv4 peer as "::ffff:10.0.0.1", and a link-local peer as "fe80::1%eth0".
 std::string_view plain_address(std::string_view host) {
   constexpr std::string_view mapped = "::ffff:";
   if (host.starts_with(mapped) && host.find('.') != std::string_view::npos)
@@ -38,9 +40,10 @@ bool applies(const Binding& binding, const Requester& requester, Operation opera
 
 }  // namespace
 
-// The greatest key that is not above `rest` either is a prefix of `rest` or differs from it at some
-// byte. If it differs, no prefix of `rest` that includes this byte is a key. Kafka once stopped at
-// such a key, and missed the shorter prefixes (KAFKA-14265).
+// Finds the prefixes of `name`, longest first. Each step looks at the greatest key <= `rest`. If
+// that key is not a prefix of `rest`, any remaining prefix must end before the first differing
+// byte, so the search continues from there. Kafka once stopped at such a key, and missed the
+// shorter prefixes (KAFKA-14265).
 template <class Value>
 template <class Visit>
 void Table::Patterns<Value>::for_each_covering(std::string_view name, PatternType type,
@@ -48,6 +51,7 @@ void Table::Patterns<Value>::for_each_covering(std::string_view name, PatternTyp
   if (const auto found = literal.find(wildcard); found != literal.end()) visit(found->second);
   if (const auto found = literal.find(name); found != literal.end() && type == PatternType::literal)
     visit(found->second);
+
   for (std::string_view rest = name; !rest.empty();) {
     auto at = prefixed.upper_bound(rest);
     if (at == prefixed.begin()) return;
@@ -80,6 +84,7 @@ bool Table::remove(const Binding& binding) {
   patterns.at(binding.name).erase(binding);
   if (patterns.at(binding.name).empty()) patterns.erase(binding.name);
   if (--principal.size == 0) principals_.erase(binding.principal);
+
   auto& counts = counts_.at(binding.resource_type).of(binding.pattern_type);
   if (--counts.at(binding.name) == 0) counts.erase(binding.name);
   --size_;

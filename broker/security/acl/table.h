@@ -41,8 +41,8 @@ class Table {
   /// Allowing AlterConfigs also allows DescribeConfigs.
   std::optional<Permission> verdict(const Requester& requester, Operation operation,
                                     ResourceType type, std::string_view name) const;
-  /// Returns whether a binding allows the operation on a pattern that no denying binding covers
-  /// entirely (KIP-679).
+  /// Returns whether the operation is allowed on at least one pattern. A pattern does not count if
+  /// a denying binding covers it entirely (KIP-679).
   bool allows_some(const Requester& requester, Operation operation, ResourceType type) const;
   /// Returns whether a binding of any principal covers the resource.
   bool covers(ResourceType type, std::string_view name) const;
@@ -59,8 +59,8 @@ class Table {
     const ByName& of(PatternType type) const {
       return type == PatternType::literal ? literal : prefixed;
     }
-    /// Calls `visit(value)` for each pattern that covers `name`. As a prefix, `name` stands for all
-    /// names that begin with it.
+    /// Calls `visit(value)` for each pattern that covers `name`. If `type` is `prefixed`, the
+    /// pattern must cover all names that begin with `name`.
     template <class Visit>
     void for_each_covering(std::string_view name, PatternType type, Visit visit) const;
   };
@@ -76,7 +76,7 @@ class Table {
                                        PatternType pattern_type) const;
 
   std::map<std::string, OfPrincipal, std::less<>> principals_;
-  /// number of bindings per pattern, over all principals
+  /// The number of bindings per pattern, over all principals.
   std::map<ResourceType, Patterns<std::size_t>> counts_;
   std::size_t size_ = 0;
   std::size_t text_bytes_ = 0;

@@ -1,12 +1,13 @@
-// Bindings and filters as the three ACL APIs carry them. Their messages have the same fields in
-// structs of their own.
+// Converts bindings and filters to and from the messages of the three ACL APIs. These messages have
+// the same fields, but in different structs.
 #pragma once
 
 #include "broker/security/acl/binding.h"
 
 namespace faultline::acl {
 
-/// `pattern` has the fields of the resource, and `entry` the others. Numbers are not checked.
+/// Reads the resource fields from `pattern`, and the other fields from `entry`. Enum values are not
+/// validated.
 template <class Pattern, class Entry>
 Binding binding_in(const Pattern& pattern, const Entry& entry) {
   return {ResourceType{pattern.resource_type},

@@ -70,6 +70,7 @@ PublicKey public_key_of(const nlohmann::json& key) {
     OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get());
     return key_from("RSA", *builder);
   }
+
   const std::string curve = text_member(key, "crv");
   const bool is_known_curve = curve == "P-256" || curve == "P-384" || curve == "P-521";
   if (text_member(key, "kty") != "EC" || !is_known_curve) return nullptr;
@@ -101,6 +102,7 @@ bool is_signed_by(EVP_PKEY& key, const Algorithm& algorithm, std::string_view te
   if (!is_rsa && (EVP_PKEY_get_bits(&key) != algorithm.curve_bits ||
                   std::ssize(signature) != (algorithm.curve_bits + 7) / 8 * 2))
     return false;
+
   const Owned<EVP_MD_CTX> context(EVP_MD_CTX_new(), EVP_MD_CTX_free);
   EVP_PKEY_CTX* padding = nullptr;
   if (EVP_DigestVerifyInit_ex(context.get(), &padding, algorithm.digest, nullptr, nullptr, &key,
@@ -110,6 +112,7 @@ bool is_signed_by(EVP_PKEY& key, const Algorithm& algorithm, std::string_view te
     EVP_PKEY_CTX_set_rsa_padding(padding, RSA_PKCS1_PSS_PADDING);
     EVP_PKEY_CTX_set_rsa_pss_saltlen(padding, RSA_PSS_SALTLEN_DIGEST);
   }
+
   const Blob expected = is_rsa ? Blob(signature.begin(), signature.end()) : to_der(signature);
   return EVP_DigestVerify(context.get(), expected.data(), expected.size(), as_bytes(text).data(),
                           text.size()) == 1;
@@ -141,6 +144,7 @@ Result<> KeySet::verify(std::string_view algorithm, std::string_view key_id, std
                                                        : std::ranges::find(keys_, key_id, &Key::id);
   if (key == keys_.end())
     return Error(Errc::not_found, "the issuer has no key with the token's `kid`");
+
   const bool valid = (key->algorithm.empty() || key->algorithm == algorithm) &&
                      is_signed_by(*key->material, *known, text, signature);
   ERR_clear_error();

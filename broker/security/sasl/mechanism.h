@@ -14,8 +14,7 @@
 
 namespace faultline::sasl {
 
-/// The numbers of SCRAM are those of Kafka's protocol
-/// (org.apache.kafka.clients.admin.ScramMechanism).
+/// The SCRAM values match Kafka's protocol (org.apache.kafka.clients.admin.ScramMechanism).
 enum class Mechanism : std::int8_t {
   plain = 0,
   scram_sha_256 = 1,

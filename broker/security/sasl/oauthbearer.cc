@@ -41,6 +41,7 @@ Result<Identity> check_claims(const nlohmann::json& claims, const TokenRules& ru
   if (left + skew <= 0s) return bad_token("the token has expired");
   if (std::chrono::seconds(time_claim(claims, "nbf").value_or(0)) > now.time_since_epoch() + skew)
     return bad_token("the token is not valid yet");
+
   if (!rules.issuer.empty() && text_member(claims, "iss") != rules.issuer)
     return bad_token("the token is of another issuer");
   if (!rules.audiences.empty() && !names_audience(claims, rules.audiences))
@@ -83,6 +84,7 @@ Result<Step> BearerServer::operator()(std::string_view token) {
   if (failure_) return *failure_;
   if (token.size() > bearer_bytes_max)
     return Error(Errc::malformed, "OAUTHBEARER: the token is too long");
+
   const std::vector<std::string_view> pairs = split(token, pair_end);
   const std::vector<std::string_view> header = split(pairs[0], ',');
   constexpr std::string_view scheme = "auth=bearer ";
@@ -90,6 +92,7 @@ Result<Step> BearerServer::operator()(std::string_view token) {
       pairs, [&](auto pair) { return in_lower_case(pair.substr(0, scheme.size())) == scheme; });
   if (header.size() != 3 || header[0] != "n" || auth == pairs.end())
     return Error(Errc::malformed, "OAUTHBEARER: expected a header and a bearer token");
+
   Result<Identity> identity = check_(without_blanks(auth->substr(scheme.size())));
   if (identity && !header[1].empty() && header[1] != "a=" + to_sasl_name(identity->user))
     identity = bad_token("'" + identity->user + "' wants to act as another user");

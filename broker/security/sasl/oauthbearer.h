@@ -1,5 +1,5 @@
-// OAUTHBEARER (RFC 7628, KIP-768): the client shows a JSON Web Token (RFC 7519) that an issuer has
-// signed.
+// OAUTHBEARER (RFC 7628, KIP-768): the client presents a JSON Web Token (RFC 7519) signed by an
+// issuer.
 //
 // The broker does not refuse a bad token at once. It responds with a status, the client
 // acknowledges that, and the login fails.

@@ -19,6 +19,7 @@ Result<Step> check_plain(std::string_view token, const JaasOptions& users) {
   const std::string_view password = parts[2];
   if (user.empty() || user.size() > user_bytes_max || password.empty())
     return Error(Errc::malformed, "expected a user's name and a password");
+
   const auto known = users.find("user_" + user);
   if (known == users.end()) return Error(Errc::invalid_argument, "there is no user '" + user + "'");
   if (!same_secret(password, known->second))

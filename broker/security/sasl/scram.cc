@@ -47,6 +47,7 @@ Result<Step> ScramServer::first_step(std::string_view token) {
   const std::vector<std::string_view> attributes = split(token, ',');
   if (attributes[0] != "n" && attributes[0] != "y")
     return bad_scram("channel binding is not served");
+
   const std::optional<std::string> user =
       from_sasl_name(attribute(attributes, 2, 'n').value_or(""));
   const std::optional<std::string_view> nonce = attribute(attributes, 3, 'r');
@@ -62,6 +63,8 @@ Result<Step> ScramServer::first_step(std::string_view token) {
   user_ = *user;
   client_nonce_ = *nonce;
 
+  // An unknown user gets a stable, made-up salt, so that the challenge does not reveal which users
+  // exist.
   ScramCredential decoy;
   decoy.salt =
       printable_nonce(as_bytes(hmac(mechanism_, secret_, "salt of " + user_)).first(nonce_bytes));
@@ -76,11 +79,13 @@ Result<Step> ScramServer::final_step(std::string_view token) const {
   const std::vector<std::string_view> attributes = split(token, ',');
   if (attribute(attributes, 0, 'c') != to_base64(header_))
     return bad_scram("the final message does not repeat the header");
+
   // librdkafka before 2.6.1 prepends its own nonce a second time. Any other nonce may come from a
   // replay attack (CVE-2024-56128).
   const std::optional<std::string_view> nonce = attribute(attributes, 1, 'r');
   if (nonce != client_nonce_ + nonce_ && nonce != client_nonce_ + client_nonce_ + nonce_)
     return bad_scram("the final message has another nonce");
+
   const std::optional<std::string> proof =
       from_base64(attribute(attributes, attributes.size() - 1, 'p').value_or(""));
   if (!proof || proof->size() != digest_bytes(mechanism_)) return bad_scram("expected a proof");

@@ -58,8 +58,8 @@ class ScramClient {
   std::string first_message() const { return "n,," + first_bare_; }
   /// Errors: malformed, also if the broker asks for too few iterations or too many.
   Result<std::string> final_message(std::string_view challenge, const SaltPassword& salted);
-  /// Errors: invalid_argument: the peer does not have the user's credential, so it is not the
-  /// broker.
+  /// Verifies the broker's final message.
+  /// Errors: invalid_argument if the peer has not proved that it has the user's credential.
   Result<> check_signature(std::string_view response) const;
 
  private:

@@ -18,7 +18,8 @@ std::optional<std::string> from_base64url(std::string_view text);
 /// Returns the parts between the separators, including empty parts.
 std::vector<std::string_view> split(std::string_view text, char separator);
 
-/// A user's name in a token, where ',' and '=' are written "=2C" and "=3D" (RFC 5802, section 5.1).
+/// Escapes a user name for a token: ',' becomes "=2C" and '=' becomes "=3D" (RFC 5802, section
+/// 5.1).
 std::string to_sasl_name(std::string_view user);
 std::optional<std::string> from_sasl_name(std::string_view name);
 

@@ -55,6 +55,7 @@ Result<std::string> read_url(const Env& env, std::string_view url, Time deadline
                              const Form* form) {
   if (url.starts_with("file:"))
     return env.secrets.read_file(std::string(url.substr(url.starts_with("file://") ? 7 : 5)));
+
   const bool secure = url.starts_with("https://");
   if (!secure && !url.starts_with("http://"))
     return Error(Errc::invalid_argument, "expected a file:, http: or https: URL");
@@ -64,12 +65,14 @@ Result<std::string> read_url(const Env& env, std::string_view url, Time deadline
   const char* default_port = secure ? ":443" : ":80";
   const Endpoint server =
       TRY(parse_endpoint(std::string(authority).append(has_port ? "" : default_port)));
+
   std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
   if (secure) {
     const std::unique_ptr<tls::Context> context =
         TRY(tls::Context::open(env, tls::Role::client, {}));
     stream = TRY(context->connect(std::move(stream), server.host, deadline));
   }
+
   TRY(write_all(*stream, as_bytes(request_text(authority, url.substr(authority.size()), form)),
                 deadline));
   return body_of(TRY(read_to_end(*stream, deadline)));

@@ -1,5 +1,5 @@
-// OAUTHBEARER uses read_url() to get an issuer's keys, and a client uses it to get its token. The
-// settings give a URL for each.
+// A minimal URL reader for OAUTHBEARER. The broker uses it to get an issuer's keys, and a client
+// uses it to get its token. Both URLs come from the settings.
 //
 // The request uses HTTP/1.0, so the response body is everything from the end of the headers to the
 // end of the stream.

@@ -21,6 +21,7 @@ protocol::DescribeAclsResponse handle(HandlerContext context,
   if (context.broker.authorizer() == nullptr) return refused(request, no_authorizer());
   const acl::Filter filter = acl::filter_in(request);
   if (const Outcome<> legal = acl::check(filter); !legal) return refused(request, legal.error());
+
   const std::vector<acl::Binding> found = context.broker.image().acls().matching(filter);
   protocol::DescribeAclsResponse response;
   for (std::size_t i = 0; i < found.size(); ++i) {

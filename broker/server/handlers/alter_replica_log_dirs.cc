@@ -16,6 +16,7 @@ protocol::AlterReplicaLogDirsResponse handle(HandlerContext context,
     if (wanted == directories.all().end() || !wanted->takes_logs)
       return ErrorCode::log_dir_not_found;
     if (wanted->failure) return ErrorCode::kafka_storage_error;
+
     const auto replica = context.broker.replicas().partition(topic, index);
     if (replica)
       return directories.home_of((*replica)->id()) == &*wanted ? ErrorCode::none

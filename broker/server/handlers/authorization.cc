@@ -28,7 +28,8 @@ bool has_transactional_batch(const protocol::ProduceRequest::Topic& topic) {
   });
 }
 
-/// A transactional batch without a transactional id is refused when it is appended.
+/// Checks the Write permission on the transactional id, if the request has transactional batches. A
+/// request without an id passes here; its transactional batches are refused on append.
 bool may_use_transactional_id(const HandlerContext& context,
                               const protocol::ProduceRequest& request) {
   return !request.transactional_id ||
@@ -56,12 +57,14 @@ std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerConte
                                                               protocol::ProduceRequest& request) {
   std::vector<protocol::ProduceResponse::Topic> refused;
   if (!is_checked(context)) return refused;
+
   const bool may_transact = may_use_transactional_id(context, request);
   std::erase_if(request.topic_data, [&](const protocol::ProduceRequest::Topic& topic) {
     if (request.topic_data.size() > 1) maybe_yield();
     const ErrorCode code = may_transact ? write_error(context, topic)
                                         : ErrorCode::transactional_id_authorization_failed;
     if (code == ErrorCode::none) return false;
+
     refused.push_back({topic.name, {}, topic.topic_id});
     for (const auto& wanted : topic.partition_data) {
       auto& result = refused.back().partition_responses.emplace_back();

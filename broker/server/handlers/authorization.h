@@ -25,8 +25,9 @@ inline access::Access access_of(const HandlerContext& context) {
           maybe_yield};
 }
 
-/// Whether the caller has Read on the topic. A refusal is logged. The partitions of a fetch session
-/// are not in its requests, so the handler asks for each partition that it reads or reports.
+/// Returns whether the caller has the Read permission on the topic, and logs a denial. Requests in
+/// a fetch session do not list all partitions, so the handler calls this for each partition that it
+/// reads or reports.
 bool may_read(const HandlerContext& context, std::string_view topic);
 
 /// Removes the topics that the caller may not write to. Removes all topics if a batch is

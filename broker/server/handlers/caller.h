@@ -29,8 +29,8 @@ struct Caller {
   std::int64_t checked_producer_id = -1;
   /// Whether the peer may act as a node of this cluster. This is decided before the first request.
   bool is_node = false;
-  /// The history that the peer node presented last, or null if it has presented none. A shared_ptr
-  /// needs no complete type.
+  /// The cluster history that the peer node sent last, or null if it has sent none. This is a
+  /// `shared_ptr` so that a forward declaration of the type suffices.
   std::shared_ptr<const quorum::ClusterMessage> introduction;
   /// The broker sets this flag when it rejects a request that only nodes may send. The connection
   /// closes after the response, so that a node can authenticate on a new connection.

@@ -42,6 +42,7 @@ protocol::MetadataResponse::Topic::Partition describe_partition(
   const auto can_serve = [&](BrokerId id) {
     return is_alive(broker.image(), id, listener) && !(broken_here && id == broker.node_id());
   };
+
   partition.partition_index = record.partition;
   partition.leader_epoch = record.leader_epoch;
   partition.replica_nodes = record.replicas;

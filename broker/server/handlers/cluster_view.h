@@ -13,18 +13,18 @@
 
 namespace faultline {
 
-/// Where the clients of `listener` reach a broker; nullptr if it has no listener of that name.
+/// Returns the broker's endpoint for `listener`, or nullptr if it has no such listener.
 const metadata::Endpoint* client_endpoint(const metadata::BrokerRecord& broker,
                                           std::string_view listener);
 
-/// Whether the broker is registered with that listener, and not fenced. Clients are told of no
-/// other brokers.
+/// Returns whether the broker is registered with `listener` and is not fenced. Only such brokers
+/// are reported to clients.
 bool is_alive(const metadata::ClusterImage& image, metadata::BrokerId id,
               std::string_view listener);
 
 /// Returns the broker that is reported to clients as the controller, or -1 if no broker is alive.
-/// Any broker works, since all forward such requests to the active controller. The quorum leader
-/// saves one hop, if it is a broker.
+/// Any broker would do, since all brokers forward admin requests to the active controller. The
+/// quorum leader is preferred if it is a broker, because that saves one hop.
 metadata::BrokerId controller_for_clients(Broker& broker, std::string_view listener);
 
 /// Logs that this broker cannot open. The metadata do not record this state.

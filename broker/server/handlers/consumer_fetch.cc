@@ -1,8 +1,8 @@
 // Fetch, for consumers: waits until min_bytes are available or max_wait has passed. Only then does
 // it take memory for the response and read.
 //
-// A consumer that names its rack is sent to a replica in that rack, if its version of the request
-// allows it (KIP-392). The replica serves it up to the high watermark that it knows.
+// If a consumer specifies its rack and the request version allows it, the consumer is redirected to
+// a replica in that rack (KIP-392). That replica serves records up to its own high watermark.
 #include <algorithm>
 
 #include "broker/protocol/client_batches.h"
@@ -17,12 +17,12 @@ namespace {
 using protocol::FetchRequest;
 
 /// The memory that every response gets: enough for one batch of the default maximum size.
-constexpr std::int64_t least_share = 1 << 20;
+constexpr std::int64_t share_bytes_min = 1 << 20;
 
 /// Returns the memory that one response may take. The share is a quarter of the free memory, so
 /// that a few slow consumers cannot take all of it.
 std::size_t share_of(const MemoryPool& pool) {
-  return static_cast<std::size_t>(std::max((pool.capacity() - pool.used()) / 4, least_share));
+  return static_cast<std::size_t>(std::max((pool.capacity() - pool.used()) / 4, share_bytes_min));
 }
 
 // These limits exist because each read is verified in one step, and each batch in a response costs
@@ -128,7 +128,7 @@ bool respond_to_diverged(std::vector<FetchTarget>& targets) {
 
 /// Fills in the response for each partition that the client should read from another replica.
 /// Removes those partitions from `targets`, and returns whether there were any.
-bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
+bool redirect_to_preferred_replicas(std::vector<FetchTarget>& targets, std::string_view rack) {
   const std::size_t sent = std::erase_if(targets, [&](const FetchTarget& target) {
     const std::optional<BrokerId> preferred =
         target.partition->preferred_read_replica(rack, target.wanted->fetch_offset);
@@ -140,6 +140,7 @@ bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   return sent > 0;
 }
 
+/// Reads each target's records into the response. All targets share `budget` bytes.
 void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from,
                   OnDamage on_damage, Reader reader, LongWork work) {
   bool nothing_yet = true;
@@ -197,7 +198,8 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   refuse_unreadable(targets, from);
   if (version < zstd_readers_since) refuse_zstd_topics(targets);
   const bool diverged = respond_to_diverged(targets);
-  const bool sent_elsewhere = !request.rack_id.empty() && send_elsewhere(targets, request.rack_id);
+  const bool redirected =
+      !request.rack_id.empty() && redirect_to_preferred_replicas(targets, request.rack_id);
 
   auto most = static_cast<std::size_t>(
       std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
@@ -207,15 +209,15 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
       std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   // A request without partitions only closes a fetch session, so it gets its response at once.
   const bool may_wait =
-      (!targets.empty() || wait.has_partitions_at_rest) && !diverged && !sent_elsewhere;
+      (!targets.empty() || wait.has_partitions_at_rest) && !diverged && !redirected;
   if (may_wait && !has_errors(response.response)) {
     TRY(long_poll(context, targets, Reader::consumer, wait, wait.deadline,
                   [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
     if (wait.outdated) return std::optional<FetchResult>();
   }
 
-  // A consumer's fetch holds its memory while the requested batches are repaired. The repair's
-  // fetches come from a node, so they do not wait for that memory.
+  // A consumer's fetch keeps its memory while damaged batches are repaired. This cannot block the
+  // repair: its fetches come from a node, so they do not wait for that memory.
   most = std::min(most, share_of(context.caller.memory.records.pool()));
   const std::size_t charged = response_bytes_max(targets, most);
   most = std::min(most, charged);

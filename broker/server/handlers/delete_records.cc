@@ -15,11 +15,12 @@ protocol::DeleteRecordsResponse handle(HandlerContext context,
                                        const protocol::DeleteRecordsRequest& request) {
   using Request = protocol::DeleteRecordsRequest;
   using Response = protocol::DeleteRecordsResponse;
-  struct UnderWay {
+  struct PendingDeletion {
     std::shared_ptr<Partition> partition;
     Deletion deletion;
   };
-  std::map<std::pair<std::string, std::int32_t>, UnderWay> under_way;
+
+  std::map<std::pair<std::string, std::int32_t>, PendingDeletion> under_way;
   const auto remove = [&](const std::string& topic,
                           const Request::Topic::Partition& wanted) -> Outcome<std::int64_t> {
     if (metadata::is_internal_topic(topic)) return ApiError(ErrorCode::invalid_topic_exception);
@@ -27,7 +28,7 @@ protocol::DeleteRecordsResponse handle(HandlerContext context,
         TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     const Deletion deletion = TRY(partition->delete_records_before(wanted.offset));
     under_way.insert_or_assign({topic, wanted.partition_index},
-                               UnderWay{std::move(partition), deletion});
+                               PendingDeletion{std::move(partition), deletion});
     return deletion.offset;
   };
 
@@ -45,7 +46,7 @@ protocol::DeleteRecordsResponse handle(HandlerContext context,
   for (Response::Topic& topic : response.topics) {
     for (Response::Topic::Partition& result : topic.partitions) {
       if (result.error_code != ErrorCode::none) continue;
-      const UnderWay& one = under_way.at({topic.name, result.partition_index});
+      const PendingDeletion& one = under_way.at({topic.name, result.partition_index});
       const Outcome<std::int64_t> low = one.partition->wait_deleted(one.deletion, deadline);
       result.low_watermark = low ? *low : blank.low_watermark;
       if (!low) result.error_code = low.error().code;

@@ -11,10 +11,12 @@ protocol::DeleteTopicsResponse handle(HandlerContext context,
   protocol::DeleteTopicsRequest current = request;
   for (std::string& name : current.topic_names) current.topics.push_back({std::move(name), {}});
   current.topic_names.clear();
+
   if (!context.broker.config().delete_topic_enable) {
     return refused(current,
                    ApiError(ErrorCode::topic_deletion_disabled, "delete.topic.enable is false"));
   }
+
   constexpr std::size_t topics_max = 5000;
   if (current.topics.size() > topics_max) {
     maybe_yield();

@@ -93,7 +93,7 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context,
       if (home == nullptr) continue;
       add_replica(*std::ranges::find(response.results, home->path, &DirectoryResult::log_dir),
                   *found->second);
-      here.erase(found);  // A partition that the request names again then costs nothing.
+      here.erase(found);  // Skip the partition if the request repeats it.
     }
   }
   return response;

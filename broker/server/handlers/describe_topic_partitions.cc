@@ -17,6 +17,8 @@ using PageResponse = protocol::DescribeTopicPartitionsResponse;
 /// The maximum number of partitions in a page (Kafka's max.request.partition.size.limit).
 constexpr std::int32_t partitions_in_a_page_max = 2000;
 
+/// A cursor must have a non-negative partition index. If the request lists topics, the cursor's
+/// topic must be among them.
 bool cursor_is_valid(const PageRequest& request) {
   if (!request.cursor) return true;
   const auto is_cursor = [&](const PageRequest::Topic& topic) {

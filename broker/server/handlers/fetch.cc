@@ -20,8 +20,9 @@ FetchResult reject_unauthenticated(HandlerContext context, const protocol::Fetch
   return response;
 }
 
-/// With an authorizer, each requested partition gets Kafka's error for a follower without
-/// ClusterAction, even if the partition does not exist.
+/// Rejects a client that fetches as a follower on a broker with an authorizer. Every requested
+/// partition, existing or not, gets the error that Kafka returns when the ClusterAction permission
+/// is missing.
 FetchResult reject_unauthorized(const protocol::FetchRequest& request) {
   FetchResult result;
   for (const auto& topic : request.topics) {
@@ -37,6 +38,7 @@ FetchResult reject_unauthorized(const protocol::FetchRequest& request) {
   return result;
 }
 
+/// Notifies each partition for which the follower reports that it cannot write.
 void note_unwritable(HandlerContext context, const protocol::FetchRequest& request,
                      const Fetcher& follower) {
   for (const protocol::FetchRequest::Unwritable& report : request.unwritable) {

@@ -50,7 +50,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const protocol::Fe
 /// Makes `result` contain only an error.
 void refuse_fetch(protocol::FetchResponse::Topic::Partition& result, ErrorCode code);
 
-/// Adds the present leaders of the partitions that this broker does not lead.
+/// Adds leader hints to `response` for the partitions that this broker does not lead.
 void hint_leaders(HandlerContext context, protocol::FetchResponse& response);
 
 /// Whether the partition was read: the response has neither an error nor a diverging epoch.
@@ -58,8 +58,8 @@ bool was_read(const protocol::FetchResponse::Topic::Partition& result);
 bool has_errors(const protocol::FetchResponse& response);
 std::size_t record_bytes(const protocol::FetchResponse& response);
 
-/// Returns until when a fetch may wait for records: as long as it asks, but no longer than clients
-/// wait for a response. Later requests on the same connection hold memory meanwhile, which other
+/// Returns the deadline of a long poll. The requested wait is capped below the clients' request
+/// timeout. During the wait, later requests on the same connection hold memory that other
 /// connections may need.
 Time poll_deadline(HandlerContext context, const protocol::FetchRequest& request);
 
@@ -125,8 +125,9 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   return {};
 }
 
-/// Both handlers assume that the request names all of its partitions. Returns: nothing if `wait`
-/// became outdated while they waited. Errors: cancelled.
+/// These two handlers serve a fetch. Both assume that the request lists all of its partitions.
+/// Returns: nothing if `wait` became outdated during the long poll.
+/// Errors: cancelled.
 Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
                                                          const protocol::FetchRequest& request,
                                                          protocol::Version version,
@@ -135,10 +136,10 @@ Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context,
                                                         const protocol::FetchRequest& request,
                                                         protocol::Version version, FetchWait& wait);
 
-/// How many of the response's `budget` bytes are left after `target` was read. None if the
-/// partition has batches that did not fit: the response stops there, and the client's next request
-/// begins there. Otherwise a partition with large batches could wait for ever. `nothing_yet`: the
-/// response has no records so far.
+/// Returns how many of the response's `budget` bytes remain after reading `target`. Returns 0 if
+/// the partition's next batch did not fit, so that the response ends at this partition and the
+/// client's next request begins with it. Without this rule, a partition with large batches could
+/// starve. `nothing_yet` means that the response has no records so far.
 std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet,
                        Reader reader);
 

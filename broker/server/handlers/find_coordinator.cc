@@ -21,6 +21,7 @@ Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t 
   if (key_type != 0 && key_type != 1)
     return ApiError(ErrorCode::invalid_request,
                     "there are coordinators of groups and of transactions");
+
   const std::string_view name =
       key_type == 0 ? metadata::offsets_topic : metadata::transactions_topic;
   if (level_of(context.broker.image(), metadata::metadata_version) <
@@ -49,6 +50,7 @@ Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t 
 FoundCoordinator coordinator_of(HandlerContext context, const Outcome<std::string_view>& topic_name,
                                 const std::string& key) {
   if (!topic_name) return {key, -1, "", -1, topic_name.error().code, topic_name.error().message};
+
   const metadata::ClusterImage& image = context.broker.image();
   metadata::BrokerId leader = replication::no_broker;
   if (const metadata::TopicImage* topic = image.topic(*topic_name);
@@ -57,6 +59,7 @@ FoundCoordinator coordinator_of(HandlerContext context, const Outcome<std::strin
         image.partition(topic->id, coordinator::partition_of_key(key, topic->partitions.size()))
             ->leader;
   }
+
   if (!is_alive(image, leader, context.caller.listener)) {
     return {key,
             -1,

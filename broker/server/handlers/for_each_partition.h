@@ -8,7 +8,8 @@
 namespace faultline {
 namespace for_each_partition_detail {
 
-// The messages of these APIs share two fields, and each field has two possible names.
+// The topic name and the partition index have different field names in different APIs. These
+// accessors accept either spelling.
 template <class Named>
 auto& name_of(Named& topic) {
   if constexpr (requires { topic.name; }) {
@@ -17,6 +18,7 @@ auto& name_of(Named& topic) {
     return topic.topic;
   }
 }
+
 template <class Numbered>
 auto& index_of(Numbered& partition) {
   if constexpr (requires { partition.partition_index; }) {

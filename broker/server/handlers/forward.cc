@@ -55,6 +55,7 @@ void while_wanted(HandlerContext context, const std::function<void()>& work) {
     finished = true;
     finished_or_unwanted.set();
   });
+
   const LongPolls::Registration poll(context.caller.polls, finished_or_unwanted);
   while (!finished && !context.caller.polls.ended() && finished_or_unwanted.wait())
     finished_or_unwanted.reset();

@@ -37,17 +37,17 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
 /// `deadline`.
 void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline);
 
-/// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before
-/// there is a new one. If the response named the old leader, they would back off for up to a second
-/// before they ask again.
+/// Delays a request briefly while a failover is likely. Clients ask for the leader as soon as their
+/// connection to a killed leader breaks, a few milliseconds before a new leader is elected. If the
+/// response contained the old leader, they would back off for up to a second.
 void wait_for_likely_failover(HandlerContext context);
 
 /// Runs `work` in a fiber of its own and waits for it. If the client disconnects or the broker
 /// stops, cancels it after a short time. Suspends.
 void while_wanted(HandlerContext context, const std::function<void()>& work);
 
-/// Whose rights the controller checks. The broker uses its own rights for what it needs in order to
-/// serve any client.
+/// Selects whose permissions the controller checks. The broker uses its own permissions for
+/// operations that it needs regardless of the client, such as creating an internal topic.
 enum class Rights : std::uint8_t { of_caller, of_broker };
 
 /// Returns whether the controller must be told who the caller is. If there are ACLs, this holds

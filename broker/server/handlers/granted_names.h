@@ -1,6 +1,6 @@
-// GrantedNames: the resources on which one connection was found to have one right. A producer or a
-// consumer names the same few resources in each request, and a look-up here costs less than a check
-// of the ACLs.
+// GrantedNames caches the names of the resources for which a connection has a particular
+// permission. A producer or consumer uses the same few resources in each request, and a cache
+// lookup is cheaper than an ACL check.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +12,8 @@ namespace faultline {
 
 class GrantedNames {
  public:
-  /// Forgets all names if they were granted to another principal, or by other ACLs
-  /// (ClusterImage::acls_as_of).
+  /// Returns whether `name` is cached. First clears the cache if the principal or the ACLs have
+  /// changed (ClusterImage::acls_as_of).
   bool contains(std::string_view name, const std::string& principal, std::int64_t acls_as_of) {
     if (acls_as_of == acls_as_of_ && principal == principal_) return names_.contains(name);
     *this = {};
@@ -22,7 +22,8 @@ class GrantedNames {
     return false;
   }
 
-  /// Does nothing if the names would take too much memory, which is not charged to the connection.
+  /// Caches `name`, unless the cache is full. The size is limited because this memory is not
+  /// charged to the connection.
   void add(std::string_view name) {
     constexpr std::size_t bytes_max = 8192;
     const std::size_t bytes = 80 + name.size();

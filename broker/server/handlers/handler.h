@@ -87,11 +87,11 @@ struct FetchResult {
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request,
                                  protocol::Version version);
 
-/// Checks and appends the records. Returns: a function that waits until they are as safe as the
-/// request asks, and then returns the response. That function keeps `memory`. Fills in the names of
-/// topics that `request` identifies by id.
-/// Errors of that function: invalid_argument, with acks=0: no response can carry an error, so the
-/// connection has to be closed.
+/// Checks and appends the records, and fills in the names of topics that `request` identifies by
+/// id. Returns a function that waits as `acks` requires, and then returns the response. That
+/// function holds `memory`.
+/// With acks=0, no response can carry an error. The function then fails with invalid_argument, and
+/// the connection must be closed.
 using FinishProduce = std::function<Result<protocol::ProduceResponse>()>;
 FinishProduce start_produce(HandlerContext context, protocol::ProduceRequest& request,
                             protocol::Version version, MemoryCharge memory);

@@ -25,7 +25,7 @@ constexpr std::int64_t latest_tiered_timestamp = -5;
 // Tools that compare replicas send this replica id. Followers respond to such requests too.
 constexpr std::int32_t debugging_replica_id = -2;
 
-bool has_timestamp(protocol::Version version, std::int64_t timestamp) {
+bool supports_timestamp(protocol::Version version, std::int64_t timestamp) {
   if (timestamp >= 0) return true;
   const auto index = static_cast<std::size_t>(-(timestamp + 1));
   return index < special_timestamp_since.size() && version >= special_timestamp_since[index];
@@ -43,8 +43,9 @@ protocol::ListOffsetsResponse handle(HandlerContext context,
   const auto find = [&](const std::string& topic,
                         const Request::Topic::Partition& wanted) -> Outcome<OffsetAndTimestamp> {
     const std::int64_t asked = wanted.timestamp;
-    if (!has_timestamp(version, asked))
+    if (!supports_timestamp(version, asked))
       return ApiError(ErrorCode::unsupported_version, "no such special timestamp");
+
     const std::shared_ptr<Partition> partition =
         TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     TRY(partition->check_leader_epoch(wanted.current_leader_epoch, from));

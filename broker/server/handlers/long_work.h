@@ -1,8 +1,7 @@
-// LongWork: ends a request of many costly parts when its client has gone.
+// LongWork: aborts a request that consists of many costly parts once its client has disconnected.
 //
-// A client that has only shut its sending side looks like a client that has gone, and a producer
-// with acks=0 may close its connection at once. So the first seconds of a request are always
-// granted.
+// A client that has only shut down its sending side also looks disconnected, and a producer with
+// acks=0 may close its connection at once. So a request is never aborted in its first seconds.
 #pragma once
 
 #include "broker/protocol/outcome.h"

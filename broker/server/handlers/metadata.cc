@@ -1,10 +1,11 @@
 // Metadata: lists the brokers, and the leader and replicas of each partition.
 //
-// Version 0 asks for all topics with an empty list, later versions with null. A missing topic that
-// a request names is created if this broker's configuration allows it and, from version 4 on, the
-// client agrees too. A request for all topics creates nothing. As in Kafka, the response says that
-// such a topic is unknown, and the client asks again: a client that has just deleted the topic
-// would otherwise conclude that it is still there.
+// Version 0 asks for all topics with an empty list, later versions with null. A requested topic is
+// created if it is missing and this broker's configuration allows that. From version 4 on, the
+// client must allow it too. A request for all topics creates nothing.
+//
+// As in Kafka, the response still reports a newly created topic as unknown, and the client asks
+// again. Otherwise a client that has just deleted the topic would conclude that it still exists.
 #include <algorithm>
 #include <map>
 #include <set>

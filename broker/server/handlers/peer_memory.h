@@ -1,8 +1,8 @@
 // The memory pools for requests and responses. Clients and the cluster's nodes have separate sets
 // of pools.
 //
-// A connection may hold memory from one pool while it waits for a later pool, but never for an
-// earlier pool. So connections cannot deadlock.
+// The pools are ordered. A connection may hold memory from one pool while it waits for a later
+// pool, but never for an earlier pool. So connections cannot deadlock.
 #pragma once
 
 #include "broker/config/budgets.h"
@@ -18,7 +18,8 @@ struct PeerPools {
         records(sizes.records) {}
 
   MemoryPool requests;  // The pool for the frame bytes received so far.
-  /// The pool for decoded produce requests, which start before their turn, and for their responses.
+  /// The pool for decoded produce requests and their responses. These requests start before earlier
+  /// requests have finished.
   MemoryPool appends;
   MemoryPool responses;  // The pool for all other decoded requests and their responses.
   MemoryPool records;    // The pool for the records in fetch responses.

@@ -62,7 +62,7 @@ void refuse(ProducedPartition& response, const ApiError& rejection) {
 
 /// Lists the bad records in the response, if there is enough memory. A few compressed bytes can
 /// hold thousands of bad records.
-void name_bad_records(ProducedPartition& response, const ApiError& rejection, Started& started) {
+void list_bad_records(ProducedPartition& response, const ApiError& rejection, Started& started) {
   constexpr std::size_t bytes_per_record = 256;
   const std::size_t count = std::min(rejection.bad_records.size(), started.bad_records_left);
   if (count == 0 || !started.memory.try_grow(count * bytes_per_record)) return;
@@ -77,7 +77,8 @@ void name_topics(const metadata::ClusterImage& image, ProduceRequest& request) {
   }
 }
 
-/// Returns false for an unreadable batch, which the partition will refuse later.
+/// Returns whether the batch has a producer id that this cluster never issued. Returns false for an
+/// unreadable batch, which the partition will refuse later.
 bool has_made_up_producer(HandlerContext context, const protocol::Records& records) {
   const Result<protocol::BatchView> batch = protocol::BatchView::parse(records.joined());
   if (!batch || !batch->has_producer_id() ||
@@ -139,6 +140,7 @@ ProducedPartition append_one(HandlerContext context, Started& started,
                               "this cluster has not given out that producer id"));
     return response;
   }
+
   const std::shared_ptr<Partition> partition = std::move(*found);
   if (const Outcome<> allowed = check_effort(started, work); !allowed) {
     refuse(response, allowed.error());
@@ -153,7 +155,7 @@ ProducedPartition append_one(HandlerContext context, Started& started,
   response.log_start_offset = partition->log_start_offset();
   if (!appended) {
     refuse(response, appended.error());
-    name_bad_records(response, appended.error(), started);
+    list_bad_records(response, appended.error(), started);
     return response;
   }
 
@@ -179,8 +181,9 @@ void hint_leaders(HandlerContext context, ProduceResponse& response) {
   }
 }
 
-// The batch may be truncated from the log, and this broker may lead again when the next batch
-// arrives. After a timeout, however, the batch is still in the log.
+// Records an appended but uncommitted batch as refused. The batch may be truncated from the log,
+// and this broker may lead again when the next batch arrives. A timeout is not recorded, because
+// the batch is then still in the log.
 void note_failed_append(HandlerContext context, const Appended& appended, ErrorCode code) {
   if (!appended.numbers || code == ErrorCode::request_timed_out) return;
   const TopicPartition& name = appended.partition->topic_partition();
@@ -198,6 +201,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
           appended.partition->log().wait_written(appended.ticket.append, no_deadline);
       if (!written) started.failure = ErrorCode::kafka_storage_error;
     }
+
     // As in Kafka, closing the connection is the only way to report an error to such a client.
     if (started.failure != ErrorCode::none)
       return Error(Errc::invalid_argument, "a Produce with acks=0 has failed with " +

@@ -25,8 +25,9 @@ std::optional<BatchNumbers> numbers_of(const protocol::Records& records);
 void note_refusal(HandlerContext context, const std::string& topic_name, const Uuid& topic_id,
                   std::int32_t partition, const BatchNumbers& batch, ErrorCode code);
 
-/// Call this for a request that names its topics by id. Earlier batches may have been refused
-/// before this broker knew the id.
+/// Moves refusals that were recorded under the topic's id to the topic's name. Call this for a
+/// request that identifies its topics by id: earlier batches may have been refused before this
+/// broker knew the id.
 void name_refusals(HandlerContext context, const Partition& partition, const BatchNumbers& batch);
 
 }  // namespace faultline

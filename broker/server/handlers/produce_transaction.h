@@ -11,8 +11,8 @@ namespace faultline {
 
 class ProduceTransaction {
  public:
-  /// Suspends if the request opens its transaction in a partition. Requires: its topics have their
-  /// names.
+  /// Suspends if the request opens its transaction in a partition. Requires: the request's topic
+  /// names are filled in.
   ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request,
                      protocol::Version version);
 

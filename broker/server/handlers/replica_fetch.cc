@@ -137,6 +137,7 @@ Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context,
       std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   const std::size_t min_bytes =
       std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
+
   const auto has_records = [&] { return has_bytes(context, targets, min_bytes); };
   const auto read = [&]() -> Result<> {
     response.memory = MemoryCharge(context.caller.memory.records);

@@ -52,7 +52,8 @@ Result<LeftOut> convert_log(EventReader& reader, Format to, const WriteOptions& 
   return left_out;
 }
 
-// Keeps a history without timestamps in memory, so that it can be read twice.
+// Buffers a history without timestamps, so that reads of 0 can be interpreted. If no operation
+// writes 0 to a key, a read of 0 becomes a read of nil.
 class KeptEvents final : public EventReader {
  public:
   Result<> load(EventReader& reader) {
@@ -94,7 +95,7 @@ class KeptEvents final : public EventReader {
   Arena arena_;
   std::vector<Event> events_;
   std::vector<Value> mops_;
-  std::set<std::int64_t> zero_written_;  // keys
+  std::set<std::int64_t> zero_written_;  // The keys to which some operation writes 0.
   std::size_t next_ = 0;
 };
 

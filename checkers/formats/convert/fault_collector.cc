@@ -36,16 +36,17 @@ bool is_lasting(std::string_view name) {
 // faults open, the excess faults are no longer updated.
 constexpr std::size_t max_active = 64;
 
-// Returns whether the event is a fault in our own format, in which a single event also states the
-// fault's end.
+// Returns whether the event is a fault in our own format. Such an event includes the fault's end
+// time.
 bool is_whole(const Event& event) {
   return event.value.find("target").kind() == Kind::text && event.value.find("end").is_integer();
 }
 
 }  // namespace
 
-// The operation that ends faults also has two events. The faults start to end at the first event,
-// and are over at the second event.
+// Ends the active faults that the operation `name` stops, and returns whether there were any. The
+// operation has two events: the first moves the faults to Stage::ending, and the second removes
+// them.
 bool FaultCollector::note_end(std::string_view name, Time now) {
   bool any = false;
   bool over = false;
@@ -55,6 +56,7 @@ bool FaultCollector::note_end(std::string_view name, Time now) {
     any = true;
   }
   if (!any) return false;
+
   for (Active& active : active_) {
     if (active.stage != (over ? Stage::ending : Stage::lasting) || !ends(name, fault(active).name))
       continue;
@@ -68,6 +70,8 @@ bool FaultCollector::note_end(std::string_view name, Time now) {
   return true;
 }
 
+/// Handles the completion event of an operation that began a fault. Returns false if no fault
+/// expects this event.
 bool FaultCollector::note_second_event(std::string_view name, Time now) {
   for (auto active = active_.begin(); active != active_.end(); ++active) {
     if (!active->second_event_due || fault(*active).name != name) continue;

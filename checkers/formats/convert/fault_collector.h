@@ -3,8 +3,8 @@
 // In our own format a fault is one line, which includes its end. Jepsen's nemesis writes two :info
 // events per operation. Often one operation starts a fault and another ends it (:start-partition
 // and :stop-partition, :kill and :start, :pause and :resume). The fault then lasts from the first
-// event of the starting operation to the last event of the ending operation. A fault that no
-// operation ends lasts as long as its own operation.
+// event of the starting operation to the last event of the ending operation. Any other kind of
+// fault lasts only as long as its own operation.
 #pragma once
 
 #include <cstddef>
@@ -52,7 +52,7 @@ class FaultCollector {
 
   std::vector<checkers::FaultInterval> faults_;
   std::vector<Active> active_;  // The faults that may still change.
-  /// the most recent faults that have not overlapped an operation yet
+  /// The indexes of the most recent faults that have not overlapped an operation yet.
   std::vector<std::size_t> unmet_;
   std::uint64_t met_ = 0;
 };

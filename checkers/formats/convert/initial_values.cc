@@ -82,6 +82,7 @@ Result<bool> InitialValues::read(const Event& event, const EventReader& reader) 
     add(Value(), reader.initial());
     section_ = Section::initial_values;
   }
+
   if (!states_initial_values(event)) {
     section_ = Section::operations;
     return false;

@@ -1,9 +1,9 @@
 // InitialValues: the values that registers and keys hold before the first write, if they do not
 // start empty.
 //
-// A statement is one value for all keys, or a map from keys to values. The user may give one, which
-// overrules the file. A file states it in the header of our own format, in a comment before its
-// first event, or by operations :init before all others.
+// Initial values are either one value for all keys or a map from keys to values. A history file can
+// declare them in three ways: in the header of our own format, in a comment before the first event,
+// or with leading :init operations. Values supplied by the user override those in the file.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,8 @@ class InitialValues {
   /// invalid_argument.
   static Result<InitialValues> parse(std::string_view text);
 
-  /// Examines a client's event. Returns: whether it states initial values instead of being an
-  /// operation. Errors: malformed, with the position.
+  /// Examines a client event. Returns: true if it declares initial values, and false if it is an
+  /// ordinary operation. Errors: malformed, with the position.
   Result<bool> read(const Event& event, const EventReader& reader);
 
   /// Returns the initial value of `key`, or nil if no value was stated.
@@ -33,7 +33,7 @@ class InitialValues {
   /// Returns the values that were stated for individual keys.
   const std::map<std::string, Value, std::less<>>& by_key() const { return by_key_; }
   bool empty() const { return of_all_.is_nil() && by_key_.empty(); }
-  /// Returns whether the statement names only keys that are not among `keys`.
+  /// Returns whether initial values were given only for keys outside `keys`.
   bool misses(std::span<const std::string> keys) const;
   /// Returns text for reports, such as "0" or "x=0, y=1 (told from the file)".
   std::string text() const;

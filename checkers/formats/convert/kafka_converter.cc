@@ -22,8 +22,8 @@ using checkers::Outcome;
 
 namespace {
 
-// These operations say nothing about the log. The first stops a client on purpose, and the second
-// shows the topics for debugging.
+// These operations do not affect the log: :crash stops a client on purpose, and
+// :debug-topic-partitions only produces debugging output.
 bool is_ignored(std::string_view f) { return f == "crash" || f == "debug-topic-partitions"; }
 
 class KafkaConverter final : public LogConverter {
@@ -31,12 +31,14 @@ class KafkaConverter final : public LogConverter {
   Result<> add(const Event& event, const EventReader& reader) override {
     reader_ = &reader;
     TRY(builder_.make_room(reader));
+    // Time never goes backwards. An event without a time gets the time of the previous event.
     now_ = std::max(now_, Time(Duration(event.time.value_or(
                               std::max<std::int64_t>(0, now_.time_since_epoch().count())))));
     if (!event.client) {
       faults_.add(event, now_);
       return {};
     }
+
     if (event.f == "crash" && event.process) crashed_.insert(*event.process);
     if (is_ignored(event.f)) return {};
     if (event.process && crashed_.erase(*event.process) != 0) start_afresh(*event.process);
@@ -50,12 +52,12 @@ class KafkaConverter final : public LogConverter {
     LogHistory history = std::move(builder_.recorder()).take();
     history.names.texts = values_.texts();
     mark_final_reads(history);
-    if (!tells_rebalances_) forget_positions_of_members(history);
+    if (!reports_rebalances_) forget_positions_of_members(history);
     return history;
   }
 
  private:
-  // A process that goes on after a :crash has a new consumer, to which nothing is assigned.
+  // A process that continues after a :crash has a new consumer with no assigned partitions.
   void start_afresh(std::int32_t process) {
     checkers::HistoryRecorder& recorder = builder_.recorder();
     recorder.complete(recorder.invoke_positioning(OperationKind::assign, process, now_, {}), now_,
@@ -77,6 +79,7 @@ class KafkaConverter final : public LogConverter {
           event.f == "assign" ? OperationKind::assign : OperationKind::subscribe;
       return recorder.invoke_positioning(kind, process, now_, records_);
     }
+
     const OperationKind kind = TRY(read_sends(event));
     asks_to_poll_.resize(builder_.next() + 1);
     asks_to_poll_.back() = has_poll(event);
@@ -103,6 +106,7 @@ class KafkaConverter final : public LogConverter {
       return reader_->error(event.value,
                             "the completion must repeat the sends and polls of the invocation");
     }
+
     if (!event.value.is_sequence()) return {};
     TRY(read_partitions(event));
     const std::span<const LogRecord> asked = builder_.history().records_of(operation);
@@ -175,7 +179,7 @@ class KafkaConverter final : public LogConverter {
     }
 
     const Value& rebalances = event.fields.find("rebalance-log");
-    tells_rebalances_ = tells_rebalances_ || !rebalances.is_nil();
+    reports_rebalances_ = reports_rebalances_ || !rebalances.is_nil();
     if (!rebalances.items().empty()) recorder.set_rebalanced(id);
 
     TRY(read_offsets(event, builder_.operation(id)));
@@ -187,8 +191,8 @@ class KafkaConverter final : public LogConverter {
     return {};
   }
 
-  // A completion that is not ok may carry the invocation's value, an error, or nothing: then no
-  // offset is known.
+  // Reads the offsets of the sent records into `offsets_`. A completion that is not ok may carry
+  // the invocation's value, an error, or nothing. In those cases no offset is known.
   Result<> read_offsets(const Event& event, const LogOperation& operation) {
     offsets_.clear();
     if (!event.value.is_sequence()) return {};
@@ -244,6 +248,7 @@ class KafkaConverter final : public LogConverter {
     }
   }
 
+  // Marks each poll that starts after the last send as a final read.
   static void mark_final_reads(LogHistory& history) {
     const std::uint32_t sent = last_event_of_sends(history);
     for (LogOperation& operation : history.operations) {
@@ -257,7 +262,7 @@ class KafkaConverter final : public LogConverter {
   ValueNumbers values_;
   const EventReader* reader_ = nullptr;
   Time now_{};
-  bool tells_rebalances_ = false;
+  bool reports_rebalances_ = false;
   std::set<std::int32_t> crashed_;  // The processes whose last operation was a :crash.
   std::vector<bool> asks_to_poll_;  // Whether each operation includes a poll.
   std::vector<LogRecord> records_;

@@ -21,6 +21,7 @@ using checkers::Outcome;
 
 namespace {
 
+/// Returns whether any process has more than one operation in progress at a time.
 bool has_overlaps(const LogHistory& history, std::span<const checkers::EventRef> events) {
   std::unordered_set<std::int32_t> busy;
   for (const checkers::EventRef& event : events) {
@@ -66,6 +67,8 @@ Error KafkaEvents::error(const Value& /*where*/, std::string_view message) const
   return Error(Errc::unsupported, fmt::format("{}: {}", describe(history_, operation_), message));
 }
 
+/// Handles a feature that Jepsen's format cannot express. Counts it if the conversion is lossy, and
+/// fails otherwise.
 Result<> KafkaEvents::lose(std::string_view what) {
   if (!lossy_) {
     return EventReader::error(
@@ -93,7 +96,7 @@ Result<bool> KafkaEvents::next(Event& event) {
   return false;
 }
 
-// A fault is emitted before the first event that is later than the fault's start.
+// Emits the next fault if it starts no later than the next client event. Returns whether it did.
 bool KafkaEvents::next_fault(Event& event) {
   if (next_fault_ == faults_.size()) return false;
   const checkers::FaultInterval& fault = history_.faults[faults_[next_fault_]];
@@ -102,6 +105,7 @@ bool KafkaEvents::next_fault(Event& event) {
     const LogOperation& operation = history_.operations[number];
     if ((completion ? operation.completed : operation.invoked) < fault.begin) return false;
   }
+
   ++next_fault_;
   event = {};
   event.type = EventType::info;
@@ -132,6 +136,7 @@ Result<> KafkaEvents::check_records(const LogOperation& operation) {
     if (history_.attributes_of(operation.first_record + i) != checkers::RecordAttributes{})
       TRY(lose("attributes of records"));
   }
+
   if (has_values(operation.kind) || records.empty()) return {};
   const std::int64_t offset = records.front().offset;
   const bool alike = std::ranges::all_of(
@@ -140,6 +145,7 @@ Result<> KafkaEvents::check_records(const LogOperation& operation) {
   return {};
 }
 
+/// Returns the partition's name, as an integer if the name is a plain decimal number.
 Value KafkaEvents::partition(checkers::PartitionIndex id) const {
   const std::string_view name = history_.partition_name(id);
   std::int64_t number = 0;
@@ -186,8 +192,8 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
   event.fields = Value::items(arena_.copy(fields), Kind::map);
 }
 
-// A member needs a :rebalance-log even if it is empty, because a reader that finds no such log
-// assumes a rebalance in every poll.
+// A subscribed process needs a :rebalance-log, even an empty one. Without it, a reader assumes a
+// rebalance in every poll.
 void KafkaEvents::add_consumer_fields(const LogOperation& operation, bool completion,
                                       std::vector<Value>& fields) {
   if (!completion) {

@@ -29,7 +29,7 @@ constexpr std::array kinds{
     OperationKind::seek,      OperationKind::txn,    OperationKind::subscribe,
     OperationKind::rebalance, OperationKind::commit, OperationKind::offset_fetch};
 
-// The fields of an event that the reader does not know already.
+// The fields that an event may have, in the same order as `field_names`.
 enum Field : std::size_t {
   index,
   time,
@@ -95,6 +95,7 @@ class OwnConverter final : public LogConverter {
     header_read_ = true;
     if (!reader_->initial().is_nil())
       return reader_->error("the header states an \"initial\" value, but a log starts empty");
+
     const Value partitions = reader_->header().find("partitions");
     const bool named = std::ranges::all_of(
         partitions.items(), [](const Value& name) { return name.kind() == Kind::text; });
@@ -102,6 +103,7 @@ class OwnConverter final : public LogConverter {
       return reader_->error("\"partitions\" of the header must be an array of names");
     }
     for (const Value& name : partitions.items()) builder_.partition(name.text());
+
     checkers::Names& names = builder_.recorder().names();
     TRY(read_names("clients", [&](std::int64_t number, std::string_view name) {
       names.processes[static_cast<std::int32_t>(number)] = name;
@@ -194,9 +196,11 @@ class OwnConverter final : public LogConverter {
     if (event_->index && *event_->index != next) {
       return fail(index, fmt::format("expected index {}, since indices must be consecutive", next));
     }
+
     const Time now = Time(Duration(TRY(integer(time, 0, int64_max))));
     if (now < last_time_) return fail(time, "this event is earlier than the one before it");
     last_time_ = now;
+
     TRY(integer(process, std::numeric_limits<std::int32_t>::min(),
                 std::numeric_limits<std::int32_t>::max()));
     if (fields_.has(op)) TRY(integer(op, 0, int64_max));
@@ -220,9 +224,9 @@ class OwnConverter final : public LogConverter {
     const bool final_read = TRY(flag(final));
     if (final_read && kind != OperationKind::poll) return fail(final, "only a poll can be final");
     TRY(forbid({end, rebalanced, error, polled, found_empty}, "belongs to a completion"));
-    const bool lists_later = kind == OperationKind::poll || is_listing(kind);
-    if (lists_later) TRY(forbid({value}, "of this operation belongs to its completion"));
-    if (!lists_later) TRY(read_records(value, has_values(kind)));
+    const bool records_in_completion = kind == OperationKind::poll || is_listing(kind);
+    if (records_in_completion) TRY(forbid({value}, "of this operation belongs to its completion"));
+    if (!records_in_completion) TRY(read_records(value, has_values(kind)));
 
     const std::int32_t by = *event_->process;
     OperationId id;
@@ -254,6 +258,7 @@ class OwnConverter final : public LogConverter {
   // the completion are merged.
   Result<> read_group(OperationId id) {
     if (!fields_.has(group) && !fields_.has(generation)) return {};
+
     const checkers::LogHistory& history = builder_.history();
     const checkers::OperationDetails before = history.details_of(builder_.operation(id));
     const std::string known = history.groups[before.group];
@@ -261,6 +266,7 @@ class OwnConverter final : public LogConverter {
     if (name.empty())
       return fail(fields_.has(group) ? group : generation,
                   "a generation needs a \"group\" with a name");
+
     std::int64_t number = before.generation;
     if (fields_.has(generation))
       number = TRY(integer(generation, -1, std::numeric_limits<std::int32_t>::max()));
@@ -285,12 +291,14 @@ class OwnConverter final : public LogConverter {
     if (!number)
       return fail(fields_.has(op) ? op : process,
                   "this completes an operation that is not under way");
+
     const OperationId id(*number);
     const LogOperation& operation = builder_.operation(id);
     if (operation.process != *event_->process) {
       return fail(process,
                   fmt::format("the operation was invoked by process {}", operation.process));
     }
+
     TRY(forbid({final, read_committed, acks}, "belongs to the invocation"));
     if (kind != OperationKind::poll && kind != OperationKind::txn)
       TRY(forbid({end, found_empty}, "belongs to a poll"));

@@ -1,5 +1,5 @@
-// Holds the state that both converters need to build a LogHistory: a recorder, the operations in
-// progress, the partitions and the time.
+// The state that both log converters need to build a LogHistory: a recorder, the operations in
+// progress, and the partitions.
 #pragma once
 
 #include <cstdint>
@@ -32,12 +32,12 @@ class LogHistoryBuilder {
     return last_;
   }
 
-  /// The number that the operation invoked next will have.
+  /// Returns the number of the next operation.
   std::uint32_t next() const { return static_cast<std::uint32_t>(history().operations.size()); }
   Pairing& pairing() { return pairing_; }
 
-  /// Checks that the history's indices have room for all that one more form may add. Errors: the
-  /// history is too long.
+  /// Checks that one more event of maximum size cannot overflow the history's 32-bit indices.
+  /// Errors: the history is too long.
   Result<> make_room(const EventReader& reader) const {
     constexpr std::size_t most = std::numeric_limits<std::uint32_t>::max() - max_form_bytes;
     if (history().event_count < most && history().records.size() < most) return {};

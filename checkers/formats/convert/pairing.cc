@@ -10,12 +10,14 @@ Result<> Pairing::open(const Event& event, std::uint32_t operation, const EventR
   if (completions_only_)
     return reader.error("the history has an invocation here, but earlier completions had none");
   any_invocation_ = true;
+
   const Invoked invoked{operation, std::string(event.f)};
   const Value number = event.fields.find("op");
   if (number.is_integer()) {
     if (by_number_.emplace(number.integer(), invoked).second) return {};
     return reader.error(number, "an operation with this number is still under way");
   }
+
   if (!event.process) {
     if (nameless_)
       return reader.error(
@@ -23,6 +25,7 @@ Result<> Pairing::open(const Event& event, std::uint32_t operation, const EventR
     nameless_ = invoked;
     return {};
   }
+
   if (of_processes(event).emplace(*event.process, invoked).second) return {};
   return reader.error(event.fields.find("process"),
                       "this process has an operation under way; give operations numbers (\"op\") "
@@ -48,6 +51,7 @@ Result<std::optional<std::uint32_t>> Pairing::close(const Event& event, const Ev
     return reader.error(event.fields.find("f"),
                         fmt::format("the operation was invoked as \"{}\"", invoked->f));
   }
+
   if (any_invocation_) {
     const Value number = event.fields.find("op");
     return reader.error(number.is_integer() ? number : event.fields.find("process"),

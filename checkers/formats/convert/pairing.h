@@ -1,10 +1,11 @@
 // Pairing matches each completion with its invocation.
 //
-// Events are paired by the operation's number ("op") if the format has one. Otherwise they are
-// paired by process, and a process runs one operation at a time. If the file names no process, a
-// completion ends the operation that began last. A history may also have only completions
-// (transactions of which only the outcome was kept). Then each completion is a separate operation,
-// and no real-time order is known.
+// Events are paired by operation number ("op") if the format has one. Otherwise they are paired by
+// process, and each process runs one operation at a time. If the file has no processes either, a
+// completion ends the most recent operation.
+//
+// Some histories record only the outcomes of transactions and have no invocations. Each completion
+// is then a separate operation, and no real-time order is known.
 #pragma once
 
 #include <cstdint>
@@ -51,7 +52,8 @@ class Pairing {
 
   std::unordered_map<std::int64_t, Invoked> by_number_;
   std::unordered_map<std::int64_t, Invoked> by_process_;
-  /// keyed by process, which may record dequeues during its drain
+  /// The open drains by process. They are tracked separately because a process may record dequeues
+  /// during its drain.
   std::unordered_map<std::int64_t, Invoked> drains_;
   std::optional<Invoked> nameless_;
   bool any_invocation_ = false;

@@ -1,10 +1,11 @@
 // LogConverter: converts send and poll events to a history for the log checkers
 // (checkers/history.h).
 //
-// Two dialects. Ours is docs/checkers/history-format.md: strict, since a misspelt field would
-// change the verdict. The other is that of Jepsen's workload `kafka` (and Maelstrom's of that
-// name): operations :send, :poll and :txn of micro-operations [:send k v] and [:poll], completed as
-// [:send k [offset v]] and [:poll {k [[offset v] ...]}], with :assign and :subscribe.
+// There are two dialects. Ours (docs/checkers/history-format.md) is parsed strictly, since a
+// misspelt field would change the verdict. The other comes from the `kafka` workload of Jepsen and
+// Maelstrom. Its operations are :assign, :subscribe, :send, :poll and :txn. The last three consist
+// of the micro-operations [:send k v] and [:poll], which complete as [:send k [offset v]] and
+// [:poll {k [[offset v] ...]}].
 #pragma once
 
 #include <memory>

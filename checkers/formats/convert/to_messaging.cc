@@ -83,6 +83,7 @@ Result<FunctionName> function_named(messaging::Checker checker, const Event& eve
   }
   // A test uses this operation to make Jepsen replace a client.
   if (event.f == "crash") return FunctionName{family, "crash", messaging::Function::other};
+
   std::vector<std::string_view> names;
   for (const FunctionName& function : function_names) {
     if (function.family == family) names.push_back(function.name);
@@ -139,6 +140,7 @@ Result<> MessagingConverter::read_initial(const EventReader& reader) {
     return reader.error(
         fmt::format("an initial value is stated, but the workload {} starts with nothing",
                     to_string(checker_)));
+
   std::vector<Value> amounts;
   for (const auto& [account, balance] : initial_.by_key()) {
     history_.accounts.push_back(account_number(Value::text(account)));
@@ -146,6 +148,7 @@ Result<> MessagingConverter::read_initial(const EventReader& reader) {
   }
   if (amounts.empty()) amounts.push_back(initial_.of(""));
   std::ranges::sort(history_.accounts);
+
   std::int64_t total = 0;
   for (const Value& amount : amounts) {
     if (!amount.is_integer() || __builtin_add_overflow(total, amount.integer(), &total))
@@ -177,11 +180,13 @@ Result<> MessagingConverter::begin(const Event& event, const EventReader& reader
     undecided_.push_back({number, arena_.deep_copy(event.value), target.keyed});
     return {};
   }
+
   operation.key = key_number(target.key);
   if (!writes && function.function != messaging::Function::other && !target.keyed)
     read_without_pair_ = true;
   if (writes && function.family == Family::counter)
     return read_amount(target.value, function.step, operation, reader);
+
   if (!sends) return {};
   if (target.value.is_nil())
     return reader.error(event.value, "the invocation must have the value that it writes");
@@ -209,6 +214,7 @@ Result<> MessagingConverter::end(const Event& event, const EventReader& reader) 
   if (!number)
     return reader.error(
         "this completes an operation that was not invoked; the checker needs the invocations too");
+
   messaging::Operation& operation = history_.operations[*number];
   const bool writes = operation.function == messaging::Function::write;
   operation.outcome = outcome_of(event.type);
@@ -216,6 +222,7 @@ Result<> MessagingConverter::end(const Event& event, const EventReader& reader) 
   operation.end = events_++;
   operation.ended_at = tally_.time_of(event);
   tally_.ended(operation.begun_at, operation.ended_at, operation.outcome, writes);
+
   const auto open = open_.extract(*number);
   if (operation.ok()) TRY(open.mapped().request.check_result(event.key, event.value, reader));
   if (writes || operation.function == messaging::Function::other) return {};
@@ -307,13 +314,14 @@ void MessagingConverter::add_items(messaging::Operation& operation, const Value&
   }
 }
 
-// If all collections have the same size and some share items, they are tuples such as [process
-// number], and not batches.
+// Returns whether the undecided collections are tuples, such as [process number], rather than
+// batches. They count as tuples if all have the same size and some share an item.
 bool MessagingConverter::has_tuples() const {
   const auto has_other_size = [&](const Undecided& one) {
     return one.value.items().size() != undecided_.front().value.items().size();
   };
   if (std::ranges::any_of(undecided_, has_other_size)) return false;
+
   ValueNumbers numbers;
   // Maps each item to the first collection that contains it.
   std::unordered_map<std::int64_t, std::int64_t> owners;
@@ -329,6 +337,7 @@ bool MessagingConverter::has_tuples() const {
   return false;
 }
 
+/// Records a deferred collection as a [key value] pair, a single message or a batch.
 void MessagingConverter::decide(const Undecided& undecided) {
   messaging::Operation& operation = history_.operations[undecided.operation];
   Value value = undecided.value;
@@ -361,12 +370,14 @@ std::int64_t MessagingConverter::account_number(const Value& account) {
 messaging::History MessagingConverter::take() && {
   if (!reads_single_values_ && !collections_are_values_) collections_are_values_ = has_tuples();
   for (const Undecided& undecided : undecided_) decide(undecided);
+
   std::uint64_t received = 0;
   for (const messaging::Operation& operation : history_.operations) {
     const bool writes = operation.function == messaging::Function::write;
     if (operation.end == messaging::never) tally_.left_open(writes);
     received += writes ? 0 : operation.value_count;
   }
+
   history_.vacuity = tally_.vacuity();
   if (family_of(checker_) != Family::bank) history_.vacuity.records_read = received;
   history_.names = {.keys = keys_.names(), .texts = values_.texts()};

@@ -1,9 +1,9 @@
 // MessagingConverter: converts events on queues, sets, counters, id generators and banks to a
 // history for checkers/messaging.
 //
-// A collection in the value of a write can be Jepsen's pair [key value], a batch, or one message.
-// Only the reads tell which, and they may all come at the end. So such values are kept, and are
-// taken apart when the whole history has been read.
+// When a write's value is a collection, it can be Jepsen's [key value] pair, a batch, or a single
+// message. Only the reads reveal which, and they may all come at the end. Such values are therefore
+// interpreted after the whole history has been read.
 #pragma once
 
 #include <cstdint>
@@ -81,7 +81,7 @@ class MessagingConverter {
   std::unordered_map<std::uint32_t, Open> open_;
   Arena arena_;
   std::vector<Undecided> undecided_;
-  /// The sent messages that look like a word for an empty queue.
+  /// The sent messages, such as "empty", that could be mistaken for an empty-queue result.
   std::set<std::string, std::less<>> sent_words_;
   std::uint32_t events_ = 0;
   std::uint64_t magnitudes_ = 0;    // The sum of the absolute values of all additions to counters.

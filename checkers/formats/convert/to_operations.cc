@@ -51,7 +51,7 @@ Result<> check_result(const Request& request, Target result, const Event& event,
   const bool with_offset =
       model == Model::log && result.value.is_sequence() && result.value.items().size() == 2;
   if (with_offset) result.value = result.value.items()[1];
-  // A sequential znode gets a longer path than the request names.
+  // The path of a sequential znode is longer than the requested path.
   if (model == Model::znodes && event.f == "create") result.key = event.key;
   return request.check_result(result.key, result.value, reader);
 }
@@ -177,6 +177,7 @@ ReadOperations OperationConverter::take() && {
                       [&](const auto& operation) { return notes_[operation.source].failed; });
       },
       read_.operations);
+
   read_.keys = keys_.names();
   for (std::uint32_t key = 0; key < read_.keys.size(); ++key) {
     const Value initial = read_.initial.of(read_.keys[key]);

@@ -1,11 +1,11 @@
 // OperationConverter: converts events on a sequential object to operations for the linearizability
 // checker (checkers/linearizability).
 //
-// The names of functions are those of Jepsen's and Porcupine's tests, with their usual synonyms
-// (docs/checkers/histories.md has the list). The object is named by the event's key, or by the
-// first half of a pair, as Jepsen's `independent` has it: :value [key value]. Inputs are taken from
-// the invocation, outputs from an ok completion, and a failed operation is left out: `fail` says
-// that it has not happened.
+// Function names follow Jepsen's and Porcupine's tests, including common synonyms (listed in
+// docs/checkers/histories.md). The object is identified by the event's key, or by the key in a
+// :value [key value] pair, as in Jepsen's `independent`. Inputs come from the invocation and
+// outputs from an ok completion. Failed operations are dropped, because `fail` means that they had
+// no effect.
 #pragma once
 
 #include <cstdint>
@@ -63,7 +63,7 @@ struct ReadOperations {
   std::vector<std::string> keys;  // The names of the objects.
   ValueNumbers values;            // The values that the numbers in the operations represent.
   InitialValues initial;
-  /// `initial` as register values
+  /// The values of `initial`, converted to register values.
   linearizability::Start<linearizability::Value> start{linearizability::nil};
   checkers::Vacuity vacuity;
 };
@@ -75,8 +75,8 @@ checkers::Names names_of(const ReadOperations& read);
 /// result uses the file's names for values and objects.
 linearizability::Result check(const ReadOperations& read, linearizability::Options options);
 
-/// Returns the names of the sets that got an element and were never read afterwards. Such sets are
-/// linearizable whatever has happened to their elements.
+/// Returns the names of the sets that were never read after an element was added. Such sets are
+/// trivially linearizable, even if elements were lost.
 std::vector<std::string> unread_sets(const ReadOperations& read);
 
 class OperationConverter {

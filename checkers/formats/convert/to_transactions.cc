@@ -21,6 +21,8 @@ namespace {
 constexpr std::size_t small_keys_max = 1u << 20;
 constexpr std::uint32_t unknown_key = std::numeric_limits<std::uint32_t>::max();
 
+/// The kind of a micro-operation ("mop" in Elle). `none` means that the value is not a
+/// micro-operation.
 enum class Mop : std::uint8_t { none, append, write, read };
 
 Mop mop_of(const Value& mop) {
@@ -43,6 +45,7 @@ Key TransactionConverter::key_of(const Value& value) {
   const fmt::format_int text(value.integer());
   if (value.integer() < 0 || value.integer() >= static_cast<std::int64_t>(small_keys_max))
     return builder_.key({text.data(), text.size()});
+
   const auto number = static_cast<std::size_t>(value.integer());
   if (number >= small_keys_.size())
     small_keys_.resize(std::max(number + 1, small_keys_.size() * 2), unknown_key);
@@ -85,6 +88,8 @@ Result<> TransactionConverter::add(const Event& event, const EventReader& reader
   return {};
 }
 
+/// Starts a transaction and returns its slot in `open_`. `paired` is false for a completion that
+/// has no invocation.
 Result<std::uint32_t> TransactionConverter::begin(const Event& event, const EventReader& reader,
                                                   bool paired) {
   if (free_.empty()) {
@@ -94,6 +99,7 @@ Result<std::uint32_t> TransactionConverter::begin(const Event& event, const Even
   const std::uint32_t slot = free_.back();
   if (paired) TRY(pairing_.open(event, slot, reader));
   free_.pop_back();
+
   Open& open = open_[slot];
   TRY(read_operations(event, reader, open));
   open.id = builder_.invoke(pairing_.process_of(event, operations_), operations_);
@@ -128,14 +134,15 @@ TransactionConverter::Write TransactionConverter::request_of(const Value& mop) {
   return {key, value_of(mop.items()[2]), kind == Mop::append ? Function::append : Function::write};
 }
 
-// If a completion is not ok, its value may be an error, or may end at the point where the
-// transaction was interrupted.
+// Checks that a completion repeats the micro-operations of its invocation. If the completion is not
+// ok, its value may instead be an error, or may stop where the transaction was interrupted.
 Result<> TransactionConverter::check_result(const Event& event, const EventReader& reader,
                                             const Open& open) {
   const bool ok = event.type == EventType::ok;
   if (ok && !event.value.is_sequence())
     return reader.error(event.value,
                         "the value of a transaction must be a vector of micro-operations");
+
   const std::span<const Value> mops = event.value.items();
   for (std::size_t i = 0; i < mops.size(); ++i) {
     if (mop_of(mops[i]) == Mop::none)
@@ -145,6 +152,7 @@ Result<> TransactionConverter::check_result(const Event& event, const EventReade
           mops[i],
           "the completion must repeat the operations of the invocation, and this one differs");
   }
+
   if (!ok || mops.size() == open.operations.size()) return {};
   return reader.error(
       event.value,
@@ -189,6 +197,7 @@ void TransactionConverter::add_list(Key key, const Value& list) {
   builder_.read_list(key, list_);
 }
 
+/// Adds the micro-operations as the invocation states them, so the results of reads are unknown.
 void TransactionConverter::add_known(const Open& open) {
   for (const Write& operation : open.operations) {
     if (operation.function == Function::append) {
@@ -201,14 +210,15 @@ void TransactionConverter::add_known(const Open& open) {
   }
 }
 
-// The session notation cannot express nil. So if no transaction writes 0, a read of 0 is a read of
-// the initial value.
+// Returns the initial value of each key. The `sessions` format cannot express nil. So in that
+// format, 0 is a key's default initial value unless a transaction writes 0 to that key.
 std::vector<transactions::Value> TransactionConverter::initial_versions() {
   constexpr transactions::Value zero{0};
   std::vector<transactions::Value> versions;
   for (const std::string& key : builder_.history().keys)
     versions.push_back(value_of(initial_.of(key)));
   if (realtime_) return versions;
+
   std::ranges::replace(versions, transactions::nil, zero);
   for (const transactions::MicroOperation& operation : builder_.history().operations) {
     transactions::Value& version = versions[operation.key().value()];
@@ -226,6 +236,7 @@ TransactionHistory TransactionConverter::take_history() {
   const transactions::Value plain_nil = builder_.value(std::string_view("nil"));
   TransactionHistory history = std::move(builder_).take();
   history.initial = std::move(versions);
+
   for (transactions::MicroOperation& operation : history.operations) {
     if (operation.function() != Function::read_register && operation.function() != Function::write)
       continue;

@@ -1,9 +1,9 @@
 // TransactionConverter: converts transaction events to a history for the transaction checkers
 // (checkers/isolation).
 //
-// A transaction is an operation whose value is a vector of micro-operations: [:append k v] and [:r
-// k [v ...]] over lists, [:w k v] and [:r k v] over registers, as Elle has them. Its writes are
-// known from the invocation on; what it read is known if it is ok.
+// A transaction is an operation whose value is a vector of micro-operations in Elle's notation.
+// Lists use [:append k v] and [:r k [v ...]]. Registers use [:w k v] and [:r k v]. The invocation
+// states the writes. The results of reads are known only if the transaction completes as ok.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +42,7 @@ class TransactionConverter {
   struct Write {
     transactions::Key key;
     transactions::Value value{0};
-    // The function is either `write` or `read_unknown`.
+    // The function is `append`, `write` or `read_unknown`.
     transactions::Function function = transactions::Function::write;
 
     bool operator==(const Write&) const = default;

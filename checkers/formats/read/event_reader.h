@@ -50,11 +50,11 @@ class EventReader {
 
   /// Reads the next event, which is valid until the next call. Returns: false at the end.
   ///
-  /// Errors: malformed, with file, line and column; the input's.
+  /// Errors: malformed, with file, line and column; any error of the input.
   virtual Result<bool> next(Event& event) = 0;
 
-  /// Returns an error about the last event read. It points at `where`, a value of that event, or
-  /// else at the event's start.
+  /// Returns an error about the last event read. The error points at `where` if that is a value of
+  /// the event, and otherwise at the event's start.
   virtual Error error(const Value& where, std::string_view message) const = 0;
   Error error(std::string_view message) const { return error(Value(), message); }
 
@@ -78,8 +78,8 @@ std::unique_ptr<EventReader> make_reader(Format format, TextInput& input);
 /// How much of a file is examined to detect its format, and later its workload.
 inline constexpr std::size_t sample_bytes = 1u << 20;
 
-/// Extends the window of `input` to sample_bytes or to the end of the input, and skips a byte order
-/// mark. Errors: the input's.
+/// Extends the window of `input` to `sample_bytes` or to the end of the input, and skips a byte
+/// order mark. Errors: any error of the input.
 Result<> load_sample(TextInput& input);
 
 }  // namespace faultline::formats

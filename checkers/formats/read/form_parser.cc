@@ -104,6 +104,8 @@ FormParser::Status FormParser::parse(Value& result) {
   return status_;
 }
 
+/// Handles running out of text in the middle of a value. This is an error only if no more text can
+/// follow. Always returns false.
 bool FormParser::lack() {
   if (complete_) return fail("the file ends in the middle of a value");
   status_ = Status::incomplete;
@@ -274,10 +276,12 @@ bool FormParser::text(Value& result) {
       return fail_at(at, "a control character inside a JSON text; is its closing quote missing?");
     ++at;
   }
+
   if (at == end_) {
     if (complete_) return fail_at(opening, "this text has no closing quote");
     return need(static_cast<std::size_t>(end_ - at_) + 1);
   }
+
   if (*at == '\\') return escaped_text(opening, result);
   if (!check_utf8(opening + 1, at)) return false;
   result = Value::text({opening + 1, static_cast<std::size_t>(at - opening - 1)});
@@ -331,7 +335,7 @@ bool FormParser::escape(std::string& out) {
   }
   if (at_[1] == 'u') return unicode_escape(out);
 
-  // Java prints octal escapes too; JSON does not know them.
+  // Java also prints octal escapes, which JSON does not allow.
   if (notation_ == Notation::edn && at_[1] >= '0' && at_[1] <= '7') {
     unsigned code = 0;
     const char* at = at_ + 1;
@@ -364,6 +368,7 @@ bool FormParser::unicode_escape(std::string& out) {
 
   unsigned code = 0;
   if (!hex4(code)) return false;
+  // A high surrogate and a following low surrogate form one code point.
   if (code >= high_first && code < low_first) {
     if (!need(2)) return false;
     unsigned low = 0;
@@ -419,7 +424,7 @@ bool FormParser::number(Value& result) {
     return true;
   }
 
-  // Clojure prints an object that it knows no notation for as #object[CLASS 0xADDRESS TEXT].
+  // Clojure prints objects without a literal syntax as #object[CLASS 0xADDRESS TEXT].
   const bool is_address =
       notation_ == Notation::edn && digits.starts_with("0x") && digits.size() > 2 &&
       digits.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;

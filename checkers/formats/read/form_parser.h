@@ -1,10 +1,11 @@
-// FormParser: parses one value at a time from a window of text, as EDN or as JSON.
+// FormParser: parses one EDN or JSON value (a "form") at a time from a window of text.
 //
-// The parser never waits and never reads past the window: a value that does not end inside it is
-// `incomplete`, and the caller comes back with a longer window. Depth is bounded, so that no input
-// can exhaust the stack.
-// EDN: https://github.com/edn-format/edn, and what Clojure's printer adds to it: records
-// (#jepsen.history.Op{...}), regular expressions, metadata, ##NaN. JSON: RFC 8259.
+// The parser never waits and never reads past the window. If a value extends beyond it, the status
+// is `incomplete`, and the caller retries with a longer window. The nesting depth is limited, so
+// that no input can exhaust the stack.
+//
+// JSON follows RFC 8259. EDN follows https://github.com/edn-format/edn, plus the extensions of
+// Clojure's printer: records (#jepsen.history.Op{...}), regular expressions, metadata and ##NaN.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +24,7 @@ class FormParser {
  public:
   enum class Status : std::uint8_t { done, incomplete, malformed };
 
-  /// Texts with escapes and the items of collections go into `arena`.
+  /// `arena` stores unescaped strings and the items of collections.
   FormParser(Notation notation, Arena& arena) : notation_(notation), arena_(arena) {}
 
   /// Starts parsing `text`. `complete` means that no input follows it. Positions are relative to
@@ -41,7 +42,7 @@ class FormParser {
   bool at_end() const { return at_ == end_; }
   char peek() const { return *at_; }
   void advance() { ++at_; }
-  /// What is wrong, after `malformed`.
+  /// Returns the description of the syntax error after a `malformed` status.
   const std::string& message() const { return message_; }
 
  private:

@@ -1,6 +1,6 @@
-// Reads Jepsen's logs: history.txt ("5<TAB>:invoke<TAB>:cas<TAB>[1 2]"), and old and new
-// jepsen.log, which has the same fields at the end of a line ("INFO jepsen.util - 5 :invoke :cas [1
-// 2]"). The many lines that are not events are skipped.
+// Reads Jepsen's history.txt and jepsen.log (old and new), skipping lines that are not events.
+// - A line of history.txt looks like "5<TAB>:invoke<TAB>:cas<TAB>[1 2]".
+// - A line of jepsen.log ends with the same fields: "INFO jepsen.util - 5 :invoke :cas [1 2]".
 #include <fmt/format.h>
 
 #include <limits>
@@ -67,7 +67,8 @@ class JepsenLogReader final : public EventReader {
       return error(f, "expected the operation's name (:read, :write, ...) after its type");
     event.f = f.text();
 
-    // The text that a nemesis or an exception prints may not be valid data.
+    // Nemesis output and exception text may not be valid EDN. So skip the former, and tolerate an
+    // unparsable error field unless the operation succeeded.
     if (!event.client) return {};
     TRY(read(event.value));
     const Result<> rest = read(event.error);

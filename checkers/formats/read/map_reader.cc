@@ -35,8 +35,8 @@ class MapReader final : public EventReader {
   Value initial() const override { return initial_; }
 
  private:
-  // Skips the text between two forms, including the brackets around the history. Returns false at
-  // the end of the history.
+  // Parses the next form into `form_`, skipping separators and the brackets around the history.
+  // Returns false at the end of the history.
   Result<bool> next_form() {
     input_.consume(form_end_);
     form_at_ = form_end_ = 0;
@@ -84,8 +84,8 @@ class MapReader final : public EventReader {
     return false;
   }
 
-  // The whole history may be enclosed in brackets. The first bracket that does not start a map
-  // opens the history.
+  // Consumes the next character if it is one of the optional brackets around the whole history.
+  // Returns whether it did.
   Result<bool> step_over_bracket() {
     const char c = parser_.peek();
     const bool opens = c == '[' || (c == '(' && notation_ == Notation::edn);
@@ -106,11 +106,13 @@ class MapReader final : public EventReader {
           0,
           R"(the file is empty; the first line must be {"format":"faultline-history","version":1,...})");
     }
+
     if (form_.find("format").text() != "faultline-history")
       return error(form_.find("format"), R"(expected "format":"faultline-history")");
     const Value version = form_.find("version");
     if (!version.is_integer() || version.integer() != 1)
       return error(version, "expected \"version\":1");
+
     header_ = header_arena_.deep_copy(form_);
     initial_ = header_.find("initial");
     return {};
@@ -125,11 +127,12 @@ class MapReader final : public EventReader {
     if (map.kind() == Kind::tagged) map = map.items()[1];
     if (!map.is_map()) return error(form_, fmt::format("expected an event, {}", map_hint()));
     event.fields = map;
-    bool typed = false;
+
+    bool has_type = false;
     const std::span<const Value> entries = map.items();
     for (std::size_t i = 0; i < entries.size(); i += 2)
-      TRY(read_field(entries[i].text(), entries[i], entries[i + 1], event, typed));
-    if (!typed)
+      TRY(read_field(entries[i].text(), entries[i], entries[i + 1], event, has_type));
+    if (!has_type)
       return error(form_, "\"type\" is missing: an event has one of invoke, ok, fail, info");
     return {};
   }
@@ -141,10 +144,10 @@ class MapReader final : public EventReader {
   }
 
   Result<> read_field(std::string_view name, const Value& key, const Value& value, Event& event,
-                      bool& typed) {
+                      bool& has_type) {
     if (name == "type") {
       TRY(read_type(value, event));
-      typed = true;
+      has_type = true;
     } else if (name == "process") {
       TRY(read_process(value, event));
     } else if (name == "f") {
@@ -203,6 +206,7 @@ class MapReader final : public EventReader {
     if (value.integer() <= last_index_) {
       return error(value, index_problem(value.integer()));
     }
+
     if (!first_index_ || value.integer() - 1 != last_index_) run_begin_ = value.integer();
     if (!first_index_) first_index_ = value.integer();
     last_index_ = value.integer();
@@ -210,8 +214,9 @@ class MapReader final : public EventReader {
     return {};
   }
 
-  // If each process counts its own indices, sorting by index would invent a real-time order, and
-  // the verdict would depend on that false order.
+  // Returns the error message for an index that does not increase. Sorting is not a safe fix: if
+  // each process counts its own indices, it would invent a real-time order that affects the
+  // verdict.
   std::string index_problem(std::int64_t index) const {
     if (index == first_index_ || index >= run_begin_) {
       return fmt::format(

@@ -5,11 +5,11 @@
 // sorted by time. At equal times calls come before returns, as in Porcupine: such operations
 // overlap. The content of Input and Output depends on the program that wrote the file. This reader
 // understands the fields of Porcupine's own models and similar ones:
-//   Input   "op" (or "Op", "type", "kind", "f"): a name, or Porcupine's numbers (with a "key": 0
-//           get, 1 put, 2 append; with "arg1": 0 read, 1 write, 2 cas) or booleans (true reads a
-//           register, false writes it); "key"; "value" or "arg1", "arg2"
-//   Output  the value itself, or an object with "value"; "exists":false is nil; "ok":false is a cas
-//           that met another value; "unknown":true is an operation of unknown outcome
+// - Input has "op" (or "Op", "type", "kind", "f"), "key", and "value" or "arg1" and "arg2".
+// - "op" is a name, a boolean (true reads a register, false writes it) or a number. With a "key", 0
+//   to 2 mean get, put and append. With "arg1", they mean read, write and cas.
+// - Output is the value itself, or an object with "value". In the object, "exists":false means nil,
+//   "ok":false means that a cas found another value, and "unknown":true means an unknown outcome.
 // If Return is absent, null or the largest integer, the operation never returned.
 #include <fmt/format.h>
 
@@ -43,7 +43,7 @@ struct TimedEvent {
   std::uint32_t operation = 0;
 };
 
-bool same_letters(std::string_view a, std::string_view b) {
+bool equal_ignoring_case(std::string_view a, std::string_view b) {
   return std::ranges::equal(
       a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
@@ -53,7 +53,7 @@ const Value* find_any(const Value& map, std::initializer_list<std::string_view> 
   const std::span<const Value> entries = map.is_map() ? map.items() : std::span<const Value>();
   for (const std::string_view name : names) {
     for (std::size_t i = 0; i + 1 < entries.size(); i += 2) {
-      if (same_letters(entries[i].text(), name)) return &entries[i + 1];
+      if (equal_ignoring_case(entries[i].text(), name)) return &entries[i + 1];
     }
   }
   return nullptr;
@@ -89,7 +89,8 @@ class PorcupineReader final : public EventReader {
     return {};
   }
 
-  // The objects either follow each other directly or are elements of one array.
+  // Parses the next object into `form_`, or returns false at the end. The objects either follow
+  // each other directly or are elements of one array.
   Result<bool> next_form() {
     for (;;) {
       parser_.start(input_.window(), input_.complete());
@@ -150,6 +151,8 @@ class PorcupineReader final : public EventReader {
 
   Error bad(std::string_view message) const { return input_.error(position_, message); }
 
+  // Returns the integer field `name`. `absent` is its default; without a default the field is
+  // required.
   Result<std::int64_t> time(const Value& map, std::string_view name,
                             std::optional<std::int64_t> absent) const {
     const Value* value = find_any(map, {name});
@@ -197,6 +200,8 @@ class PorcupineReader final : public EventReader {
     return {};
   }
 
+  // Returns the operation name for `op`. The meaning of a number depends on whether the input has a
+  // "key" (`keyed`) or an "arg1" (`numbered`).
   Result<std::string_view> function(const Value& op, bool keyed, bool numbered) const {
     constexpr std::array<std::string_view, 3> kv{"get", "put", "append"};
     constexpr std::array<std::string_view, 3> etcd{"read", "write", "cas"};
@@ -211,8 +216,8 @@ class PorcupineReader final : public EventReader {
         "beside a \"key\" or an \"arg1\"");
   }
 
-  // All operations of a Go program share one output type, so the output of a write contains a
-  // meaningless number or string.
+  // Returns whether the output is only a placeholder. All operations of a Go program share one
+  // output type, so even a write returns a number or a string.
   static bool is_filler(const Event& completion) {
     constexpr std::array<std::string_view, 14> writes{
         "write", "w",     "put", "set",    "append", "send",   "enqueue",
@@ -226,10 +231,12 @@ class PorcupineReader final : public EventReader {
       if (event.f != "cas" || output.kind() == Kind::boolean) event.value = output;
       return;
     }
+
     const Value* unknown = find_any(output, {"unknown"});
     const Value* exists = find_any(output, {"exists"});
     const Value* ok = find_any(output, {"ok"});
     const Value* value = find_any(output, {"value", "val"});
+
     if (unknown != nullptr && unknown->is_true()) event.type = EventType::info;
     if (event.f == "cas") {
       if (ok != nullptr) event.value = *ok;

@@ -3,8 +3,8 @@
 //
 // The lines of a transaction are adjacent. In Plume, transaction -1 means "aborted", and each such
 // write is a separate transaction.
-// A transaction becomes one event {f txn, value [[r key value] [w key value] ...]}, a completion
-// without an invocation.
+// Each transaction becomes a single completion event without an invocation:
+// {f txn, value [[r key value] [w key value] ...]}.
 #include <fmt/format.h>
 
 #include <limits>

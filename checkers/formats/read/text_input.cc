@@ -15,6 +15,8 @@ constexpr std::size_t chunk_bytes = 256u << 10;
 
 }  // namespace
 
+/// Moves the unconsumed text to the front of the buffer, and counts the discarded lines for
+/// position().
 void TextInput::forget_consumed() {
   const std::string_view gone(buffer_.data(), passed_);
   const std::size_t last = gone.rfind('\n');
@@ -30,9 +32,11 @@ Result<> TextInput::grow() {
     return error(
         0, fmt::format("this event is longer than the limit of {} MiB", max_form_bytes >> 20));
   }
+
   const std::size_t kept = window_.size();
   if (passed_ > 0) forget_consumed();
   if (buffer_.size() - kept < chunk_bytes) buffer_.resize(std::max(kept * 2, kept + chunk_bytes));
+
   const Result<std::size_t> count = source_(std::span(buffer_).subspan(kept));
   window_ = std::string_view(buffer_.data(), kept);
   if (!count) return count.error();

@@ -1,9 +1,9 @@
 // TextInput: a window that slides over a text of any length.
 //
-// Parsers see one contiguous piece at a time and never wait. A form that does not end inside the
-// window is parsed again when the window has grown. That costs little, since a window holds
-// thousands of forms. Memory use is one chunk plus the largest form, whose size is limited. This
-// code opens no files: the caller gives a function that reads the bytes.
+// Parsers see one contiguous piece at a time and never wait. If a form (one event or line) extends
+// beyond the window, it is parsed again after the window has grown. That is rare, since a window
+// holds thousands of forms. Memory use is one chunk plus the largest form, whose size is limited.
+// This code opens no files: the caller supplies a function that reads the bytes.
 #pragma once
 
 #include <cstddef>
@@ -46,13 +46,13 @@ class TextInput {
   /// Returns whether the window reaches the end of the text.
   bool complete() const { return complete_; }
 
-  /// Extends the window at its end, or finds that it is complete. Invalidates views into the
-  /// window.
+  /// Reads more text into the window, or marks the window complete if there is none. Invalidates
+  /// views into the window.
   ///
-  /// Errors: the source's; too_large if the unconsumed text has reached the size limit of a form.
+  /// Errors: any error of the source; malformed if the window has reached `max_form_bytes`.
   Result<> grow();
 
-  /// Takes `count` bytes from the window's beginning. Views into the rest stay as they are.
+  /// Removes `count` bytes from the front of the window. Views into the rest stay valid.
   void consume(std::size_t count);
 
   /// Bytes consumed so far.

@@ -1,10 +1,9 @@
 // EventWriter: the counterpart of EventReader. It writes events, one after another, in some format.
 //
-// Formats differ in what they can express. Information that *no* file of a format has (faults in
-// Porcupine's operations, time in the session notation) is left out and counted. Anything else that
-// the format cannot express is refused, with its position, because a verdict might depend on it.
-// With `lossy` it is left out, and the result says so.
-// docs/checkers/histories.md has the table.
+// Formats differ in what they can express. Information that a format never records is omitted and
+// counted, such as faults in Porcupine's format and times in the session notation. Any other loss
+// could change a verdict, so it is an error that gives the position in the input. With `lossy`,
+// such data is omitted and counted too. See the table in docs/checkers/histories.md.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +23,8 @@ namespace faultline::formats {
 using LeftOut = std::map<std::string, std::uint64_t, std::less<>>;
 
 struct WriteOptions {
-  /// What the history is about. The same value can mean a key in one workload and a pair in
-  /// another.
+  /// The history's workload, which determines how values are read. The same value may contain a key
+  /// in one workload and be a plain pair in another.
   Workload workload;
   bool lossy = false;  // Whether to omit data that the format cannot express, instead of failing.
 };
@@ -39,8 +38,8 @@ class EventWriter {
   /// Writes the event that `reader` has just read. Errors: the format cannot express the event; the
   /// error has its position.
   virtual Result<> add(const Event& event, const EventReader& reader) = 0;
-  /// Writes what is left. Nothing may follow. Errors: the format cannot express the history as a
-  /// whole.
+  /// Writes the remaining output. No event may be added afterwards. Fails if the format cannot
+  /// express the history as a whole.
   virtual Result<> finish() = 0;
 
   const LeftOut& left_out() const { return left_out_; }
@@ -51,8 +50,8 @@ class EventWriter {
 
   /// Counts `what` as left out, because the format never has it.
   void leave_out(std::string_view what);
-  /// Reports that this history has `what` and the format lacks it. Errors: unless the conversion is
-  /// lossy.
+  /// Handles data that the format cannot express. Counts `what` as left out if the conversion is
+  /// lossy, and fails otherwise.
   Result<> lose(std::string_view what, const Value& where, const EventReader& reader);
   /// Returns the error for something that the format cannot express and that cannot be left out
   /// without changing the history.
@@ -71,10 +70,10 @@ class EventWriter {
   LeftOut left_out_;
 };
 
-/// Returns a writer of `format`. A log history (WorkloadKind::log) is written in Jepsen's dialect.
-/// Use write_history for our own.
+/// Returns a writer for `format`. A log history (WorkloadKind::log) is written in Jepsen's dialect.
+/// Use write_history() for Faultline's dialect.
 ///
-/// Errors: unsupported: the format has no such histories at all.
+/// Errors: unsupported, if the format cannot represent the workload.
 Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptions& options,
                                                  TextSink sink);
 

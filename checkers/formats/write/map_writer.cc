@@ -1,9 +1,8 @@
 // Writes events as maps, one per line: Jepsen's EDN, elle-cli's JSON, or our own format, whose
 // header names the workload.
 //
-// JSON has only strings for names, while EDN uses keywords for the vocabulary of histories. So a
-// text becomes a keyword where EDN readers expect one: in types, functions, field names and the
-// names of micro-operations.
+// Where JSON histories use strings as names, EDN histories use keywords. So EDN output converts
+// these strings to keywords: event types, functions, field names and the names of micro-operations.
 #include <algorithm>
 #include <array>
 #include <vector>
@@ -89,7 +88,7 @@ class MapWriter final : public EventWriter {
       return;
     }
     if (!event.key.is_nil()) add("key", event.key);
-    // A message must be written in the same way alone and in a batch.
+    // Message payloads get no keywords, so that a message looks the same alone and in a batch.
     const bool is_data = options_.workload.kind == WorkloadKind::messaging && event.f != "transfer";
     add("value", edn_ && !is_data ? with_keywords(event.value) : event.value);
   }

@@ -1,10 +1,10 @@
 // Writes Porcupine's operations as JSON, in the order in which they end. Operations that never end
 // come last.
 //
-// Porcupine orders events by time, and puts a return after a call with the same time. Our events
-// are ordered by index, so each written time is at least one more than the previous event's. A
-// failed operation has not happened and is left out. An operation of unknown outcome has no Return.
-// If the file has no times, the times count events.
+// Porcupine orders events by time, and puts calls before returns in a tie. To preserve the order of
+// the input, each written time is at least one more than the previous time. If the input has no
+// times, the events are simply numbered. A failed operation had no effect and is left out. An
+// operation of unknown outcome has no Return.
 #include <algorithm>
 #include <limits>
 #include <map>
@@ -97,6 +97,7 @@ class PorcupineWriter final : public EventWriter {
                                                                    : R"({"ok":true})";
       } else if (!value.is_nil()) {
         append_field("value", value, output);
+        // Replace the leading comma that append_field() wrote.
         output.front() = '{';
         output += '}';
       }

@@ -57,12 +57,14 @@ class SessionWriter final : public EventWriter {
     if (std::ranges::any_of(writes_of_, [](const auto& open) { return !open.second.empty(); }))
       return Error(Errc::unsupported,
                    "the format sessions cannot express a transaction that never ended and writes");
+
     for (const auto& [key, zero] : zeros_) {
-      if (zero.written && zero.nothing_read)
-        return about_zero(key, "is written as 0 and was read before it had a value");
+      if (zero.written && zero.nil_read)
+        return ambiguous_zero_error(key, "is written as 0 and was read before it had a value");
       if (!zero.written && zero.read)
-        return about_zero(key, "was read as 0, which was never written");
+        return ambiguous_zero_error(key, "was read as 0, which was never written");
     }
+
     if (verdict_needs_time()) {
       return Error(Errc::unsupported,
                    "the format sessions cannot express real time, and a verdict on this history "
@@ -80,13 +82,16 @@ class SessionWriter final : public EventWriter {
   struct Zero {
     bool written = false;
     bool read = false;
-    bool nothing_read = false;
+    bool nil_read = false;
   };
 
+  // Returns whether dropping the real-time order would change a verdict on the history. Consumes
+  // `whole_`.
   bool verdict_needs_time() {
     using transactions::ConsistencyLevel;
     transactions::TransactionHistory history = std::move(whole_).take().history;
     if (!history.has_realtime) return false;
+
     const auto outcome = [&](ConsistencyLevel level, bool timed) {
       transactions::TransactionOptions options;
       options.workload = transactions::Workload::rw_register;
@@ -101,7 +106,7 @@ class SessionWriter final : public EventWriter {
            differs(ConsistencyLevel::strong_snapshot_isolation);
   }
 
-  Error about_zero(std::int64_t key, std::string_view what) const {
+  Error ambiguous_zero_error(std::int64_t key, std::string_view what) const {
     return Error(Errc::unsupported, "the format sessions takes 0 for the initial value, but key " +
                                         std::to_string(key) + " " + std::string(what));
   }
@@ -152,7 +157,7 @@ class SessionWriter final : public EventWriter {
       } else if (parts.size() < 2 || !parts[1].is_integer()) {
         return refuse("has integers as keys and values", mop, reader);
       } else if (parts.size() == 3) {
-        zeros_[parts[1].integer()].nothing_read = true;
+        zeros_[parts[1].integer()].nil_read = true;
         write_line("r", parts[1].integer(), 0, *event.process, transactions_);
       } else {
         leave_out("reads of which nothing is known");

@@ -8,7 +8,7 @@
 
 namespace faultline::formats {
 
-/// Takes a piece of text, in order.
+/// Receives consecutive pieces of the output.
 using TextSink = std::function<void(std::string_view)>;
 
 /// Writers pass their text to the sink whenever it reaches this size.

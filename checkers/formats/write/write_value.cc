@@ -178,6 +178,7 @@ std::string to_canonical_edn(const Value& value) {
   if (value.kind() == Kind::tagged)
     return fmt::format("#{} {}", items[0].text(), to_canonical_edn(items[1]));
   if (!value.is_collection() && !value.is_map()) return to_edn(value);
+
   std::vector<std::string> parts;
   for (std::size_t i = 0; i < items.size(); ++i) {
     if (value.is_map() && i % 2 == 1) {
@@ -186,6 +187,7 @@ std::string to_canonical_edn(const Value& value) {
       parts.push_back(to_canonical_edn(items[i]));
     }
   }
+
   if (value.is_sequence()) return fmt::format("[{}]", fmt::join(parts, " "));
   std::ranges::sort(parts);
   return fmt::format("{}{{{}}}", value.is_map() ? "" : "#", fmt::join(parts, " "));

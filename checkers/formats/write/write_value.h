@@ -1,4 +1,4 @@
-// Values as text, in both notations.
+// Formats values as EDN or JSON.
 #pragma once
 
 #include <string>

@@ -18,8 +18,8 @@ std::unique_ptr<EventWriter> make_porcupine_writer(const WriteOptions& options, 
 /// Creates a writer for the notation r(key,value,session,txn) and w(key,value,session,txn).
 std::unique_ptr<EventWriter> make_session_writer(const WriteOptions& options, TextSink sink);
 
-/// Returns whether histories of this model name an object with the first item of a [key value]
-/// pair. The operation's function distinguishes such a pair from a plain value.
+/// Returns whether the workload's values can be [key value] pairs, in which the key identifies an
+/// object. The operation's function determines whether a value is such a pair.
 bool has_keyed_values(const Workload& workload);
 /// Splits an event's value into the key and the rest if the workload has keyed values. Otherwise
 /// the value is not split.

@@ -14,8 +14,8 @@ namespace {
 constexpr Duration input_preparation_time = 150s;
 constexpr Duration longest_transaction = 61min;  // That is beyond transaction.max.timeout.ms.
 
-/// Returns whether the fault waits for a request that is sent only after the first part of the
-/// input, such as the request for one large batch.
+/// Returns whether the fault's trigger occurs only after the first part of the input. An example is
+/// the request that sends one large batch.
 bool needs_later_input(const FaultSpec& fault, const Observation& baseline) {
   return std::ranges::any_of(baseline.moments, [&](const auto& moment) {
     return moment.first.first == fault.when &&
@@ -65,6 +65,7 @@ Application::Application(ApplicationContext& context, const Program& program,
                                 [this](Env& env) { have_rows_changed_ = read_all_rows(env); });
 }
 
+/// Records an error as this application's failure. Cancellation is ignored.
 void Application::check(const Result<>& done) {
   if (!done && done.error() != Errc::cancelled) seen_.failure = done.error();
 }
@@ -117,7 +118,7 @@ void Application::add_instance(const std::string& name) {
 
 Result<sim::process::Exit> Application::run_process(Env& env, const std::string& node,
                                                     const ProgramHooks::RunProcess& run) {
-  // Go's SDK empties the file at its start.
+  // Collect the previous process's assertions now, because Go's SDK empties their file at startup.
   take_assertions(*std::ranges::find(instances_, node, &ProgramNode::name));
 
   Interceptor interceptor(env, run_, seen_, context_.network.last_reached);
@@ -167,6 +168,7 @@ bool Application::on_fault(const FaultSpec& fault, const std::string& node) {
   return true;
 }
 
+/// Makes host name resolution fail on `node` for at least `length`.
 void Application::hide_names(const ProgramNode& node, Duration length) {
   Time& until = names_hidden_until_[node.name()];
   until = std::max(until, after(now(), length));
@@ -212,8 +214,8 @@ void Application::feed(Env& env) {
   if (is_fed_ && (is_first_ || !has_input_)) seen_.input_ended = now();
 }
 
-/// `fed` is the application for which the harness wrote the record, or nullptr if another
-/// application wrote the record.
+/// Adds `record` to this application's input if the application receives it. `fed` is the
+/// application that the harness was feeding, or nullptr if the record is an application's output.
 void Application::take_input(const std::string& channel, FedRecord record, const Application* fed) {
   const bool is_relayed = fed != nullptr && has_input_ && program_.reads.empty();
   const bool is_read =
@@ -283,8 +285,8 @@ bool Application::read_rows_once() {
 // --- the phases ---
 
 void Application::prepare() {
-  // A query that already returns the same rows before the program starts says nothing about the
-  // program.
+  // Record the rows that exist before the program starts, so that they are not mistaken for its
+  // output.
   if (baseline_ == nullptr) {
     read_rows_once();
     seen_.written_before = std::exchange(seen_.written, {});
@@ -335,7 +337,8 @@ void Application::settle() {
       is_active && progress_.standstill(now()) >= limits_.stall && !is_lasting_producer();
 }
 
-// A command may ask the program itself for its output, so the last read comes before the removal.
+// The rows are read before the instances are removed, because an output command may query the
+// program itself.
 void Application::remove() {
   read_rows_once();
   if (seen_.unreadable_output && !context_.is_baseline) check(*seen_.unreadable_output);
@@ -349,8 +352,8 @@ void Application::remove() {
   seen_.is_removed = true;
 }
 
-// Everything that the program has confirmed so far must reach the reader, regardless of what the
-// program would have written later.
+// Waits until the output topics have been read to their ends, so that the check sees every record
+// that the program has confirmed.
 void Application::read_to_end() {
   if (context_.has_failed() || topics_.empty()) return;
   if (was_read_at_removal_ && (has_finished() || has_input_)) return;

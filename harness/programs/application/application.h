@@ -1,5 +1,5 @@
-// Application: one application in a run. It has the instances, and the nodes that write its input
-// and read its output.
+// Application manages one application under test during a run. It owns the program's instances, and
+// the nodes that write its input and read its output.
 //
 // application.cc implements the phases. application_done.cc gathers the inputs for the decisions in
 // completion.h.
@@ -24,7 +24,8 @@ struct ApplicationContext {
   ClusterHealth& health;
   std::list<Application>& all;
   bool is_baseline = false;
-  std::function<bool()> has_failed;      // Some program cannot be run, so the run has no verdict.
+  /// Returns true if some program cannot be run, so the run has no verdict.
+  std::function<bool()> has_failed;
   std::function<void()> update_excuses;  // Brings Observation::excuses up to date.
   std::set<std::size_t> unconfirmed{};   // The input requests that have not succeeded.
   NetworkState network{};
@@ -39,7 +40,7 @@ class Application {
   Application(const Application&) = delete;
   Application& operator=(const Application&) = delete;
 
-  // The phases, in order. All except heal() may run the world.
+  // The phases, in order. All except heal() may advance the simulation.
   void prepare();
   void heal();
   void settle();
@@ -49,8 +50,8 @@ class Application {
   /// Must be called ten times a second. `can_serve` says whether the brokers and the servers could
   /// serve the program.
   void tick(bool can_serve);
-  /// Carries out `stop`, `wipe` and the faults of programs. Returns: whether `node` is one of the
-  /// instances.
+  /// Injects a `stop`, a `wipe` or a program-specific fault. Returns false if `node` is not one of
+  /// this application's instances.
   bool on_fault(const FaultSpec& fault, const std::string& node);
 
   bool delays_message() const;
@@ -74,8 +75,8 @@ class Application {
   void feed(Env& env);
   void take_input(const std::string& channel, FedRecord record, const Application* fed);
   void read_topics(Env& env);
-  /// Reads the queries and commands once, and runs the world meanwhile. Returns: whether their rows
-  /// have changed.
+  /// Runs the output queries and commands once, advancing the simulation until they finish. Returns
+  /// whether their rows have changed.
   bool read_rows_once();
   bool read_all_rows(Env& env);
 

@@ -11,9 +11,11 @@ constexpr Duration completion_interval = 250ms;
 // Each query starts a new process, so the harness polls less often while the rows do not change.
 constexpr Duration rows_interval_min = 1s;
 constexpr Duration rows_interval_max = 30s;
-// This many failures in a row take more than a minute.
+// A fault-free run is abandoned after this many consecutive failed requests, which take more than a
+// minute.
 constexpr std::size_t failed_requests_max = 8;
-// Fewer failures could be caused by the broken connections in a pool alone.
+// The number of consecutive failed requests that indicates a stall. Broken connections in a pool
+// could explain fewer failures.
 constexpr std::size_t failed_requests_of_stall = 4;
 // A producer that never ends is watched for this long after the faults.
 constexpr Duration endless_producer_time = 20s;
@@ -34,7 +36,7 @@ bool is_still_writing(const Observation& seen, Time now) {
   return now - seen.last_output() <= 2 * longest;
 }
 
-/// A running process may retry an unacknowledged write at any time.
+/// Returns whether a write has an unknown outcome, so that the program may still retry it.
 bool has_unanswered_write(const Observation& seen) {
   const auto is_running = [&](const FailedSend& send) {
     return !seen.starts[send.exchange->start].ended;
@@ -95,6 +97,7 @@ bool Application::has_left_input_behind() const {
   return !progress_.has_committed_input() && progress_.standstill(now()) < busy_exit_time;
 }
 
+/// Returns whether the program is currently expected to make progress.
 bool Application::has_work() {
   if (has_finished() || completion_ != Completion::working) return false;
   if (has_input_) return progress_.has_input_waiting() && !(seen_.input_ended && has_all_output());
@@ -103,7 +106,7 @@ bool Application::has_work() {
   return baseline_->has_finished || baseline_->is_endless;
 }
 
-/// Repeats the comparison only when there is new output.
+/// Returns whether all expected output has arrived. The result is cached until the output changes.
 bool Application::has_all_output() {
   if (baseline_ == nullptr) return false;
   context_.update_excuses();
@@ -138,8 +141,9 @@ Time Application::last_activity() const {
   return std::max(last, seen_.wire.last_transfer());
 }
 
-/// Repeats the check only after a new request. A program that also reads its own topic may find any
-/// record in that topic.
+/// Returns whether the program may still hold missing records and write them later. The result is
+/// cached until the next request. A program that also reads its own topic could recover any record
+/// from there.
 bool Application::may_hold_records() {
   if (baseline_ == nullptr)
     return !program_.real_time || seen_.output.empty() || !progress_.has_committed_input();
@@ -161,8 +165,8 @@ bool Application::may_hold_records() {
 }
 
 ProgramStatus Application::program_status() {
-  // A producer has no input. It counts as having consumed everything once it has exited, or at any
-  // time if it also keeps running in the fault-free run.
+  // A producer has no input to consume. If it exited in the fault-free run, it counts as unfinished
+  // until it exits in this run too.
   const bool must_end = !has_input_ && baseline_ != nullptr && baseline_->has_finished;
   const bool forbids_surplus =
       context_.is_baseline || program_.guarantee != checkers::Guarantee::at_least_once;
@@ -207,8 +211,8 @@ Completion Application::await_completion() {
   return Completion::done;
 }
 
-/// The harness stops the producer after a while, provided that the producer confirms records again
-/// by then.
+/// Watches a producer that does not exit. An endless producer has stalled if it confirms no further
+/// records.
 Completion Application::watch_lasting_producer() {
   const std::size_t confirmed_before = seen_.confirmed.size();
   run_.wait_until([this] { return context_.has_failed() || has_finished(); },

@@ -60,6 +60,7 @@ std::string obstacles_in(const Observation& seen) {
   return text;
 }
 
+/// Returns a hint about why the program produced no output.
 std::string why_nothing(const Program& program, const Observation& seen) {
   if (std::string hint = hint_from_brokers(program, seen); !hint.empty()) return hint;
   if (seen.has_finished && !program.reads.empty() &&
@@ -108,6 +109,8 @@ bool has_written_nothing(const Program& program, const Observation& seen) {
   return contents_of(seen.written) == contents_of(seen.written_before);
 }
 
+/// Checks that the program completed its work in a fault-free run. An error explains the likely
+/// cause to the user.
 Result<> check_finished(const Program& program, const Observation& seen) {
   const bool is_empty = has_written_nothing(program, seen);
   const bool fails_requests =
@@ -195,8 +198,8 @@ Result<Baseline> observe(const Scenario& fault_free, const Conditions& condition
                "--writes is required, unless the program makes assertions with the Antithesis SDK");
 }
 
-/// An output also counts as a dead-letter output if it has a typical name and stays empty in the
-/// fault-free run.
+/// Returns the declared dead-letter outputs. Adds any output that has a typical dead-letter name
+/// and stays empty in the fault-free run.
 std::set<std::string> dead_letter_outputs(const Program& program, const Observation& seen) {
   std::set<std::string> outputs(program.dead_letter.begin(), program.dead_letter.end());
   if (program.guarantee == checkers::Guarantee::last_value || !program.confirms.empty())
@@ -209,8 +212,8 @@ std::set<std::string> dead_letter_outputs(const Program& program, const Observat
   return outputs;
 }
 
-/// The program need not write the records of a failed request, so the check must know which records
-/// belong to each request.
+/// Checks that output records can be traced to input requests. The harness needs this to excuse the
+/// missing records of a failed request.
 Result<> check_traceable(const Program& program, const Observation& seen) {
   const auto is_request = [](const FedRecord& input) { return input.partition.empty(); };
   if (program.reads.empty() || std::ranges::count_if(seen.input, is_request) < 2) return {};
@@ -320,7 +323,7 @@ Result<> compare_runs(const Program& program, Observation& first, Observation& s
 }
 
 Result<Baseline> baseline_of_plain_input(const Scenario& fault_free) {
-  Scenario slower = fault_free;  // With it the program gets its input in other batches.
+  Scenario slower = fault_free;  // Slower input reaches the program in different batches.
   for (Program& program : spec_of(slower).programs) {
     if (program.input_time) *program.input_time *= 2;
   }
@@ -341,12 +344,13 @@ Result<Baseline> baseline_of_plain_input(const Scenario& fault_free) {
   return second;
 }
 
-/// Only a scenario with a single application can have irregular input.
+/// Computes the baseline for input with transactions or gaps, and compares it with the baseline for
+/// plain input. Requires: the scenario has a single application.
 Result<Baseline> baseline_of_irregular_input(const Scenario& fault_free) {
-  Scenario of_plain_input = fault_free;
-  for (Program& program : spec_of(of_plain_input).programs)
+  Scenario plain_scenario = fault_free;
+  for (Program& program : spec_of(plain_scenario).programs)
     program.input_transactions = program.input_gaps = false;
-  const Result<Baseline>& earlier = baseline_of(of_plain_input);
+  const Result<Baseline>& earlier = baseline_of(plain_scenario);
   if (!earlier) return earlier.error();
 
   Baseline all = TRY(observe(fault_free, {.earlier = &*earlier}));

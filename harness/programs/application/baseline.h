@@ -22,11 +22,14 @@ using Baseline = std::deque<Observation>;
 /// the first fault is injected.
 inline constexpr std::uint64_t baseline_seed = 1;
 
-/// The result is cached in this process and its forks. Requires: the scenario was sampled, and has
-/// a program.
-/// Errors, each with a message for the user: closed: the program crashes, and so has no output to
-/// compare with; truncated: it wrote nothing; malformed: the two runs differ; timed_out: it does
-/// not finish; those of sim::process::Machine and of input_of().
+/// Returns the scenario's baseline, which is cached in this process and its forks. Requires: the
+/// scenario was sampled, and has a program.
+/// Errors, each with a message for the user:
+/// - closed: the program crashes, so there is no output to compare with;
+/// - truncated: the program wrote nothing;
+/// - malformed: the two runs differ;
+/// - timed_out: the program does not finish;
+/// - the errors of sim::process::Machine and input_of().
 const Result<Baseline>& baseline_of(const Scenario& sampled);
 
 /// Returns: how many runs the baseline takes for plain input. A producer that confirms its records

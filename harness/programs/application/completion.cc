@@ -50,7 +50,7 @@ Completion completion_of(const ProgramStatus& status, const WaitLimits& limits) 
   if (!status.has_input_ended) return otherwise;
 
   if (!status.has_consumed_input) {
-    // A program that does the same work again and again is not silent.
+    // Requiring silence keeps a program that endlessly repeats its work from counting as done.
     const bool lacks_only_commit = status.has_all_output && status.silence >= limits.commit;
     return lacks_only_commit ? Completion::done : otherwise;
   }

@@ -1,4 +1,4 @@
-// Decides when a program has finished its work, and when it has stalled. Pure.
+// Pure functions that decide whether a program has finished its work or has stalled.
 //
 // Silence alone does not end a run, because a program may hold records for minutes before it writes
 // them. A program is done when it has written all that is expected, or when it has committed all
@@ -17,8 +17,8 @@ struct Observation;
 /// fault-free run.
 struct WaitLimits {
   Duration surplus;  // The wait for extra output after all expected output has arrived.
-  /// Like `surplus`, but used if a send was not acknowledged, or if the only process that had the
-  /// input has ended.
+  /// The wait for a possible retry. It applies after an unacknowledged send, or when no running
+  /// process can still hold the missing records.
   Duration retry;
   Duration commit;      // The wait for the commit of the last input.
   Duration send;        // The wait for output whose input is committed.

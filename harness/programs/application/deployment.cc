@@ -179,7 +179,8 @@ class ApplicationsDeployment final : public KafkaDeployment {
     return failure_;
   }
 
-  /// Does nothing unless an output has changed or a request was confirmed.
+  /// Recomputes which missing records are excused. Does nothing unless an output has changed or a
+  /// request was confirmed.
   void update_excuses() {
     if (as_baseline_ != nullptr) return;
 
@@ -191,23 +192,23 @@ class ApplicationsDeployment final : public KafkaDeployment {
     }
     if (std::exchange(state_of_excuses_, state) == state) return;
 
-    // A dead letter excuses an application's missing output only if it lies on the input's path to
-    // that application.
+    // A dead letter excuses missing output only in the application that wrote it and in
+    // applications downstream of it.
     const std::set<std::size_t> unconfirmed =
         without_those_written(context_->unconfirmed, compared);
     const std::vector<const Program*> programs = applications_of(run_.scenario);
-    std::vector<std::set<std::size_t>> ways(programs.size());
+    std::vector<std::set<std::size_t>> upstream(programs.size());
     for (std::size_t index = 0; index < programs.size(); ++index) {
-      ways[index] = {index};
+      upstream[index] = {index};
       for (std::size_t earlier = 0; earlier < index; ++earlier) {
         const bool follows =
             programs[index]->reads.empty() || reads_output_of(*programs[index], *programs[earlier]);
-        if (follows) ways[index].insert(ways[earlier].begin(), ways[earlier].end());
+        if (follows) upstream[index].insert(upstream[earlier].begin(), upstream[earlier].end());
       }
 
-      std::vector<ComparedRuns> on_way;
-      for (const std::size_t one : ways[index]) on_way.push_back(compared[one]);
-      seen_[index].excuses = excuses_in(on_way, unconfirmed);
+      std::vector<ComparedRuns> upstream_runs;
+      for (const std::size_t one : upstream[index]) upstream_runs.push_back(compared[one]);
+      seen_[index].excuses = excuses_in(upstream_runs, unconfirmed);
     }
   }
 

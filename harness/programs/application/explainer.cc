@@ -17,8 +17,8 @@ namespace {
 /// decoded as one message.
 class ServerDecoder {
  public:
-  ServerDecoder(const Scenario& scenario, reports::Decoder of_brokers)
-      : of_brokers_(std::move(of_brokers)),
+  ServerDecoder(const Scenario& scenario, reports::Decoder broker_decoder)
+      : broker_decoder_(std::move(broker_decoder)),
         brokers_(server_names(scenario).size()),
         secrets_(secrets_of(scenario)) {
     for (const Program& program : spec_of(scenario).programs) {
@@ -33,7 +33,7 @@ class ServerDecoder {
   // The brokers are the first nodes of the world.
   std::optional<reports::Decoded> operator()(const sim::Flow& flow, Bytes pending) {
     if ((flow.to_server ? flow.to : flow.from).value() < brokers_)
-      return of_brokers_(flow, pending);
+      return broker_decoder_(flow, pending);
     if (protocol_ == nullptr) protocol_ = make_wire_protocol(protocols_[flow.port]);
 
     reports::Content content{
@@ -64,13 +64,14 @@ class ServerDecoder {
             is_error};
   }
 
-  reports::Decoder of_brokers_;
+  reports::Decoder broker_decoder_;
   std::size_t brokers_;
   PassedEnvironment secrets_;
   std::map<std::int64_t, Protocol> protocols_;  // The key is the port.
-  // It is made late, so that each connection's copy has its own.
+  // The parser is created on first use, so that each connection's copy of this decoder gets its own
+  // parser.
   std::shared_ptr<WireProtocol> protocol_;
-  bool is_routine_ = true;  // The last request was.
+  bool is_routine_ = true;  // Whether the last request was routine.
 };
 
 class ApplicationExplainer final : public KafkaExplainer {

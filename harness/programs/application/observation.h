@@ -53,8 +53,8 @@ struct ServerCall {
   bool is_idle = false;  // The call changed nothing and contains no id.
 };
 
-/// A probe was reached at the time `at`. A fault that begins to wait after `previous` is triggered
-/// by this occurrence.
+/// One occurrence of a probe, at time `at`. It triggers the faults that were armed between
+/// `previous` and `at`.
 struct Reached {
   Time at{};
   Time previous{};
@@ -86,7 +86,7 @@ struct Observation {
   /// Rebuilds `output` from `written`.
   void identify_anew(const Identity& other);
 
-  /// An empty `server` stands for any broker.
+  /// Records that `probe` was reached. An empty `server` means any broker.
   void add_moment(const Probe& probe, const std::string& server, Reached reached) {
     moments[{probe.name, server}].push_back(reached);
   }
@@ -108,7 +108,7 @@ struct Observation {
   std::deque<ProgramStart> starts;
   /// The time of each SIGTERM after which some server could not serve.
   std::set<Time> disrupted_stops;
-  /// The key is a probe and a server.
+  /// The occurrences of each probe, keyed by probe name and server.
   std::map<std::pair<std::string_view, std::string>, std::vector<Reached>> moments;
   std::deque<ServerCall> calls;
   std::string last_server_error;
@@ -116,7 +116,7 @@ struct Observation {
   std::set<std::string> missing_addresses;
   Assertions assertions;
 
-  /// A request of the input is under way, or the last one has failed.
+  /// Whether an input request is in progress, or the last input request has failed.
   bool is_request_waiting = false;
   std::size_t requests_failed_in_row = 0;
   std::string request_failure;  // What happened to the last request, if it did not succeed.
@@ -138,7 +138,8 @@ struct Observation {
   std::map<std::string, std::int64_t> input_ends;
   std::vector<checkers::OutputRecord> output;
   std::vector<Time> output_times;  // The time of each output record, in ascending order.
-  /// Each entry holds the start that confirmed a record, and the record's id.
+  /// The records that the program has confirmed. Each entry holds an index into `starts` and the
+  /// record's id.
   std::set<std::pair<std::size_t, std::string>> confirmed;
   Time began{};  // When the workload began.
   /// All input that must precede the program's start has been written.
@@ -161,7 +162,8 @@ struct Observation {
   // The following fields are set only in a baseline whose input has transactions or gaps. They
   // compare it with the baseline for plain input.
   std::vector<checkers::OutputRecord> output_from_aborted;
-  /// If true, `output` holds the output for plain input, so that each run shows the loss.
+  /// Whether records are missing compared with plain input. If so, `output` holds the output for
+  /// plain input, so that each run detects the loss.
   bool lacks_output = false;
   /// The output differs from the output for plain input, so the timing of a marker could change it.
   bool depends_on_offsets = false;

@@ -24,6 +24,7 @@ Time first_fetch_in(const Observation& seen) {
 
 std::int64_t largest_batch_in(const Observation& baseline) {
   const std::vector<Time>& times = baseline.output_times;
+  // Estimates how many input records correspond to `outputs` output records, rounding up.
   const auto inputs_for = [&](std::size_t outputs) {
     return static_cast<std::int64_t>((outputs * baseline.input.size() + times.size() - 1) /
                                      times.size());
@@ -33,6 +34,8 @@ std::int64_t largest_batch_in(const Observation& baseline) {
   std::optional<std::size_t> batch_begin;
   Time previous = first_fetch_in(baseline);
   for (std::size_t index = 0; index < times.size(); ++index) {
+    // A batch begins after a pause in the output, if unprocessed input was waiting during the
+    // pause.
     const Time held_since = times[index] - holding_time_min;
     if (held_since >= previous) {
       const auto fed =
@@ -49,6 +52,7 @@ std::int64_t largest_batch_in(const Observation& baseline) {
 void ProgressMonitor::tick(Time now, bool can_serve, bool has_work) {
   const bool had_input_waiting = has_input_waiting();
   update_input_ends();
+
   const bool has_output = has_new_output();
   const bool has_offset = has_higher_offset();
   const bool waits_for_input = !seen_.input_ended && !had_input_waiting;
@@ -108,6 +112,8 @@ std::int64_t ProgressMonitor::committed(const std::string& partition) const {
   return seen_.wire.committed_offset(partition);
 }
 
+/// Returns whether the program has committed or fetched the partition up to `end`. A fetch counts
+/// only if its process is still running or has exited successfully on its own.
 bool ProgressMonitor::is_fetched(const std::string& partition, std::int64_t end) const {
   return committed(partition) >= end ||
          std::ranges::any_of(seen_.wire.positions, [&](const auto& entry) {
@@ -160,7 +166,7 @@ bool ProgressMonitor::has_consumed_input() const {
 bool ProgressMonitor::may_wait_for_batch() const {
   if (batch_size_ == 0 || seen_.input_ended) return false;
 
-  // Markers and gaps have offsets too, so the records themselves are counted.
+  // Count records instead of subtracting offsets, because markers and gaps also consume offsets.
   std::map<std::string_view, std::int64_t> uncommitted;
   for (const FedRecord& record : seen_.input) {
     const bool waits =

@@ -16,8 +16,8 @@
 
 namespace faultline::harness {
 
-/// Returns: the largest number of input records whose output the program wrote at once after
-/// holding some of them back. The result is 0 for a program that writes without waiting.
+/// Estimates the program's largest batch, in input records. A batch is output that the program
+/// holds back and then writes at once. Returns 0 if the program never holds output back.
 std::int64_t largest_batch_in(const Observation& baseline);
 
 class ProgressMonitor {

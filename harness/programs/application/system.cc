@@ -54,8 +54,8 @@ std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
 }
 
 bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
-  const bool is_of_request = kind_with_probe(probe.name) != nullptr;
-  return probe.on_client ? is_of_request == has_programs(scenario)
+  const bool is_request_probe = kind_with_probe(probe.name) != nullptr;
+  return probe.on_client ? is_request_probe == has_programs(scenario)
                          : KafkaSystem::can_reach(probe, scenario);
 }
 

@@ -1,16 +1,15 @@
 // Extends the system "kafka" for scenarios that have an application in a [[program]] table.
 //
-//   deployment.cc    the phases of such a run
-//   application.h    one application in it, with its instances, its input and its output
-//   baseline.h       the runs without faults
-//   progress.h       how far an application has come; completion.h decides when it is done
-//   surroundings/    the servers beside it, their addresses, and their set-up
-//   protocols/       its requests to those servers, and the faults that hit one request
-//   records/         its input and its output, and which record is which
-//   findings/        the verdict, the warnings, and the remedies
-//   plan/            the runs of `faultline app`
-//   kafka/           its requests to the brokers, their faults, and the explanations that rest on
-//                    them
+// - deployment.cc: the phases of a run.
+// - application.h: one application, with its instances, input and output.
+// - baseline.h: the fault-free runs.
+// - progress.h and completion.h: how far an application has got, and when it is done.
+// - surroundings/: the supporting servers, their addresses and their set-up.
+// - protocols/: requests to the supporting servers, and faults on individual requests.
+// - records/: input, output and record identity.
+// - findings/: the verdict, warnings and remedies.
+// - plan/: the runs of `faultline app`.
+// - kafka/: requests to the brokers, faults on those requests, and the related explanations.
 #pragma once
 
 #include "harness/programs/passed_environment.h"
@@ -48,8 +47,8 @@ inline bool has_servers(const Scenario& scenario) {
 }
 /// Returns the program with this name, or nullptr if there is none.
 const Program* program_named(const Scenario& scenario, std::string_view name);
-/// An application without `reads` also has input if it follows an application with input, as the
-/// relay of an outbox does.
+/// Returns whether the application has input. Even without `reads`, it does if it is downstream of
+/// an application with input. An outbox relay is an example.
 bool has_input(const Scenario& scenario, const Program& application);
 /// The input can contain transactions and gaps if there is a single application and it reads only
 /// topics.
@@ -57,8 +56,7 @@ bool takes_irregular_input(const Scenario& scenario);
 /// Returns the environment variables that are passed to any application.
 PassedEnvironment secrets_of(const Scenario& scenario);
 
-/// The starts and ends of an application, and the lines that it prints, are events about this
-/// subject.
+/// The subject of the events that record an application's starts, exits and output lines.
 inline Subject about_program() { return {"program", std::string()}; }
 
 }  // namespace faultline::harness

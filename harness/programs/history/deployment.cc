@@ -29,11 +29,13 @@ class ProgramsDeployment final : public Deployment {
     if (!servers_.await_ready()) return;
     run_.wait_until([this] { return have_ended(clients_); },
                     after(run_.world.now(), 2 * grace_period));
+
     run_.events.add_phase("phase.prove", "the clients have ended: the final programs run");
     for (const ProgramNode& node : finals_) run_.world.restart(node.id(), Duration{});
     if (run_.wait_until([this] { return have_ended(finals_); },
                         after(run_.world.now(), run_.scenario.liveness_bound)))
       return;
+
     run_.report(
         {.anomaly = std::string(checkers::anomaly::no_progress),
          .sentence =
@@ -79,9 +81,11 @@ class ProgramsDeployment final : public Deployment {
           report_vacuous(node.failure_reason());
       }
     }
+
     if (failures > 0)
       run_.result.metrics.push_back(
           {"client_failures", "clients that ended with an error", failures});
+
     for (const ProgramNode& node : finals_) {
       if (node.has_finished() && !history_.has_success_of(node))
         report_vacuous("no operation of the final program " + node.name() +

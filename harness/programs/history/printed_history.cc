@@ -53,6 +53,7 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
   Process& process =
       processes_.try_emplace({node.name(), node.starts(), event["process"].dump()}, fresh)
           .first->second;
+  // Each process must alternate between invocations and completions.
   if ((type == "invoke") == process.operation.has_value())
     return refuse(type == "invoke" ? "its process has another operation under way"
                                    : "its process has invoked nothing");
@@ -95,14 +96,17 @@ void PrintedHistory::run_checker(const std::string& checker) {
   };
   if (!mistake_.empty()) return report_vacuous(mistake_);
   if (lines_.empty()) return report_vacuous("no client has printed an operation");
+
   const Result<checkers::Verdict> verdict =
       formats::check_text(checker, lines_, run_.scenario.tolerate);
   if (!verdict)
     return report_vacuous("checker = \"" + checker + "\" refuses the " + verdict.error().detail);
+
   run_.result.log = *verdict;
   run_.result.metrics.push_back({"operations", "operations", run_.result.operations.size()});
   run_.result.metrics.push_back(
       {"acknowledged", "acknowledged writes", verdict->vacuity.acknowledged});
+
   if (verdict->outcome == checkers::Verdict::Outcome::unknown)
     return report_vacuous(verdict->reason);
   run_.report(*verdict);

@@ -1,9 +1,9 @@
 // PrintedHistory: the history of a run, made of the JSON lines that its client programs print.
 //
-// A client prints {"type":"invoke","f":"add","value":1} before an operation, and the same with
-// "ok", "fail" or "info" after it. An event gets the world's time at which its line is printed, so
-// the clients' clocks do not matter. A client that runs concurrent operations numbers them in
-// "process". Each start of a client has its own processes in the history.
+// A client prints {"type":"invoke","f":"add","value":1} before an operation, and repeats it with
+// "ok", "fail" or "info" afterwards. Events are stamped with the simulated time of printing, so
+// client clocks do not matter. A client distinguishes concurrent operations with the "process"
+// field. After a restart, its operations belong to new processes in the history.
 #pragma once
 
 #include <map>
@@ -21,8 +21,8 @@ class PrintedHistory {
   /// Adds the operations to the result of `run`.
   explicit PrintedHistory(Run& run) : run_(run) {}
 
-  /// Returns whether the line is meant as an event, which is the case if it contains "type" and "f"
-  /// in quotes.
+  /// Records the line if it looks like an event, and returns whether it does. A line looks like an
+  /// event if it contains the quoted strings "type" and "f".
   bool take(const ProgramNode& node, sim::process::Output output, std::string_view line,
             bool is_final);
   bool has_success_of(const ProgramNode& node) const { return successful_.contains(node.name()); }

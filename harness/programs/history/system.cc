@@ -42,12 +42,14 @@ class ProgramsSystem final : public System {
     };
     problems.nodes_are_unknown = !problems.all_was_read() || !has(Role::server);
     if (!problems.all_was_read()) return;
+
     if (!has(Role::server) || !has(Role::client))
       problems.add("program",
                    "expected a [[program]] for the servers, and one with role = \"client\"");
     const std::vector<std::string_view> checkers = formats::checker_names();
     if (std::ranges::count(checkers, spec.checker) == 0)
       problems.add("checker", fmt::format("expected one of {}", fmt::join(checkers, ", ")));
+
     check_names(spec.programs, problems);
     for (std::size_t i = 0; i < spec.programs.size(); ++i) {
       const Program& one = spec.programs[i];

@@ -36,7 +36,8 @@
 namespace faultline::harness {
 namespace {
 
-// This lifetime covers all retries of the request, and any copies still in transit.
+// The maximum lifetime of a request to add a voter, including its retries and any copies in
+// transit.
 constexpr Duration voting_request_life = 10s;
 constexpr Duration audit_restart = 10ms;
 constexpr Duration audit_time = 5s;
@@ -134,8 +135,10 @@ class ClusterDeployment final : public KafkaDeployment {
   void settle() override {
     if (run_.is_beyond_fault_model()) return histories_.settle();
     if (majority_has_failed_) return;
+
     const Time deadline = within(catch_up_bound(run_.scenario));
     if (!clients_->finish(deadline)) return;
+
     const std::vector<TopicPartition> all = state_.partitions_of({});
     const auto any_broker = [](std::int32_t) { return true; };
     const auto converged = [&] {
@@ -147,14 +150,17 @@ class ClusterDeployment final : public KafkaDeployment {
     run_.wait_until(converged, deadline);
   }
 
+  // Cuts the power of all servers once more, and checks what they recover.
   void audit() override {
     at_work_ = false;
     state_.auditing = true;
     proved_ = world_.now();
     if (run_.is_beyond_fault_model()) return;
+
     run_.events.add_phase(audit_phase, "the audit: all servers lose power once more");
     if (!state_.checks_invariants()) return;
     check_producers();
+
     std::uint64_t starts = 0;
     cluster_monitor_.before_power_loss(running_servers(hosts_));
     for (const auto& host : hosts_) {
@@ -163,6 +169,7 @@ class ClusterDeployment final : public KafkaDeployment {
       world_.crash(host->node());
       world_.restart(host->node(), audit_restart);
     }
+
     run_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); },
                     within(audit_time));
     if (is_cluster(run_.scenario)) cluster_monitor_.check_recovered(monitor_.recovered());
@@ -203,6 +210,7 @@ class ClusterDeployment final : public KafkaDeployment {
     const Target target = *parse_target(role);
     std::vector<std::string> names;
     std::vector<std::int32_t> ids = ids_of(target, running_servers(hosts_), state_.damage);
+
     // No fault may wipe the disk of a server that is being made a voter. With two voters, both are
     // needed to remove one of them again.
     if (target.kind == Target::Kind::replaceable_broker) {
@@ -212,6 +220,7 @@ class ClusterDeployment final : public KafkaDeployment {
                world_.now() < after(asked->second, voting_request_life);
       });
     }
+
     for (const auto& host : hosts_) {
       if (std::find(ids.begin(), ids.end(), host->node_id()) != ids.end())
         names.push_back(host->name());
@@ -241,9 +250,11 @@ class ClusterDeployment final : public KafkaDeployment {
                            damage_guard_.allows_directory_loss(host_of(node));
       return host_of(node).fail_directory(fault.lasts->low, is_lost);
     }
+
     if (fault.kind == FaultKind::force_recovery) return host_of(node).recover_at_start();
     if (fault.kind == FaultKind::reformat || fault.kind == FaultKind::found_anew)
       host_of(node).format_at_start();
+
     histories_.forget(node);
     monitor_.forget(host_of(node).node_id());
     // An operator recreates the topics that a single broker has lost. In a cluster, the quorum
@@ -285,7 +296,8 @@ class ClusterDeployment final : public KafkaDeployment {
 
   Time within(Duration time) const { return after(world_.now(), time); }
 
-  // A group cannot read records that the log has lost. The final reads report those records.
+  // Caps the offsets that groups must reach at the leader's log end, because a group cannot read
+  // lost records. The final reads report those losses.
   void forgive_lost_records() {
     for (const RunningServer& server : running_servers(hosts_)) {
       if (!server.broker->config().has_broker_role()) continue;
@@ -336,11 +348,11 @@ class ClusterDeployment final : public KafkaDeployment {
   // right after each turn in which a node changes state that other nodes rely on.
   void check_soon(std::string_view directory) {
     if (!at_work_ || !state_.checks_invariants()) return;
-    if (moved_.empty()) world_.schedule(world_.now(), [this] { check_moved(); });
+    if (moved_.empty()) world_.schedule(world_.now(), [this] { check_changed_logs(); });
     moved_.emplace(directory);
   }
 
-  void check_moved() {
+  void check_changed_logs() {
     const std::vector<RunningServer> servers = running_servers(hosts_);
     for (const std::string& log : std::exchange(moved_, {}))
       cluster_monitor_.check_one(partition_in(log), servers, monitor_);
@@ -353,7 +365,8 @@ class ClusterDeployment final : public KafkaDeployment {
     }
   }
 
-  // A quorum may have several leaders between two ticks.
+  // Schedules a check right after an election, because the quorum's leader may change several times
+  // between two ticks.
   void check_election() {
     if (!at_work_ || !state_.checks_invariants() || !is_cluster(run_.scenario)) return;
     world_.schedule(world_.now(), [this] { cluster_monitor_.check(running_servers(hosts_)); });
@@ -367,8 +380,8 @@ class ClusterDeployment final : public KafkaDeployment {
     return **host;
   }
 
-  // Tracks, from the start of the run, the incarnations of the topics that an operator deletes and
-  // recreates.
+  // Records the initial topic ids, so that a topic that an operator recreates can be distinguished
+  // from its predecessor.
   void tell_topics_apart() {
     const bool any = any_admin_does(run_.scenario, AdminAction::recreate_topic);
     state_.sole_topic = [this](const std::string& name) {

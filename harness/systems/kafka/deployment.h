@@ -13,7 +13,8 @@ class Broker;
 
 namespace faultline::harness {
 
-/// The process on a node; nullptr if the node is a client, or its process has not opened its files.
+/// Returns the broker on a node. Returns nullptr if the node is a client, or if the broker has not
+/// opened its files yet.
 using BrokerOn = std::function<Broker*(sim::NodeId node)>;
 
 class KafkaDeployment : public Deployment {

@@ -13,7 +13,7 @@ struct Evidence {
   const RetentionMonitor& retention;
   /// Why some replicas were out of sync at the deadline. Empty if all were in sync.
   LivenessFailure not_converged;
-  /// The expected progress that the core did not make. Empty if nothing is missing.
+  /// Why the surviving majority did not make the expected progress. Empty if it did.
   LivenessFailure core_failure;
   checkers::Sighting proof;  // The period from the start of the workload to the deadline.
   bool set_up = false;       // The topics were created.
@@ -21,7 +21,7 @@ struct Evidence {
 
 /// Reports all findings to the run, and moves the history from `state` into the run's result.
 void collect_findings(RunState& state, const Evidence& evidence);
-/// The part of collect_findings() that reports `state.surprises`.
+/// The part of collect_findings() that reports `state.unexpected_errors`.
 void report_unexpected_errors(const RunState& state);
 
 }  // namespace faultline::harness

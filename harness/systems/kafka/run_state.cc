@@ -81,8 +81,8 @@ void RunState::name_sender(std::uint32_t number, const std::string& client) {
   recorder.names().senders[record_number(number, 0)] = client;
 }
 
-// A finding's causes are in the last few seconds. If only the audit makes the check, the causes may
-// be anywhere in the run.
+// Each finding gets the period in which to look for its causes: the last few seconds, or the whole
+// run for a finding of the final audit.
 void RunState::report(std::vector<checkers::Finding> findings) {
   if (run.is_beyond_fault_model()) return;
   for (checkers::Finding& finding : findings) {
@@ -144,6 +144,7 @@ client::ClusterConfig RunState::application_config(const std::string& client_id,
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
   if (spec.old_versions)
     sample_versions(config.connection, client_source(client_id).stream("versions"));
+
   if (!is_like_kafka(scenario)) return config;
   const client::ClusterConfig java;
   config.connection.setup_timeout = java.connection.setup_timeout;

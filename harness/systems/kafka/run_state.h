@@ -1,4 +1,5 @@
-// What the parts of a run share: the recorder of the history, the time, and who the brokers are.
+// The state that all parts of a run share: the history recorder, the clock, and the list of
+// brokers.
 //
 // The state outlives every node. If a client is killed in the middle of an operation, the history
 // correctly shows that operation without a completion.
@@ -56,7 +57,7 @@ struct RunState final : ClientHistory {
   /// The invariants of the servers need not hold beyond the fault model.
   bool checks_invariants() const { return spec.checks.invariants && !run.is_beyond_fault_model(); }
   checkers::PartitionIndex history_partition(const TopicPartition& partition) override;
-  /// Returns the index for the topic with this id, when several topics had the same name in turn.
+  /// Uses `topic_id` to distinguish a recreated topic from earlier topics with the same name.
   checkers::PartitionIndex history_partition(const TopicPartition& partition, const Uuid& topic_id);
   checkers::LogRecord history_record(const client::ConsumerRecord& record) override;
   /// Returns the positions to record for a consumer that seeks to `offset`. The consumer does not
@@ -82,17 +83,17 @@ struct RunState final : ClientHistory {
                            const std::string& context = {});
   /// Records the findings of a white-box check that has just run.
   void report(std::vector<checkers::Finding> findings);
-  /// Records the findings too, and counts that the rules of `set` were applied to `things` items.
+  /// Records the findings, and counts that the rules of `set` were applied to `things` items.
   void report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings,
               std::uint64_t things = 1);
-  /// Notes errors that a client must never see, whatever the faults.
+  /// Records `error` as unexpected if no fault could justify it.
   void check_error(const std::string& node, const client::ClientError& error);
-  /// All partitions of those topics (of all topics if there are none), in order.
+  /// Returns all partitions of `topics`, in order. An empty list selects all topics.
   std::vector<TopicPartition> partitions_of(const std::vector<std::string>& topics) const;
   client::ClusterConfig cluster_config(const std::string& client_id,
                                        Duration request_timeout) const;
-  /// Like cluster_config(), for a client of the workload, which behaves as the scenario's `like`
-  /// says.
+  /// Like cluster_config(), but for a workload client. The scenario's `like` setting selects the
+  /// client's behaviour.
   client::ClusterConfig application_config(const std::string& client_id,
                                            Duration request_timeout) const;
   /// Returns whether the topic syncs records before it acknowledges them.
@@ -144,27 +145,26 @@ struct RunState final : ClientHistory {
   /// voter for as long as the request may be in flight.
   std::map<std::int32_t, Time> asked_to_vote;
   RemadeTopics remade;
-  /// The offset at which a consumer continued in this log after reading another log of the same
-  /// name. The consumer was allowed to skip the records below it.
+  /// The offset at which a consumer entered each log after reading another incarnation of the
+  /// topic. The consumer may skip the records below that offset.
   std::map<checkers::PartitionIndex, std::int64_t> entered_at;
-  /// The partition that a record was sent to, kept by record number if topics can be recreated.
-  /// `settled` means that the record is there and nowhere else.
+  /// The partition that a record was sent to. It is tracked by record number, and only if topics
+  /// can be recreated. `settled` means that the record is in that partition and in no other.
   struct SentTo {
     checkers::PartitionIndex partition;
     bool settled = false;
   };
   std::map<std::int64_t, SentTo> sent_to;
-  /// records found in another log of the same name
+  /// The records that were sent to one incarnation of a topic but read from another.
   std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays;
   /// Maps the offset of each acknowledged record to the record's number.
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
-  /// Replicas that the controller removed from a broker, by partition and node id. The value says
-  /// whether the replica was added again. An entry stays until that has happened and the broker's
-  /// logs have been read in full, because the broker may restart with its old log and drop it only
-  /// later.
+  /// Replicas that the controller removed from a broker, by partition and node id. The value is
+  /// true if the replica was added again. Even then, the entry stays until the broker's logs have
+  /// been read in full, because the broker may restart with its old log and drop it only later.
   std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
-  /// What leaders have proposed for an ISR: the partition, its partition epoch, and the broker
-  /// epoch of the member.
+  /// The ISR members that leaders have proposed. Each entry holds the partition, its partition
+  /// epoch, and the member's broker epoch.
   std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
@@ -172,7 +172,8 @@ struct RunState final : ClientHistory {
   std::uint32_t conformance_tests = 0;  // The number of tests that have started.
   /// If this is set, clients finish their current operations and begin no new operations.
   bool stopping = false;
-  bool auditing = false;  // Whether all servers have lost power for the last time.
+  /// Whether the final audit, after the last power loss of all servers, has begun.
+  bool auditing = false;
 };
 
 }  // namespace faultline::harness

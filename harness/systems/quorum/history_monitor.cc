@@ -84,6 +84,8 @@ HistoryMonitor::Log HistoryMonitor::log_after_snapshot(const raft::Core& core) c
           .commit = last.index};
 }
 
+/// Adds an entry to the tree of known logs. `previous` and `hash` identify the log before and after
+/// the entry.
 void HistoryMonitor::add_authentic(const raft::Core& core, const raft::Position& at, Hash previous,
                                    Hash hash) {
   if (!authentic_.try_emplace(hash, Link{previous, at.index}).second) return;
@@ -140,6 +142,7 @@ void HistoryMonitor::follow_writes(const std::string& server, const raft::Core& 
     }
     add_authentic(core, entry.at, previous, hash);
   }
+
   if (core.leads())
     led_[{core.self().node, core.term()}][core.config().incarnation] = log.hashes.back();
   if (!core.leads() && run_.is_beyond_fault_model())
@@ -148,6 +151,7 @@ void HistoryMonitor::follow_writes(const std::string& server, const raft::Core& 
     log.commit_before_append = {writes.append.back().at.index, log.at(core.commit_index())};
 }
 
+/// Checks that the server acknowledges only entries that are in the receiving leader's log.
 void HistoryMonitor::check_acknowledgements(const std::string& server,
                                             const raft::Effects& effects) {
   if (!run_.is_beyond_fault_model()) return;
@@ -166,6 +170,7 @@ void HistoryMonitor::check_acknowledgements(const std::string& server,
   }
 }
 
+/// Returns the longest log that the server is known to have committed, in memory or on disk.
 HistoryMonitor::Hash HistoryMonitor::committed_by(const std::string& server) const {
   const auto log = logs_.find(server);
   if (log == logs_.end()) return 0;
@@ -190,8 +195,9 @@ void HistoryMonitor::tick() {
   }
 }
 
-/// Returns a server that hides a divergence of histories, and a description. Only the nodes in the
-/// server's configuration count, because it may never hear of other nodes.
+/// Finds a server that conceals a diverged history, and returns its name and a description. A
+/// server is compared only with the nodes in its configuration, because it may never contact the
+/// others.
 std::optional<std::pair<std::string, std::string>> HistoryMonitor::find_hidden() {
   const std::vector<Server> servers = running_();
   for (const Server& server : servers) {

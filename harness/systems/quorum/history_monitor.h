@@ -1,8 +1,9 @@
 // HistoryMonitor checks the rules that must hold whatever an operator has done. No server mixes two
 // histories, abandons its own history, or hides that it has seen a different history.
 //
-// It does not trust the servers' own comparison. It gives each entry the hash of the whole log up
-// to there, so the logs of all leaders form a tree, and two histories are two branches of it.
+// The monitor does not rely on the servers' own checks. It identifies each entry by the hash of the
+// whole log up to that entry. The logs of all leaders then form a tree, and different histories are
+// different branches.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +31,7 @@ class HistoryMonitor {
 
   HistoryMonitor(Run& run, Servers running);
 
-  /// Watches the steps of a node that was just opened. Requires: this outlives it.
+  /// Watches the steps of a node that was just opened. Requires: the monitor outlives the node.
   void watch(const std::string& server, quorum::Node& node);
   /// Call this when the server gets a different disk, and so cannot be expected to keep its data.
   void forget(const std::string& server) { kept_.erase(server); }
@@ -55,7 +56,8 @@ class HistoryMonitor {
     raft::Index base;
     std::vector<Hash> hashes;  // The hash of the log at each index, starting at `base`.
     raft::Index commit;
-    /// A commit is durable once the next append is durable.
+    /// The index of a pending append, and the hash of the log that was committed at that time. The
+    /// commit becomes durable when the append does.
     std::optional<std::pair<raft::Index, Hash>> commit_before_append = {};
 
     Hash at(raft::Index index) const { return hashes.at(static_cast<std::size_t>(index - base)); }

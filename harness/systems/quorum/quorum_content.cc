@@ -25,10 +25,12 @@ reports::Content content_of(const M& message, std::int64_t term) {
   reports::Content content{.kind = fmt::format("Raft {}", quorum_kinds[M::key]),
                            .gist = fmt::format("term {}", term),
                            .one_way = true};
+
   // Omit the envelope, because the arrow in the diagram shows the same information.
   std::string fields = codec::print(message, M::latest_version);
   fields.erase(1, fields.find('}', fields.find("history=")));
   content.text = fields.insert(1, fmt::format("term={}", term));
+
   content.routine = M::key == quorum::wire::AppendAccepted::key ||
                     M::key == quorum::wire::Observe::key ||
                     M::key == quorum::wire::Introduction::key;

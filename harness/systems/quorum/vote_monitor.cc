@@ -70,6 +70,7 @@ void VoteMonitor::check_voters(const raft::Core& core, const raft::Effects& effe
   if (!core.leads() || effects.writes.append.empty() ||
       !changes_voters(effects.writes.append.back()))
     return;
+
   const raft::Index commit = core.commit_index();
   std::int64_t open_changes = 0;
   for (raft::Index at = raft::next_after(commit); at < core.log().last().index; ++at)
@@ -80,6 +81,7 @@ void VoteMonitor::check_voters(const raft::Core& core, const raft::Effects& effe
                                        open_changes));
 }
 
+/// Records the node's durable log end, and checks each advance of a leader's commit index.
 void VoteMonitor::check_log(const raft::Core& core) {
   Mark& mark = marks_[core.self()];
   const raft::Index durable = core.durable_index();
@@ -88,10 +90,12 @@ void VoteMonitor::check_log(const raft::Core& core) {
     mark.durable = {*term, durable};
     watch_.persists(elector(core.self()), position(mark.durable));
   }
+
   if (std::exchange(mark.commit, core.commit_index()) >= core.commit_index() || !core.leads())
     return;
   const std::optional<raft::Term> committed = core.log().term_at(core.commit_index());
   if (!committed) return;
+
   std::vector<checkers::Elector> voters;
   for (const raft::Voter& voter : core.voters()) voters.push_back(elector(voter.key));
   ++commits_;

@@ -22,7 +22,7 @@ class VoteMonitor {
 
   /// Call this after a node's step, before any other node learns of the step. Does not suspend.
   void stepped(const raft::Core& core, const raft::Effects& effects);
-  /// How often it has applied its rules.
+  /// Returns how often each rule has been checked.
   std::vector<checkers::Examined> examined() const;
 
  private:

@@ -75,12 +75,15 @@ Result<> Worker::use_register() {
                              [](const Response&) {});
   const Result<Response> response = call(operation);
   session_.count_as(std::nullopt);
+
   const std::optional<ZnodeOutput> output = response ? output_of(*response) : std::nullopt;
   const bool is_unknown = response ? response->error == ErrorCode::connection_loss
                                    : response.error() == Errc::cancelled;
+  // A write with an unknown outcome stays open in the history, because it may have taken effect.
   if (!output && (kind == Kind::get || !is_unknown)) state_.registers.fail(index);
   TRY(response);
   if (!output) return {};
+
   state_.registers.ok(index, *output);
   const bool is_missing = response->error == ErrorCode::no_node ||
                           (kind == Kind::remove && response->error == ErrorCode::ok);
@@ -91,7 +94,7 @@ Result<> Worker::use_register() {
   return {};
 }
 
-/// Sets two accounts at once. Some multis end with a check that fails.
+/// Sets two accounts in one multi request. Some requests include a check that is meant to fail.
 Result<> Worker::write_multi() {
   zookeeper::Request request{.operation = {.code = OpCode::multi}};
   linearizability::MultiRegisterInput input;
@@ -215,7 +218,7 @@ Result<> Worker::use_secret() {
   return {};
 }
 
-/// Makes a voter an observer, or an observer a voter.
+/// Switches a random member from voter to observer, or the reverse.
 Result<> Worker::reconfigure() {
   const Response config =
       TRY(retry({.code = OpCode::get_data, .path = std::string(zookeeper::config_path)}));
@@ -223,6 +226,7 @@ Result<> Worker::reconfigure() {
       zookeeper::parse_configuration(as_text(config.data.value())).value();
   done();
   if (present.members.empty() || state_.run.is_over()) return {};
+
   auto [id, member] =
       *std::next(present.members.begin(), random_.between(0, std::ssize(present.members) - 1));
   member.is_observer = !member.is_observer;

@@ -50,9 +50,11 @@ class EnsembleDeployment final : public Deployment {
     const Time healed = state_.now();
     if (!await([&] { return stuck_client(healed); }) || !await([this] { return false_belief(); }))
       return;
+
     are_clients_dead_ = true;
     for (const ClientSpec& client : state_.spec.clients)
       world().kill(world().node_named(client.name));
+
     Duration longest{};
     for (const coordination::SessionHistory& session : state_.sessions)
       longest = std::max(longest, session.timeout);
@@ -83,10 +85,12 @@ class EnsembleDeployment final : public Deployment {
     if (!history.has_true_clocks)
       run.result.exemptions.push_back({std::string(coordination::anomaly::session_expired_early),
                                        "a server's clock ran at a wrong rate"});
+
     if (run.is_beyond_fault_model()) return add_metrics();
     for (checkers::Finding& finding : coordination::check(history)) run.report(std::move(finding));
     if (has(Workload::registers)) state_.registers.check();
     if (has(Workload::multi)) state_.multis.check();
+
     add_metrics();
     run.result.examined = coordination::examined_in(history);
     std::ranges::move(votes_.examined(), std::back_inserter(run.result.examined));
@@ -182,6 +186,8 @@ class EnsembleDeployment final : public Deployment {
 
   // --- damage ---
 
+  // Returns whether the server may lose its data. This holds for observers and for the last of
+  // three or more voters, unless clients reconfigure the ensemble.
   bool is_replaceable(const ServerHost& host) const {
     const std::int64_t voters = state_.spec.ensemble.servers.low;
     return !has(Workload::reconfig) && (host.id() > voters || (host.id() == voters && voters >= 3));
@@ -201,9 +207,10 @@ class EnsembleDeployment final : public Deployment {
     return path.starts_with("quorum/promises") == (may_tear_promises || state_.run.seed % 4 == 0);
   }
 
-  // --- liveness: each of these says what is not true yet, or nothing ---
+  // --- liveness: each check describes an unmet condition, or returns an empty string ---
 
-  /// Returns whether `missing` returned an empty string before the deadline.
+  /// Waits until `missing` returns an empty string. On a timeout, reports no-progress and returns
+  /// false.
   bool await(const std::function<std::string()>& missing, Duration extra = {}) {
     Run& run = state_.run;
     run.count(awaited_states);
@@ -242,6 +249,7 @@ class EnsembleDeployment final : public Deployment {
     return {};
   }
 
+  // Describes a client's wrong view of the election or of the registered services.
   std::string false_belief() const {
     if (has(Workload::election) && state_.elected.size() != 1)
       return fmt::format("{} clients believe that they lead", state_.elected.size());

@@ -61,6 +61,7 @@ void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events,
     counts.rows.push_back({event.at, alive});
   }
 
+  // Thin out the plot evenly to at most `rows_max` rows.
   constexpr std::size_t rows_max = 500;
   std::size_t row = 0;
   std::erase_if(counts.rows, [&, stride = counts.rows.size() / rows_max + 1](const auto&) {

@@ -1,5 +1,5 @@
-// Adds an ensemble's data to the page of a failure: the lifetime of each session and znode, and how
-// many there were.
+// Adds ZooKeeper data to a failure's report page: the lifetime of each session and znode, and their
+// counts over time.
 #pragma once
 
 #include "harness/why/explainer.h"

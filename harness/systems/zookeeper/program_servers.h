@@ -1,6 +1,6 @@
-// An ensemble whose servers are an unmodified program, such as Apache ZooKeeper itself:
-// `[ensemble.program]`. The clients are ours. Most ZooKeeper checkers need the order of the
-// transactions, which only our own server shows. The linearizability checkers do not need it.
+// Implements `[ensemble.program]`, where the servers are an unmodified program such as Apache
+// ZooKeeper. Faultline supplies the clients. Only the linearizability checkers apply. The others
+// need the order of transactions, which only Faultline's own server exposes.
 #pragma once
 
 #include <memory>

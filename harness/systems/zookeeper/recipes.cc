@@ -9,7 +9,7 @@ namespace faultline::harness::zk {
 namespace {
 
 // On average, a leader or a service ends its session after this many pauses.
-constexpr std::uint32_t steps_of_a_stay = 30;
+constexpr std::uint32_t mean_steps_per_session = 30;
 
 std::string_view number_in(std::string_view name) { return name.substr(name.rfind('-') + 1); }
 
@@ -32,6 +32,7 @@ Result<Worker::Hold> Worker::acquire(const std::string& parent) {
         TRY(pause());
       continue;
     }
+
     const bool is_first = own == listed.names.begin();
     const std::string path = parent + "/" + *(is_first ? own : own - 1);
     const std::int64_t events = session_.event_count();
@@ -71,12 +72,12 @@ Result<> Worker::use_lock() {
   return {};
 }
 
-/// A leader writes with multis that check its own znode, so its writes fail as soon as it loses the
-/// leadership.
+/// Wins the election, writes for a while, and closes the session. Each write is a multi request
+/// that also checks the leader's znode, so it fails once the leadership is lost.
 Result<> Worker::lead() {
   const Hold hold = TRY(acquire("/election"));
   state_.elected.insert(spec_.name);
-  while (state_.run.is_over() || !random_.chance({1, steps_of_a_stay})) {
+  while (state_.run.is_over() || !random_.chance({1, mean_steps_per_session})) {
     TRY(call({.operation = {.code = OpCode::multi},
               .multi = {{.code = OpCode::check, .path = hold.path}, next_value_for("/elected")}}));
     TRY(pause());
@@ -93,9 +94,10 @@ Result<> Worker::discover() {
       fmt::format("{}-{:x}", spec_.name, session_.client().session() & 0xffffff);
   TRY(retry(creation("/services/" + name, CreateMode::ephemeral)));
   state_.registered_as[spec_.name] = name;
+
   const Time leave_at =
       after(env_.clock.now(),
-            random_.exponential(steps_of_a_stay * (spec_.every.low + spec_.every.high) / 2));
+            random_.exponential(mean_steps_per_session * (spec_.every.low + spec_.every.high) / 2));
   for (Result<> woken; woken;) {
     const std::int64_t events = session_.event_count();
     state_.discovered[spec_.name] =
@@ -105,6 +107,7 @@ Result<> Worker::discover() {
       woken = await_event(events);
     if (!woken && woken.error() != Errc::timed_out) return woken;
   }
+
   TRY(retry({.code = OpCode::close}));
   return Error(Errc::closed);
 }

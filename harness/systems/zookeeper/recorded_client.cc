@@ -68,6 +68,7 @@ zookeeper::ClientConfig RecordedClient::config() {
     config.credentials = {{"digest", spec_.name + ":password"}};
   if (spec_.workload == Workload::reconfig)
     config.credentials = {{"digest", std::string(super_credentials)}};
+
   config.on_connected = [this](const Endpoint& server) { connected(server); };
   config.on_sent = [this](const zookeeper::Request& request) { sent(request); };
   config.on_response = [this](const zookeeper::Request& request,
@@ -110,6 +111,7 @@ void RecordedClient::connected(const Endpoint& server) {
   state_.run.events.add(
       std::string(event::session_connected), (is_new ? "got " : "reconnected, with ") + what,
       {coordination::session_subject(history_.id)}, is_new ? Weight::routine : Weight::notable);
+
   history_.steps.push_back(
       {.kind = Step::Kind::connected,
        .operation = add_operation("connect: " + what, "", checkers::Outcome::ok),
@@ -127,6 +129,7 @@ void RecordedClient::sent(const zookeeper::Request& request) {
     noted.operation = *whole_;
     return;
   }
+
   noted.operation =
       add_operation(to_string(request), request.operation.path, checkers::Outcome::indefinite);
   state_.run.result.operations.back().writes = is_logged(request.code());

@@ -18,10 +18,10 @@ class RecordedClient {
   zookeeper::Client& client() { return client_; }
   /// Returns the number of events received.
   std::int64_t event_count() const { return event_count_; }
-  /// Until this is reset, requests count as parts of `operation` in a linearizable history, and are
-  /// not listed separately.
+  /// Attributes the following requests to `operation` in the linearizability history, instead of
+  /// listing them separately. Pass nullopt to stop.
   void count_as(std::optional<std::size_t> operation) { whole_ = operation; }
-  /// Lists an operation that has happened in an instant. Returns: its index.
+  /// Records an operation that begins and ends now, and returns its index.
   std::uint32_t add_operation(std::string text, const std::string& path, checkers::Outcome outcome);
 
  private:

@@ -16,6 +16,7 @@ std::uint64_t hash_of(const zookeeper::State& replica) {
   const auto add = [&](std::int64_t number) {
     hash = mix64(hash ^ static_cast<std::uint64_t>(number), 0x9e3779b97f4a7c15u) + 1;
   };
+
   replica.tree.for_each([&](const std::string& path, const zookeeper::Znode& node) {
     hash = hash_text(node.data ? as_text(*node.data) : "null", hash_text(path, hash));
     for (const zookeeper::AclEntry& entry : node.acl->entries())
@@ -59,6 +60,7 @@ void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& 
   if (outcome.is_ignored || command.kind == Kind::barrier ||
       outcome.reply.code == zookeeper::OpCode::sync)
     return;
+
   if (command.kind == Kind::open || command.kind == Kind::resume) {
     const std::int64_t epoch = replica.session(outcome.session)->epoch;
     const auto [newest, is_new] = epochs_.try_emplace(outcome.session, epoch);
@@ -102,6 +104,7 @@ void ReplicaMonitor::report(const std::string& server, zookeeper::Zxid zxid,
        .seen = checkers::Sighting{state_.now(), state_.now()}});
 }
 
+/// Adds the session and znode events of a transaction to the run's event log.
 void ReplicaMonitor::tell(const coordination::Transaction& transaction,
                           const zookeeper::Outcome& outcome, bool opens) const {
   using coordination::EventType;

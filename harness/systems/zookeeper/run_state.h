@@ -15,8 +15,8 @@ namespace faultline::harness::zk {
 
 inline constexpr std::string_view super_credentials = "super:simulated";
 
-/// The kinds of events from which the page draws lifetimes. The first subject is the session or the
-/// znode.
+/// The event kinds that the report uses to show the lifetimes of sessions and znodes. An event's
+/// first subject is the session or the znode.
 namespace event {
 inline constexpr std::string_view session_opened = "session.opened";
 inline constexpr std::string_view session_connected = "session.connected";
@@ -56,7 +56,7 @@ struct RunState {
   std::map<std::string, std::string> registered_as;
   std::map<std::string, std::vector<std::string>> discovered;
 
-  /// Returns the current time on the clock that results use.
+  /// Returns the current time relative to the start of the workload.
   Time now() const { return run.since_begin(run.world.now()); }
 };
 

@@ -12,7 +12,8 @@ namespace {
 
 using script::Value;
 
-constexpr Duration awaited_time_max = 12s;  // This time counts from the end of the faults.
+// How long an awaited step is retried after the faults have ended.
+constexpr Duration awaited_time_max = 12s;
 
 // If two operations have the same name, returns the newer operation, whose response includes the
 // stat.
@@ -25,7 +26,7 @@ zookeeper::OpCode code_named(std::string_view name) {
   return zookeeper::OpCode::error;
 }
 
-// "31:digest:alice:HASH"
+// Parses an ACL entry such as "31:digest:alice:HASH".
 zookeeper::AclEntry acl_entry_of(const std::string& text) {
   const std::size_t scheme = text.find(':') + 1;
   const std::size_t id = text.find(':', scheme) + 1;
@@ -138,10 +139,12 @@ class ScriptPlayer {
     std::unique_ptr<zookeeper::Client> client;
   };
 
-  // A guest has no credentials.
+  // Switches to the session of `user`, and opens it on first use. Users named "guest..." have no
+  // credentials.
   void open(const std::string& user) {
     session_ = &sessions_[user];
     if (session_->client != nullptr) return;
+
     zookeeper::ClientConfig config{
         .servers = {}, .session_timeout = spec_.session_timeout, .backoff = 50ms};
     for (const std::string& server : state_.run.topology.servers)
@@ -149,6 +152,7 @@ class ScriptPlayer {
     if (!user.starts_with("guest"))
       config.credentials = {
           {"digest", user == "super" ? std::string(super_credentials) : user + ":secret"}};
+
     config.on_connected = [session = session_](const Endpoint&) { ++session->connections; };
     config.on_event = [session = session_](const zookeeper::WatchEvent& event, zookeeper::Zxid) {
       session->events.push_back(std::string(name_of(event.type)) + ":" + event.path);
@@ -157,6 +161,7 @@ class ScriptPlayer {
         std::make_unique<zookeeper::Client>(env_, std::move(config), RandomStream(random_.next()));
   }
 
+  // Sends the step's request and checks the response. An awaited step is repeated until it matches.
   Result<> exchange(script::Step step) {
     if (step.pattern.find("events") == nullptr) step.pattern.add("events", Value::list_of({}));
     for (Time give_up = no_deadline;;) {
@@ -184,17 +189,18 @@ class ScriptPlayer {
     }
   }
 
-  // A session of the test may have expired, with its ephemeral znodes. A client that reconnects can
-  // miss events.
+  // Returns whether faults can explain an unexpected response. For example, a session may have
+  // expired and lost its ephemeral znodes, or a reconnecting client may have missed events.
   bool proves_nothing(zookeeper::ErrorCode error, const script::Step& step, const Value& value) {
     using enum zookeeper::ErrorCode;
     if (error == connection_loss || error == session_expired || error == quota_exceeded ||
         error == reconfig_in_progress)
       return true;
-    const bool is_of_watches =
+
+    const bool concerns_watches =
         step.verb.ends_with("Watches") ||
         !script::matches(*step.pattern.find("events"), *value.find("events"), script_.variables);
-    if (is_of_watches && session_->connections > 1) return true;
+    if (concerns_watches && session_->connections > 1) return true;
     return std::ranges::any_of(sessions_, [](auto& one) {
       return !closed_by_script(one.first) &&
              one.second.client->call({.code = zookeeper::OpCode::sync, .path = "/"}).error != ok;

@@ -1,5 +1,5 @@
-// ServerHost: one simulated machine that runs a server, and starts it again after it has given up,
-// as an operator would.
+// ServerHost is one simulated machine that runs a server. Like an operator, it restarts the server
+// whenever it exits.
 #pragma once
 
 #include "harness/systems/quorum/history_monitor.h"
@@ -25,7 +25,7 @@ class ServerHost {
   bool is_ready() const { return service_ != nullptr && is_ready_; }
   /// Asks the server to stop, and restarts it after `restart_after`.
   void stop(Duration restart_after);
-  /// The operator runs `faultline recover` before the next start.
+  /// Makes the simulated operator run `faultline recover` before the next start.
   void recover_at_start() { recovers_at_start_ = true; }
 
  private:

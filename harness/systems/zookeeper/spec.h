@@ -64,7 +64,7 @@ inline const ZooKeeperSpec& spec_of(const Scenario& scenario) {
 /// Returns one ClientSpec for each client node, with the node's name and a count of 1.
 std::vector<ClientSpec> single_clients(const ZooKeeperSpec& spec);
 
-/// Servers count from 1, voters first.
+/// Returns a name such as "server-1". Ids start at 1, and voters come before observers.
 std::string server_name(std::int64_t id);
 
 inline constexpr std::uint16_t client_port = 2181;

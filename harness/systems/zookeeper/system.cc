@@ -129,6 +129,7 @@ class ZooKeeperSystem final : public System {
     sampled.fix("observers", spec.ensemble.observers);
     sampled.fix("snapshot_after_bytes", spec.ensemble.snapshot_after_bytes);
     sampled.fix("snapshot_piece_bytes", spec.ensemble.snapshot_piece_bytes);
+
     // The first client is never disabled, so that each run tests something.
     std::vector<bool> is_off{false};
     for (std::size_t i = 1; i < spec.clients.size(); ++i) {

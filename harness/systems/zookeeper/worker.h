@@ -1,5 +1,5 @@
-// Worker: a workload during one session. Its functions are the steps of the workloads, and fail
-// when the session has ended.
+// A Worker runs one client's workload for the lifetime of one session. Its member functions are the
+// workload steps, which fail once the session has ended.
 //
 // workloads.cc has the main loop and the shared helpers. The steps are in data_workloads.cc and
 // recipes.cc.

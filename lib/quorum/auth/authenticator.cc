@@ -31,7 +31,7 @@ constexpr std::size_t hello_bytes = nonce_at + digest_bytes;
 constexpr std::string_view connector_role = "connector";
 constexpr std::string_view acceptor_role = "acceptor";
 
-// This limit is needed because an unauthenticated peer can claim any node id.
+// Limits the size of `reported_`, because an unauthenticated peer can claim any node id.
 constexpr std::size_t reported_max = 1024;
 
 Result<> write_frame(Stream& stream, std::initializer_list<Bytes> parts, Time deadline) {
@@ -84,6 +84,7 @@ Result<std::unique_ptr<Stream>> Authenticator::connect(std::int32_t node, const 
   return proven.error();
 }
 
+/// Runs the connector's side of the handshake.
 Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) {
   std::array<std::uint8_t, hello_bytes> hello{};
   store_be(hello.data(), hello_mark);
@@ -98,6 +99,7 @@ Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) 
     return Error(Errc::malformed, "expected a challenge");
   const Bytes nonce = Bytes(challenge).subspan(word_bytes, digest_bytes);
   const Bytes peers_proof = Bytes(challenge).last(digest_bytes);
+
   const auto expected = [&](const ClusterKey::Secret& secret) {
     return sign(secret, {as_bytes(acceptor_role), hello, nonce});
   };
@@ -105,6 +107,7 @@ Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) 
       key_->also_accepted && is_equal(peers_proof, expected(*key_->also_accepted));
   const ClusterKey::Secret secret = uses_other ? *key_->also_accepted : key_->secret;
   Result<> verified = verify(peers_proof, expected(secret), node, stream.peer());
+
   // An acceptor with a different key gets zeros instead of a proof, so that its log also reports
   // the mismatch.
   const Digest proof = verified ? sign(secret, {as_bytes(connector_role), hello, nonce}) : Digest{};
@@ -118,16 +121,19 @@ Result<Authenticator::Admitted> Authenticator::accept(Stream& stream, Bytes hell
   if (!key_) return Error(Errc::unsupported, "this node has no cluster key");
   if (load_be<std::int32_t>(hello.data() + acceptor_at) != self_)
     return Error(Errc::invalid_argument, "a hello to another node");
+
   const Digest nonce = sample_nonce();
   const ClusterKey::Secret secret = key_->secret;
   const Digest own_proof = sign(secret, {as_bytes(acceptor_role), hello, nonce});
   TRY(write_frame(stream, {nonce, own_proof}, deadline));
+
   const Slice proof = TRY(next());
   const auto connector = load_be<std::int32_t>(hello.data() + connector_at);
   TRY(verify(proof, sign(secret, {as_bytes(connector_role), hello, nonce}), connector,
              stream.peer()));
   if (!key_->accepts(secret))
     return Error(Errc::invalid_argument, "the key was replaced during the handshake");
+
   const auto entry = admitted_.emplace(admitted_.end(), &stream, secret);
   return Admitted(&stream, [this, entry](void*) { admitted_.erase(entry); });
 }
@@ -140,7 +146,8 @@ Result<> Authenticator::follow_key(const ReadKey& read) {
     key->required = key_->required;
     if (*key == *key_) continue;
     key_ = *key;
-    // The first bytes of a digest tell an operator which key a node has, and nothing about the key.
+
+    // A short digest lets an operator identify a node's key without revealing the key.
     const auto name_of = [](const ClusterKey::Secret& secret) {
       return load_be<std::uint16_t>(sign(secret, {}).data());
     };
@@ -149,6 +156,7 @@ Result<> Authenticator::follow_key(const ReadKey& read) {
         {{"uses", name_of(key_->secret)},
          {"also_accepts",
           key_->also_accepted ? std::to_string(name_of(*key_->also_accepted)) : "none"}});
+
     for (const auto& [stream, secret] : admitted_) {
       if (!key_->accepts(secret)) stream->reset();
     }
@@ -170,6 +178,7 @@ Result<> Authenticator::verify(Bytes proof, const Digest& expected, std::int32_t
     reported_.erase(node);
     return {};
   }
+
   if (reported_.size() >= reported_max) reported_.clear();
   if (reported_.insert(node).second) {
     env_.trace.emit(

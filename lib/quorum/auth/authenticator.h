@@ -1,14 +1,15 @@
 // Authenticator: both ends of a connection between two nodes prove that they have the cluster's
-// key, before anything else is said.
+// key, before they send anything else.
 //
 //   connector -> acceptor   hello       both node ids, a nonce
 //   acceptor -> connector   challenge   another nonce, the acceptor's proof
 //   connector -> acceptor   response    the connector's proof; its first request may follow at once
 //
-// A proof is an HMAC-SHA-256 of the prover's role, the hello and the second nonce: the three-pass
-// mutual authentication of ISO/IEC 9798-4. The key is never sent. The nonces defeat a replay, the
-// role a reflection, and the node ids a relay to a third node. The handshake does not protect the
-// bytes after it: TLS around it does. Format: docs/internals/formats/quorum.md.
+// A proof is an HMAC-SHA-256 of the prover's role, the hello and the second nonce. This is the
+// three-pass mutual authentication of ISO/IEC 9798-4. The key is never sent. The nonces prevent
+// replay attacks, the role prevents reflection attacks, and the node ids prevent relaying to a
+// third node. The handshake does not protect the later traffic; that requires TLS. Format:
+// docs/internals/formats/quorum.md.
 //
 // The acceptor chooses the key. During a key rotation a connector knows two keys, and responds with
 // the matching key.
@@ -28,8 +29,8 @@
 
 namespace faultline::quorum {
 
-/// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at
-/// the end of the stream.
+/// Returns the next frame of an accepted stream, without its length prefix. Suspends. The end of
+/// the stream counts as an error.
 using NextFrame = std::function<Result<Slice>()>;
 
 /// Opens a stream instead of Network::connect, for example a TLS stream.
@@ -44,8 +45,8 @@ bool is_hello(Bytes frame);
 
 class Authenticator {
  public:
-  /// While this handle exists, the accepted stream is reset if the key that its peer has proven is
-  /// no longer accepted. The stream and the authenticator outlive the handle.
+  /// Tracks an accepted stream. While this handle exists, the stream is reset if its key is
+  /// withdrawn. The stream and the authenticator must outlive the handle.
   using Admitted = std::unique_ptr<void, std::function<void(void*)>>;
 
   /// `self` is this node's id. Without a key, connect() proves nothing and accept() fails.
@@ -88,7 +89,8 @@ class Authenticator {
   std::optional<ClusterKey> key_;
   std::list<std::pair<Stream*, ClusterKey::Secret>> admitted_;
   RandomStream random_;
-  /// nodes whose wrong key was logged, until they prove the right key
+  /// The nodes whose wrong key has already been logged. A node is removed when it proves the right
+  /// key.
   std::set<std::int32_t> reported_;
 };
 

@@ -17,11 +17,11 @@ constexpr TracePoint snapshot_installed{"quorum.snapshot_installed", TraceLevel:
 constexpr TracePoint snapshot_unreadable{"quorum.snapshot_unreadable", TraceLevel::warning};
 constexpr TracePoint voters_changed{"quorum.voters_changed", TraceLevel::info};
 
-// The longest delay that buggify adds before an entry is applied: other nodes may have acted on it
-// long before.
+// The longest delay that buggify adds before an entry is applied. It tests the case where other
+// nodes act on the entry much earlier.
 constexpr Duration late_apply = 20ms;
-// More entries may be committed while a state machine yields. They must not postpone stepped() and
-// snapshots for ever.
+// More entries may be committed while a state machine yields. This limit keeps them from postponing
+// stepped() and snapshots indefinitely.
 constexpr int yielding_entries_max = 64;
 
 }  // namespace
@@ -83,16 +83,18 @@ void Node::applied(const raft::Entry& entry) {
   }
 }
 
-/// While this function waits, a newer snapshot may replace `pending`. The newer snapshot is
-/// installed next.
+/// Resets the state machine to a snapshot once that snapshot is durable. If a newer snapshot
+/// replaces `pending` in the meantime, the function returns, and the newer one is installed next.
 Result<> Node::install(const PendingReset& pending) {
   const raft::SnapshotMeta& snapshot = pending.snapshot;
   const auto replaced = [&] { return !reset_ || reset_->snapshot.last != snapshot.last; };
   TRY(durable_.wait_until([&] { return ended_ || replaced() || persisted_ >= pending.sequence; }));
   if (ended_ || replaced()) return {};
+
   const Result<Slice> data = store_->read_snapshot(snapshot);
   if (ended_ || replaced()) return {};
   if (!data) return data.error();
+
   reset_.reset();
   const NoSuspend whole;
   TRY(machine_.reset(snapshot.last, *data));
@@ -107,6 +109,7 @@ Result<> Node::install(const PendingReset& pending) {
 void Node::settle(raft::Position up_to) {
   const bool newer_term = up_to.term > applied_.term;
   applied_ = up_to;
+
   const auto finish = [this](auto it) {
     AppliedWaiter& waiter = *it->second;
     waiter.finish(known_outcome(waiter.position));
@@ -114,12 +117,14 @@ void Node::settle(raft::Position up_to) {
   };
   for (auto it = waiters_.begin(); it != waiters_.end() && it->first <= up_to.index;)
     it = finish(it);
+
   if (!newer_term) return;
   for (auto it = waiters_.begin(); it != waiters_.end();)
     it = it->second->position.term < up_to.term ? finish(it) : std::next(it);
 }
 
-/// Requires: either all entries up to `position` or an entry of a later term have been applied.
+/// Returns success if the entry proposed at `position` was committed. Requires: either all entries
+/// up to `position` or an entry of a later term have been applied.
 Result<> Node::known_outcome(const raft::Position& position) const {
   const auto replaced = [] { return Error(Errc::closed, "another entry replaced it"); };
   if (position == applied_) return {};
@@ -198,8 +203,8 @@ void Node::send_chunks() {
   sending_chunks_ = false;
 }
 
-/// Checks the whole snapshot before it sends the first chunk, and sends the bytes that were
-/// checked: the receiver computes its own checksum, and would not notice damage.
+/// Verifies the whole snapshot before sending its first chunk, and sends only the verified bytes.
+/// The receiver computes its own checksum, so it would not notice damage.
 Result<> Node::send_chunk(raft::ChunkToSend chunk) {
   auto& body = std::get<raft::SnapshotChunk>(chunk.message.body);
   auto checked = sent_snapshots_.find(body.snapshot.last);

@@ -44,11 +44,12 @@ void Node::link_lost(raft::NodeId node) {
   const std::optional<Endpoint> listener = endpoint_of(node, transport_.missed(node));
   step(raft::LeaderLinkLost{});
   if (!listener || !config_.notices_departures) return;
+
   tasks_.spawn("quorum probe", [this, node, listener = *listener, suspected = view()] {
     const bool is_gone = has_departed(node, listener);
     if (view() != suspected) return;
-    // The listener may be a new process that did not get the first request. That process will
-    // respond that it does not lead.
+    // If the address still accepts connections, ask again: a new process may be listening that did
+    // not get the first request. It will respond that it does not lead.
     is_gone ? step(raft::LeaderDeparted{}) : step(raft::LeaderLinkLost{});
   });
 }

@@ -1,6 +1,6 @@
-// Forwards the state machine's commands and notes between nodes, alongside Raft's messages.
-// Forwarded messages make no Raft guarantee, so their term is meaningless, and they never reach the
-// core as messages.
+// Forwards the state machine's commands and notes (unlogged messages) between nodes, alongside
+// Raft's messages. Raft's guarantees do not apply to forwarded messages: their term is meaningless,
+// and they never reach the core as messages.
 #include "quorum/node/node.h"
 
 namespace faultline::quorum {

@@ -2,8 +2,9 @@
 // they are the majority, it stops participating. The decisions are in quorum/raft/history.h and
 // quorum/raft/other_histories.h.
 //
-// A node stays left out until its process ends. It keeps introducing itself so that the majority
-// keeps reporting it. Otherwise the two sides might never exchange a message.
+// Such a node stays excluded ("left out") until its process ends. It keeps sending `Introduction`
+// messages, so that the majority keeps reporting it. Otherwise the two sides might never exchange a
+// message.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -51,9 +52,9 @@ bool Node::admits(const ClusterMessage& received) {
   return introduction == nullptr;
 }
 
-/// Returns whether the sender leads the quorum that this node's recovery was meant to replace. If
-/// that quorum has committed nothing since the recovery, the two logs agree. This node's higher
-/// term would then depose the leader and take over its voters.
+/// Returns whether the sender leads an old quorum that is still alive after this node's forced
+/// recovery. If that quorum has committed nothing since the recovery, the two logs agree. This
+/// node's higher term would then depose the leader and take over its voters.
 bool Node::is_recovered_beside(const ClusterMessage& received) const {
   const bool is_sole_voter = core_.is_voter() && core_.voters().size() == 1;
   if (!is_from_leader(received.message) || !is_sole_voter || !received.history) return false;
@@ -90,7 +91,8 @@ void Node::met_other_history(raft::NodeId node, raft::Divergence divergence) {
 
   std::set<raft::NodeId> configured(config_.raft.bootstrap.begin(), config_.raft.bootstrap.end());
   configured.insert(config_.self.node);
-  // A leader proves that its quorum has a majority.
+  // For Divergence::recovery no count is needed: the other quorum has a leader, and therefore a
+  // majority.
   if (divergence != raft::Divergence::recovery && !others_.outnumber(core_.voters(), configured))
     return;
 
@@ -137,9 +139,10 @@ void Node::introduce_to(raft::NodeId node, raft::Introduction introduction) {
   transport_.send({core_.self(), {node, {}}, core_.term(), introduction});
 }
 
-/// A node that has met another history asks all voters and configured nodes, to learn which side
-/// has the majority. A leader always asks the configured nodes that it does not serve, because two
-/// quorums without a common voter would never meet.
+/// Returns the nodes to ask for their history. A node that has seen a different history asks all
+/// voters and configured nodes, to learn which side has the majority. A leader always asks the
+/// configured nodes that are not its peers. Otherwise two quorums without a common voter would
+/// never discover each other.
 std::set<raft::NodeId> Node::nodes_to_ask() const {
   const auto* const leader = std::get_if<raft::Leader>(&core_.role());
   const bool has_met_other = !others_.nodes().empty();

@@ -33,9 +33,9 @@ NodeConfig with_bootstrap(NodeConfig config) {
 
 TransportOptions transport_options(const NodeConfig& config) {
   const raft::Config& raft = config.raft;
-  // The silence is longer than an election takes, and shorter than the time for which a leader
-  // serves a silent observer. A node that cannot be reached is tried a few times in an election
-  // timeout, so that its return is noticed before another election begins.
+  // The `silence` timeout is longer than an election, and shorter than the time for which a leader
+  // serves a silent observer. An unreachable node is retried a few times per election timeout, so
+  // that its return is noticed before another election begins.
   return {.cluster_id = config.cluster_id,
           .self = config.self.node,
           .silence = 3 * raft.election_timeout,
@@ -215,6 +215,7 @@ void Node::fail(const Error& error) {
     const std::string text = to_string(error);
     env_.trace.emit(node_failed, {{"error", text}});
   }
+
   transport_.close();
   for (const auto& [index, waiter] : std::exchange(waiters_, {}))
     waiter->finish(Error(Errc::cancelled, "the node has ended"));
@@ -279,6 +280,7 @@ std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t misse
   const auto add = [&known](const Result<Endpoint>& endpoint) {
     if (endpoint && std::ranges::find(known, *endpoint) == known.end()) known.push_back(*endpoint);
   };
+
   const raft::Voter* const voter = core_.voters().find(node);
   const bool hinted = hint_ && hint_->leader.node == node;
   // While this node follows a leader, the log has the correct address of each voter. Without a
@@ -289,8 +291,10 @@ std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t misse
   if (hinted) add(hint_->endpoint);
   if (const auto configured = config_.bootstrap.find(node); configured != config_.bootstrap.end())
     add(configured->second);
+
   if (known.empty()) return std::nullopt;
-  // For a voter that has moved, the log still has the old address, and other nodes pass that on.
+  // Try the addresses in turn. If a voter has moved, both the log and other nodes' hints still have
+  // its old address.
   return known[missed % known.size()];
 }
 

@@ -1,11 +1,11 @@
 // Node: drives a raft::Core with the node's clock, disk and network, and applies what is committed
 // to a state machine.
 //
-// Steps are short and never suspend, so that every input makes the core step at once: a message
-// that a reader has received, the store's report that writes are durable, a caller's proposal, a
-// deadline that run() has waited for. The effects are carried out before the call returns: the
-// store takes over the writes and the transport the messages, both without waiting. A fiber of its
-// own applies committed entries in order, since it may first have to read a snapshot from the disk.
+// Steps are short and never suspend, so the core handles every input at once. An input is a
+// received message, the store's report that writes are durable, a proposal, or an expired deadline.
+// The step's writes are handed to the store and its messages to the transport, both without
+// waiting. A separate fiber applies committed entries in order, since it may first have to read a
+// snapshot from the disk.
 //
 // Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots),
 // screening.cc (messages that are refused), histories.cc (nodes of another history), departure.cc
@@ -88,7 +88,7 @@ class Node {
   /// disk's; internal (the core's); corrupt (the state machine's); cancelled.
   Result<> run();
 
-  /// Takes part in an accepted stream whose first frame is_message_frame(). Suspends until the
+  /// Serves an accepted stream whose first frame satisfies is_message_frame(). Suspends until the
   /// stream or run() ends; the caller then closes the stream. Requires: the peer is authenticated
   /// (authenticator()); the node outlives the call.
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
@@ -100,15 +100,15 @@ class Node {
   raft::ProposalOutcome propose(std::vector<Slice> commands);
   raft::ProposalOutcome add_voter(raft::Voter voter);
   raft::ProposalOutcome remove_voter(const raft::ReplicaKey& voter);
-  /// Hands leadership to `target`, or to the voter that has most of the log and is not `leaving`.
-  /// It is done when core().leader() changes.
+  /// Hands leadership to `target`, or else to the most up-to-date voter that is not in `leaving`.
+  /// The transfer is complete when core().leader() changes.
   raft::ProposalOutcome transfer_leadership(std::optional<raft::ReplicaKey> target,
                                             std::set<raft::NodeId> leaving = {});
 
   // --- forwarding: nothing suspends, and any message may be lost ---
 
-  /// Has the leader propose a command, whichever node that is. proposer.h repeats it until it is
-  /// applied.
+  /// Asks the current leader, local or remote, to propose a command. Proposer (proposer.h) retries
+  /// until the command is applied.
   /// Returns: whether the command is in this node's own log now, and so need not be sent again in
   /// this term.
   bool forward(const Slice& command);
@@ -139,8 +139,8 @@ class Node {
     step_listeners_.push_back(std::move(listener));
   }
 
-  /// From now on `listener` gets the reason for each message that is refused and each entry that is
-  /// ignored: a node is faulty.
+  /// Calls `listener` with the reason for each refused message and each ignored entry. Either means
+  /// that some node is faulty.
   void on_rejection(std::function<void(const Error&)> listener) {
     rejection_listener_ = std::move(listener);
   }
@@ -153,14 +153,15 @@ class Node {
   void on_link_lost(std::function<void(raft::NodeId)> listener) {
     link_listener_ = std::move(listener);
   }
-  /// Whether the process of `node` has ended: there is no stream to it, and `listener`, one of its
-  /// addresses, refuses connections. False says nothing: its machine may have lost power. Suspends,
-  /// for some 20 ms if the process has ended.
+  /// Returns whether the process of `node` has ended: there is no stream to it, and its address
+  /// `listener` refuses connections. False does not prove that it runs, since its machine may have
+  /// lost power. Suspends, for some 20 ms if the process has ended.
   bool has_departed(raft::NodeId node, const Endpoint& listener);
 
   // --- other histories (quorum/raft/history.h) ---
 
-  /// The nodes that have lately shown another history. This node drops their messages.
+  /// Returns the nodes that have recently reported a different history. This node drops their
+  /// messages.
   std::vector<std::int32_t> nodes_of_other_histories() const;
   /// Whether the majority has another history. Then this node takes no more part until its process
   /// ends, and its server must serve no client and change no data.
@@ -170,8 +171,8 @@ class Node {
   /// Returns why nodes of another history keep this node from working, or an empty string if they
   /// do not.
   std::string history_conflict() const;
-  /// This node's history for connections outside the quorum, as bytes for decode_message(). They
-  /// are the same bytes in memory until the commit index moves.
+  /// Returns this node's history, encoded for decode_message(), for use on connections outside the
+  /// quorum. The same buffer is returned until the commit index changes.
   const Slice& introduction();
   /// Whether the sender of this message has this node's history. If not, that is reported.
   bool shares_history(const ClusterMessage& message);
@@ -195,7 +196,7 @@ class Node {
     raft::SnapshotMeta snapshot;
     std::uint64_t sequence = 0;
   };
-  /// A change of the view also causes a call of stepped().
+  /// The leader and term as this node knows them. A change also causes a call of stepped().
   struct View {
     std::optional<raft::ReplicaKey> leader;
     raft::Term term;
@@ -204,8 +205,8 @@ class Node {
 
   Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened opened);
 
-  /// The leader's address, as another node has named it. This node may have been away while the
-  /// voters changed.
+  /// The leader's address, as reported by another node. This node may not know it if the voters
+  /// changed during its absence.
   struct Hint {
     raft::ReplicaKey leader;
     Endpoint endpoint;

@@ -59,6 +59,7 @@ Result<> Proposer::run() {
     } else {
       sent_in_.reset();
     }
+
     if (under_way_.empty() || !sent_in_) {
       send_again_at_ = no_deadline;
     } else if (send_again_at_ == no_deadline) {
@@ -66,11 +67,14 @@ Result<> Proposer::run() {
       send_again_at_ =
           after(clock_.now(), first_timeout * (1 << std::min(attempts_, timeout_doublings_max)));
     }
+
     if (Result<> woken = changed_.wait(send_again_at_); !woken && woken.error() == Errc::cancelled)
       return woken;
   }
 }
 
+/// Resends the batches in flight. Once one batch is resent, all later batches are resent too, to
+/// preserve their order.
 void Proposer::send_again() {
   const bool has_new_leader = std::exchange(sent_in_, node_.core().term()) != node_.core().term();
   attempts_ = has_new_leader ? 0 : attempts_ + 1;

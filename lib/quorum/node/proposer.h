@@ -3,9 +3,9 @@
 //
 //   batch = origin:uint64 number:int64 (length:int32 command)*
 //
-// Two batches are under way at a time, and commands gather meanwhile. So a single command leaves at
-// once, and many commands share an entry, its messages and its syncs. A batch is forwarded to the
-// leader again and again until it is applied here.
+// At most two batches are in flight, and new commands accumulate meanwhile. So a single command is
+// sent at once, while under load many commands share an entry, its messages and its syncs. A batch
+// is resent to the leader until it is applied here.
 //
 // The log may therefore hold a batch twice, or ahead of an earlier batch. But the batches always
 // appear in the right order eventually. The state machine has to use sequence numbers to recognise
@@ -32,7 +32,8 @@ struct Batch {
 /// The commands share the bytes of `entry`. Errors: truncated, malformed.
 Result<Batch> decode_batch(const Slice& entry);
 
-/// A batch that is proposed once, by a leader, and is lost with its term.
+/// Encodes a batch for a leader to propose directly. It is never resent, so it may be lost when the
+/// term ends.
 Slice batch_of(std::span<const Slice> commands);
 
 class Proposer {

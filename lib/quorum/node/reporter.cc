@@ -36,6 +36,7 @@ Result<> Reporter::run(Node& node) {
     follow_leader(core, now);
     time_commits(core, now);
   });
+
   for (const raft::Core& core = node.core();;) {
     const Time now = env_.clock.now();
     follow_leader(core, now);
@@ -55,6 +56,7 @@ void Reporter::follow_leader(const raft::Core& core, Time now) {
     env_.trace.emit(leader_elected, {{"leader", leader->value()}, {"term", core.term().value()}});
     is_lost_ = false;
   }
+
   leader_ = leader;
   term_ = core.term();
   since_ = now;
@@ -82,6 +84,7 @@ void Reporter::check_peers(const raft::Core& core, Time now) {
   std::map<raft::NodeId, Time> heard;
   for (const auto& [key, peer] : leader->peers)
     heard[key.node] = std::max({heard[key.node], peer.heard, since_});
+
   for (const auto& [node, last] : heard) {
     const auto known = unreachable_.find(node);
     if (known != unreachable_.end() && last > known->second) {

@@ -21,15 +21,16 @@
 
 namespace faultline::quorum {
 
-/// Sums over the entries that were timed, from their append on this leader to their commit. One
-/// entry is timed at a time.
+/// The number of timed entries, and their total time from append to commit on this leader. Only one
+/// entry is timed at once.
 struct CommitTimes {
   std::int64_t count = 0;
   Duration total{};
 };
 
-/// The leader, if `core` is that leader or has heard from it within two election timeouts. An
-/// observer stands for no election, so Core::leader() goes on naming a leader that has gone.
+/// Returns the leader, if `core` is the leader or has heard from it within two election timeouts.
+/// Core::leader() is not enough: an observer never starts an election, so it keeps returning a dead
+/// leader.
 std::optional<raft::NodeId> live_leader(const raft::Core& core, Time now);
 
 class Reporter {

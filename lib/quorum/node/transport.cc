@@ -81,6 +81,8 @@ Transport::Peer& Transport::peer_of(raft::NodeId node) {
   return peer;
 }
 
+/// Returns the link to send on. If there are two, both nodes prefer the one opened by the node with
+/// the lower id.
 Transport::Link* Transport::preferred(const Peer& peer) const {
   Link* const first = options_.self < peer.node ? peer.opened : peer.accepted;
   Link* const second = options_.self < peer.node ? peer.accepted : peer.opened;
@@ -91,6 +93,7 @@ void Transport::send(raft::Message message) {
   if (closed_) return;
   Peer& peer = peer_of(message.to.node);
   if (env_.buggify.fires("quorum.lose_message")) return;
+
   Link* const link = preferred(peer);
   if (link == nullptr && !peer.opening) {
     if (env_.clock.now() < peer.open_after) return;
@@ -100,6 +103,7 @@ void Transport::send(raft::Message message) {
     opening_.spawn("quorum link",
                    [this, &peer, endpoint = *endpoint] { open_stream(peer, endpoint); });
   }
+
   if (peer.queue.size() >= queued_max) {
     env_.trace.emit(message_dropped, {{"node", peer.node.value()}, {"queued", peer.queue.size()}});
     return;
@@ -192,7 +196,8 @@ void Transport::read(Link& link, const NextFrame& next) {
   }
 }
 
-/// Returns: false if the other end is not the expected node.
+/// Decodes a frame and delivers its message. Returns false if the frame is invalid or does not come
+/// from the expected node.
 bool Transport::take(Link& link, const Slice& frame) {
   Result<ClusterMessage> decoded = decode_message(frame, link.received_lineage);
   if (!decoded) {
@@ -201,6 +206,7 @@ bool Transport::take(Link& link, const Slice& frame) {
     // continues after such a message.
     return decoded.error() == Errc::unsupported;
   }
+
   if (decoded->cluster_id != options_.cluster_id) owner_.met_other_cluster(link.peer.node);
   if (!is_from(*decoded, link.peer.node)) return false;
   link.heard = env_.clock.now();
@@ -257,6 +263,7 @@ Result<> Transport::write_queued(Link& link) {
       pieces.push_back(std::move(piece));
     link.sent_lineage = queued.history->lineage;
   }
+
   PendingWrite rest(pieces);
   for (;;) {
     const Result<> written = rest.write_all(link.stream, after(link.heard, options_.silence));

@@ -1,13 +1,13 @@
 // Transport: carries the quorum's messages between nodes, and may lose any of them.
 //
-// A message goes over any stream to its node, whichever side has opened it. If there is none and an
-// address is known, the transport opens one. It does so only when there is a message, and drops
-// messages that it cannot send soon, since the core repeats everything that matters. If two nodes
-// open streams to each other at once, they keep the one of the lower node id.
+// A message can use any stream to its destination, whichever side opened it. If there is no stream
+// and an address is known, the transport opens one on demand. It drops messages that it cannot send
+// soon, since the core resends everything that matters. If two nodes connect to each other at once,
+// they keep the stream opened by the node with the lower id.
 //
-// A stream on which nothing has come for `silence` is closed: the peer may have lost it, and TCP
-// would report that only after minutes. A leader and the nodes that it serves always exchange
-// messages. Other nodes open a new stream for their next message.
+// A stream is closed if it receives nothing for `TransportOptions::silence`. The peer may have lost
+// the connection, which TCP would take minutes to report. Streams between a leader and its
+// followers are never idle that long. Other nodes open a new stream for their next message.
 #pragma once
 
 #include <cstdint>
@@ -62,10 +62,11 @@ class Transport {
 
   /// Sends the message later, or drops it. Does not suspend.
   void send(raft::Message message);
-  /// Takes part in an accepted stream until it ends. Suspends. Requires: returns before this object
-  /// is destroyed.
+  /// Exchanges messages over an accepted stream until it ends. Suspends. Requires: the call returns
+  /// before this object is destroyed.
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
-  /// How many attempts to reach a node have failed. After each one its next address is tried.
+  /// Returns the number of failed attempts to reach `node`. After each failure, its next address is
+  /// tried.
   std::uint32_t missed(raft::NodeId node) const;
   /// Whether a stream to the node is open.
   bool has_link(raft::NodeId node) const;

@@ -1,5 +1,5 @@
-// Callers that wait for a decision of the quorum. Each waiter lies on its fiber's stack, and its
-// destructor removes it from the list, however the wait ends.
+// A waiter represents a caller that waits for a decision of the quorum. It lives on the caller's
+// stack, and its destructor unregisters it no matter how the wait ends.
 #pragma once
 
 #include <cstdint>

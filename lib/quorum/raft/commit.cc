@@ -38,12 +38,14 @@ Index Core::durable_on_majority(const Leader& leader) const {
 void Core::try_commit() {
   auto& leader = std::get<Leader>(role_);
   const Index index = durable_on_majority(leader);
+
   if (index <= commit_) return;
   bool of_this_term = log_.term_at(index) == term();
   if (!of_this_term) reachable(probes::older_term_on_majority);
   // Known bug: a later leader without the entry can still be elected, and overwrite it.
   if (bug(bugs::raft_figure_8)) of_this_term = true;
   if (!of_this_term) return;
+
   commit_to(index);
   send_to_all(Send::news);
   // With fewer voters, the responses so far may already form a majority.

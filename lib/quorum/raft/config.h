@@ -22,13 +22,13 @@ struct Config {
   Duration heartbeat_interval{200ms};
   /// An append carries entries up to this size, and always at least one.
   std::size_t max_append_bytes = 512 * 1024;
-  /// Appends with entries that may be under way to one peer.
+  /// The maximum number of non-empty appends in flight to one peer.
   std::size_t max_inflight_appends = 16;
   /// A snapshot is sent in chunks of this size, with one chunk in flight per peer.
   std::size_t snapshot_chunk_bytes = 256 * 1024;
   /// The node may vote, but never stands for election: its process is not a controller.
   bool votes_only = false;
-  /// Nodes an observer asks for the leader while it knows no voters.
+  /// An observer that knows no voters yet asks these nodes who leads.
   std::vector<NodeId> bootstrap;
   /// Identifies this start of the process. It marks the terms that this node leads (history.h).
   Incarnation incarnation;

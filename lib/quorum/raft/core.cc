@@ -145,7 +145,7 @@ void Core::on(Received& received) {
   if (message.to.node != self_.node || message.from == self_) return;
   if (message.to.directory.known() && message.to != self_) return;
   if (message.term > term()) adopt_term(message.term);
-  // An observer that asks to be served may have missed any number of terms.
+  // `Observe` is accepted from any term, because its sender may have missed any number of terms.
   if (message.term < term() && !std::holds_alternative<Observe>(message.body)) {
     respond_to_outdated(message);
     return;

@@ -7,29 +7,38 @@
 // so that its checks stay true until it ends. Time comes in only as `now`, and randomness only from
 // the stream given at the start.
 //
-// The driver's part:
-//   1. Reads its disk into a Recovered, constructs the core, carries out start()'s effects, then
-//      step after step, one at a time.
-//   2. Makes each step's Writes in the order of their fields, step after step, without waiting for
-//      a sync: except that an installed snapshot must be durable before the log is reset, and a
-//      truncation must not be undone behind entries that were appended after it. After a crash,
-//      hard state, snapshot and log may each be as of another of the steps that were not reported
-//      durable. When a sync succeeds, feeds Persisted{n}: n is the last step all of whose writes
-//      had *completed before the sync was issued*. What must not be sent or counted before it is
-//      durable (votes, acknowledgements, the leader's own part of a majority) is sent or counted by
-//      the step that takes Persisted. So `send` and `chunks` may always leave at once, before or
-//      after the writes.
-//   3. Feeds Tick when next_deadline() is reached. It changes with every step.
-//   4. Applies `reset`, then `apply`, in order; they are committed, even if not durable here yet.
-//   5. After a failed or timed-out write or sync: destroys the core, and recovers from the disk.
-//      Nothing is retried.
-//   6. Sets Recovered::lost_end when recovery finds that durable entries are missing or damaged. If
-//      it is not known where the log ended, or what the node has voted, the directory cannot keep
-//      its promises, and needs a new DirectoryId. With a new id the node is an observer, which can
-//      be made a voter.
-//   7. May lose, repeat, delay and reorder messages.
-//   8. Sends history() with every message, and feeds no message whose sender has another history
-//      (history.h).
+// The code that runs the core is its *driver*. The driver has this contract:
+//
+// 1. It reads its disk into a `Recovered`, constructs the core, and carries out the effects of
+// start(). Then it runs one step at a time.
+//
+// 2. It performs each step's `Writes` in field order, and the steps in order, without waiting for a
+// sync. There are two exceptions: an installed snapshot must be durable before the log is reset,
+// and a crash must not undo a truncation while keeping entries appended after it. After a crash,
+// the hard state, the snapshot and the log may each reflect a different step among those not yet
+// reported durable.
+//
+// When a sync succeeds, the driver feeds Persisted{n}, where all writes up to step n had *completed
+// before the sync was issued*. The core itself holds back votes, acknowledgements and the leader's
+// own part of a majority until it gets `Persisted`. So `send` and `chunks` may always go out at
+// once, before or after the writes.
+//
+// 3. It feeds `Tick` when next_deadline() is reached. Every step can change that deadline.
+//
+// 4. It applies `reset` and then `apply`, in order. They are committed, even if they are not
+// durable on this node yet.
+//
+// 5. If a write or sync fails or times out, it destroys the core and recovers from the disk.
+// Nothing is retried.
+//
+// 6. It sets Recovered::lost_end if recovery finds that durable entries are missing or damaged. If
+// the log's former end or the node's vote is unknown, the node cannot keep its promises and needs a
+// new `DirectoryId`. With a new id, the node is an observer, which can be made a voter.
+//
+// 7. It may lose, repeat, delay and reorder messages.
+//
+// 8. It sends history() with every message, and drops messages from nodes with a different history
+// (history.h).
 //
 // Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc,
 // snapshot.cc, read_index.cc, transfer.cc, check_invariants.cc. Decision:
@@ -75,7 +84,8 @@ struct Recovered {
   static Recovered bootstrap(VoterSet voters);
 };
 
-/// A snapshot that is being received. Two leaders may have the same snapshot as different bytes.
+/// A snapshot that is being received. The sender matters, because two leaders may encode the same
+/// snapshot differently.
 struct Incoming {
   ReplicaKey from;
   SnapshotMeta snapshot;
@@ -101,9 +111,9 @@ class Core {
   Effects step(Time now, Input input);
   /// When Tick is due.
   Time next_deadline() const;
-  /// Makes this node the only voter, with all that its log has, and without asking the others. That
-  /// breaks Raft's promises: it is for an operator whose majority is lost for good. Requires: no
-  /// step was made, and none will be.
+  /// Makes this node the only voter and commits its whole log, without asking the other nodes. This
+  /// breaks Raft's guarantees, so it is only for recovering from the permanent loss of a majority.
+  /// Requires: step() is never called on this core.
   Effects force_sole_voter();
 
   // --- what is known ---
@@ -120,7 +130,7 @@ class Core {
   const Log& log() const { return log_; }
   /// Everything up to this index is committed, and was in Effects::apply or a snapshot.
   Index commit_index() const { return commit_; }
-  /// What other nodes need to see whether they have the same history.
+  /// Returns the summary that other nodes use to check that they share this node's history.
   History history() const {
     return {lineage_, log_.last().index, known_commit_.at.index, known_commit_.term};
   }
@@ -137,9 +147,9 @@ class Core {
   bool may_lead() const {
     return !config_.votes_only && !lacks_lost_entries() && voters_.named_since(commit_, self_);
   }
-  /// Whether the disk has lost entries that may be committed, and no leader has replaced them yet.
-  /// Until then this node does not stand for election, and votes as if it still had them (Alagappan
-  /// et al., FAST 2018, section 3.4).
+  /// Returns whether the disk has lost possibly committed entries that no leader has replaced yet.
+  /// While this is true, the node does not stand for election, and votes as if it still had the
+  /// entries (Alagappan et al., FAST 2018, section 3.4).
   bool lacks_lost_entries() const { return log_.last() < lost_end_; }
   const SnapshotMeta& snapshot() const { return snapshot_; }
   const std::optional<Incoming>& incoming() const { return incoming_; }
@@ -290,8 +300,8 @@ class Core {
   Index commit_;
   Role role_;
   RandomStream random_;
-  /// The node that this observer last asked for the leader, or the node that it has followed since
-  /// then.
+  /// The node most recently followed or asked who leads. The search for a leader continues with the
+  /// next node.
   NodeId asked_;
   std::optional<HeardLeader> last_followed_;
   /// An incoming snapshot is kept when the leader is lost, because a chunk may take longer than an

@@ -1,9 +1,9 @@
 // Durability: which part of the core's state is certainly on the disk. The driver writes and syncs
 // in the background, and reports sequence numbers.
 //
-// The log's durable part ends before the first entry whose write is not known to be covered by a
-// sync; the pending ranges are in the order of the log, not of the writes, since an installed
-// snapshot may be written after entries that follow it.
+// The log's durable part ends before the first entry that is not known to be synced. The pending
+// ranges are kept in log order. That can differ from write order, because an installed snapshot may
+// be written after the entries that follow it.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,8 @@ class Durability {
   void hard_state_written(std::uint64_t sequence) { hard_state_ = sequence; }
   void appended(Index first, Index last, std::uint64_t sequence);
   void truncated_to(Index index);
-  /// A snapshot up to `last` replaces entries; those up to `valid` were there before, and are the
-  /// same.
+  /// Records the installation of a snapshot that covers the entries up to `last`. The existing
+  /// entries up to `valid` already match the snapshot.
   void installed(Index valid, Index last, bool keep_log, std::uint64_t sequence);
 
   /// Requires: sequence was issued.

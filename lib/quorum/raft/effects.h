@@ -19,8 +19,8 @@ struct ChunkWrite {
   Slice data;
 };
 
-/// Changes of what is on the disk, to be made in the order of these fields. `sequence` grows by one
-/// with each non-empty set.
+/// The disk changes of one step, which the driver must make in field order. `sequence` increases by
+/// one for each step that needs a sync.
 struct Writes {
   std::uint64_t sequence = 0;  // The value 0 means that nothing needs to become durable.
   std::optional<HardState> hard_state;
@@ -56,7 +56,7 @@ enum class Rejection : std::uint8_t {
   not_a_voter,
   last_voter,       // A quorum without voters could never elect a leader.
   none_would_lead,  // The remaining voters never lead.
-  majority_silent,  // Too few of the remaining voters respond to commit entries or elect a leader.
+  majority_silent,  // Too few of the remaining voters are responsive to form a majority.
 };
 
 std::string_view to_string(Rejection rejection);
@@ -86,8 +86,8 @@ struct Effects {
   std::vector<Entry> apply;  // The committed entries, which the driver applies after `reset`.
   std::optional<ProposalOutcome> proposal;
   std::vector<ReadOutcome> reads;
-  /// A promise of the protocol is broken (a committed entry would have to go). The core must not be
-  /// stepped again.
+  /// Set if a protocol guarantee is violated, for example if a committed entry would have to be
+  /// removed. The core must not be stepped again.
   std::optional<std::string> fatal;
 };
 

@@ -34,6 +34,7 @@ void Core::adopt_term(Term term) {
   ENSURE(term > this->term());
   set_hard_state({term, std::nullopt});
   ++leaderless_terms_;
+
   const auto* follower = std::get_if<Follower>(&role_);
   // The deadline counts from when this voter last heard from a leader. Otherwise a candidate
   // without votes could stop other voters from starting an election.
@@ -43,10 +44,11 @@ void Core::adopt_term(Term term) {
   if (deadline && may_lead()) std::get<Follower>(role_).deadline = *deadline;
 }
 
-/// Samples a deadline of one to two election timeouts. The wait grows while successive terms pass
-/// without a leader, because writing a vote may take so long that the next candidate makes the vote
-/// worthless. The wait is shorter for a while after the leader has departed, because a voter that
-/// had not noticed the departure may have refused its vote.
+/// Samples a deadline of one to two election timeouts from now, with two adjustments:
+/// - The wait grows as terms pass without a leader. Otherwise, on slow disks, each vote could be
+///   superseded by the next election before it is durable.
+/// - The wait is shorter just after the leader has departed. A voter may have refused its vote only
+///   because it had not noticed the departure yet.
 Time Core::sample_election_deadline() {
   const Duration least =
       hurries() ? config_.heartbeat_interval
@@ -73,8 +75,9 @@ void Core::election_timed_out() {
         sample_election_deadline();
     return;
   }
-  // All voters in this node's log may have been replaced while the node was away. The current
-  // leader will replicate to this node, which thereby learns the new voters.
+
+  // After a failed pre-vote, also ask a bootstrap node, because all the voters that this node knows
+  // may have been replaced. The current leader will then replicate the new voter set to this node.
   const bool unheard = candidate != nullptr && candidate->kind == VoteKind::pre;
   if (unheard) ask_next_of({config_.bootstrap.begin(), config_.bootstrap.end()});
   begin_prevote();
@@ -94,6 +97,7 @@ void Core::on(LeaderDeparted) {
   hurry_until_ = after(now_, config_.election_timeout);
   become_follower(std::nullopt);
   if (!may_lead()) return;
+
   const auto ahead = std::ranges::count_if(
       voters(), [&](const Voter& voter) { return voter.key != departed && voter.key < self_; });
   const Duration turn = config_.hurried_interval();
@@ -105,9 +109,10 @@ Time Core::next_search() const {
   return after(now_, hurries() ? config_.hurried_interval() : config_.heartbeat_interval);
 }
 
-/// Voters do not know the observers, and so do not tell them of a new leader. An observer asks one
-/// node after the other, the lost leader last (KIP-595: a fetch that times out goes to another of
-/// the bootstrap servers). A leader serves it; other nodes name the leader that they hear.
+/// Lets an observer search for the leader. Voters do not know the observers, so they cannot
+/// announce a new leader to them. The observer asks each node in turn, and its former leader last
+/// (KIP-595: a fetch that times out goes to another bootstrap server). The leader responds by
+/// replicating to the observer. Any other node responds with the leader that it knows.
 void Core::seek_leader() {
   // A follower that has granted a vote must still send its response.
   const auto* follower = std::get_if<Follower>(&role_);
@@ -197,9 +202,9 @@ void Core::become_leader() {
   send_to_all(Send::news);
 }
 
-/// Returns the leader of this term if this node has heard from it within one election timeout. The
-/// node's own longer deadline is not used, because an election could then succeed only when the
-/// last required voter had timed out, instead of the first.
+/// Returns the leader of this term if this node has heard from it within one election timeout. This
+/// deliberately ignores the node's longer, randomized deadline. With that deadline, a pre-vote
+/// could succeed only after a whole majority had timed out.
 std::optional<ReplicaKey> Core::leader_heard() const {
   if (leads()) return self_;
   const auto* follower = std::get_if<Follower>(&role_);
@@ -246,9 +251,9 @@ void Core::on(const ReplicaKey& from, const VoteRequest& request) {
 
 void Core::on(const ReplicaKey& from, const VoteReply& reply) {
   if (!reply.granted) {
-    // If another node names a leader, this node contacts that leader but does not wait for it.
-    // Otherwise two nodes could tell each other about a dead leader forever. This also applies to a
-    // node that has just ended its candidacy, usually because the reply has a later term.
+    // If the reply identifies a leader, contact that leader, but keep the current deadline.
+    // Otherwise two nodes could tell each other about a dead leader forever. Do this even if this
+    // node is no longer a candidate, which usually means that the reply had a later term.
     if (reply.leader && *reply.leader != self_ && !leader_heard()) ask_to_be_served(*reply.leader);
     return;
   }

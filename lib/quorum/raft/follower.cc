@@ -22,6 +22,7 @@ Follower* Core::follow(const ReplicaKey& leader, std::uint64_t read_round) {
     fail(fmt::format("two leaders: {} and {}", to_string(*this->leader()), to_string(leader)));
     return nullptr;
   }
+
   leaderless_terms_ = 0;
   hurry_until_.reset();
   if (!this->leader()) become_follower(leader);
@@ -45,6 +46,7 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
              .previous = request.previous.index, .hint = hint, .read_round = follower->read_round});
     return;
   }
+
   const Index end = request.previous.index + static_cast<std::int64_t>(request.entries.size());
   if (!accept_entries(request.entries, end)) return;
   follower->received = std::max(follower->received, end);
@@ -62,11 +64,14 @@ bool Core::skip_discarded(AppendRequest& request) const {
   return request.entries.empty() || request.entries.front().at.term >= base.term;
 }
 
+/// Appends the entries that the log lacks, after truncating any that conflict. Returns false if
+/// that would remove committed entries.
 bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
   const bool overtaken = !entries.empty() && end < log_.last().index;
   if (overtaken) reachable(probes::append_overtaken);
-  // Known bug: the end of a delayed append is taken for the end of the log.
+  // Known bug: the end of a delayed append is mistaken for the end of the leader's log.
   if (bug(bugs::redpanda_17731) && overtaken && !truncate_after(end)) return false;
+
   const auto news =
       std::ranges::find_if_not(entries, [this](const Entry& entry) { return log_.has(entry.at); });
   if (news == entries.end()) return true;
@@ -82,6 +87,7 @@ bool Core::truncate_after(Index index) {
                      commit_.value()));
     return false;
   }
+
   reachable(probes::entries_truncated);
   if (voters_.changed_at() > index) reachable(probes::voter_change_truncated);
   write_sequence();
@@ -90,6 +96,7 @@ bool Core::truncate_after(Index index) {
   voters_.truncate_to(index);
   durability_.truncated_to(index);
   lineage_ = std::make_shared<Lineage>(lineage_up_to(*lineage_, log_.last()));
+
   // Only a leader with an older software version, which sends no history, can cause this case.
   if (known_commit_.at.index > index) note_commit();
   auto& follower = std::get<Follower>(role_);
@@ -127,7 +134,7 @@ void Core::ask_to_be_served(const ReplicaKey& node) {
 }
 
 void Core::on(const ReplicaKey& from, const LeaderHint& hint) {
-  // The leader itself says that it does not lead: it has resigned, or it has been restarted.
+  // A hint from the leader itself means that it no longer leads: it has resigned or restarted.
   if (leader() == from) may_lead() ? on(LeaderDeparted{}) : become_follower(std::nullopt);
   if (!hint.leader || *hint.leader == self_ || *hint.leader == from || leader_heard()) return;
   ask_to_be_served(*hint.leader);

@@ -11,8 +11,8 @@ namespace {
 // Entry 1 names the first voters, and the first leader appends entry 2.
 constexpr Index founding_index(2);
 
-/// The first entry has no leader. Nodes that were formatted with different voters have different
-/// first entries.
+/// The first entry has no leader, so a digest of its voters is used as its author. This
+/// distinguishes nodes that were formatted with different voters.
 Incarnation digest_of(const VoterSet& voters) {
   std::uint64_t digest = 0;
   for (const Voter& voter : voters) digest = hash_text(to_string(voter.key), digest);
@@ -33,8 +33,8 @@ std::optional<Term> term_of_entry(const Lineage& lineage, Index index) {
   return std::prev(next)->at.term;
 }
 
-/// Compares only the latest term that both know. Logs with the same leader in that term are the
-/// same before it.
+/// Returns whether the lineages disagree about the leader of a term. Only their latest common term
+/// is compared: if it matches, the logs are identical before it.
 bool has_two_leaders(const Lineage& one, const Lineage& other) {
   auto mine = one.terms.rbegin();
   auto theirs = other.terms.rbegin();
@@ -74,9 +74,9 @@ bool differ_at(const Lineage& one, const Lineage& other, Index index) {
 }  // namespace
 
 Lineage lineage_of(const SnapshotMeta& snapshot) {
-  const bool is_of_older_program = snapshot.lineage.terms.empty() && snapshot.last.index > Index();
-  return is_of_older_program ? Lineage{.founder = {}, .terms = {{snapshot.last, {}}}}
-                             : snapshot.lineage;
+  const bool predates_lineages = snapshot.lineage.terms.empty() && snapshot.last.index > Index();
+  return predates_lineages ? Lineage{.founder = {}, .terms = {{snapshot.last, {}}}}
+                           : snapshot.lineage;
 }
 
 bool begins_term(const Lineage& lineage, const Entry& entry) {

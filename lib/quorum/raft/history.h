@@ -1,14 +1,14 @@
 // These pure functions decide whether the logs of two nodes can belong to the same quorum.
 //
-// Raft takes two entries with the same term and index for the same entry. That holds only while no
-// voter forgets what it has promised. If a majority starts empty, is formatted again or is restored
-// from backups, it elects leaders for terms that had leaders before, and it commits other entries
-// at indexes that were committed before. That is a second history.
+// Raft assumes that two entries with the same term and index are identical. That holds only if no
+// voter forgets what it has promised. A majority may start empty, be reformatted or be restored
+// from backups. It then reuses old terms for new leaders, and commits different entries at indexes
+// that were already committed. The result is a second *history*.
 //
-// So the first entry of each term names the incarnation of its leader, and each node remembers
-// where its terms began, as PostgreSQL does in its timeline history. The incarnation of the first
-// leader is the id of the history. Nodes show each other their History with every message, and drop
-// the messages of a node that diverges.
+// To detect this, the first entry of each term contains the incarnation of its leader. Each node
+// also keeps a *lineage*, which records where each term began, like PostgreSQL's timeline history.
+// The incarnation of the first leader identifies the history. Nodes attach their `History` to every
+// message, and drop the messages of a node that has diverged.
 // Decision: docs/internals/decisions/0036-histories.md.
 #pragma once
 
@@ -59,7 +59,7 @@ enum class Divergence : std::uint8_t {
 /// matter.
 std::optional<Divergence> find_divergence(const History& one, const History& other);
 
-/// Whether `own` has a term of a forced recovery that `other` has not reached.
+/// Returns whether `own` contains a forced recovery in a term later than every term of `other`.
 bool was_recovered_after(const History& own, const History& other);
 
 /// What has happened, as a sentence for an operator.

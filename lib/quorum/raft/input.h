@@ -26,8 +26,8 @@ struct Persisted {
   std::uint64_t sequence = 0;
 };
 
-/// Commands to append, in this order. Outcome: Effects::proposal. The caller makes the batches:
-/// commands of one Propose share messages and syncs.
+/// Commands to append, in this order. Outcome: Effects::proposal. Batching is up to the caller: the
+/// commands of one `Propose` share messages and syncs.
 struct Propose {
   std::vector<Slice> commands;
 };
@@ -52,16 +52,15 @@ struct RemoveVoter {
   ReplicaKey voter;
 };
 
-/// Hands leadership to `target`, or to the voter that has most of the log and is not `leaving`.
-/// Outcome: Effects::proposal says only whether it was begun.
+/// Hands leadership to `target`, or by default to the most up-to-date voter that is not in
+/// `leaving`. Effects::proposal reports only whether the transfer has started.
 struct TransferLeadership {
   std::optional<ReplicaKey> target;
   std::set<NodeId> leaving{};
 };
 
-/// Asks for the index up to which the log must be applied, so that a read sees everything that was
-/// committed before now. Outcome:
-/// Effects::reads, some steps later.
+/// Asks how far the log must be applied before a read sees everything committed so far. The outcome
+/// arrives in Effects::reads, some steps later.
 struct ReadIndex {
   std::uint64_t id = 0;  // The caller chooses this id.
 };

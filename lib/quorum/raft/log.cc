@@ -24,7 +24,8 @@ const Entry& Log::at(Index index) const {
 }
 
 Position Log::last_not_after(const Position& bound) const {
-  // Terms do not fall along the log, so both bounds cut off a tail.
+  // Terms never decrease along the log, so each bound selects a prefix. The shorter prefix
+  // satisfies both.
   const auto in_term = std::ranges::upper_bound(entries_, bound.term, {},
                                                 [](const Entry& entry) { return entry.at.term; }) -
                        entries_.begin();

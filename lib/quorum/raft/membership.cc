@@ -36,6 +36,7 @@ void Core::on(const AddVoter& add) {
   const Rejection rejection = may_change_voters();
   if (rejection != Rejection::none) return outcome(rejection);
   if (voters().find(add.voter.key.node) != nullptr) return outcome(Rejection::already_voter);
+
   auto& peers = std::get<Leader>(role_).peers;
   const auto peer = peers.find(add.voter.key);
   if (peer != peers.end() && peer->second.votes_only) return outcome(Rejection::votes_only);
@@ -46,19 +47,21 @@ void Core::on(const AddVoter& add) {
   change_voters(voters().with(add.voter));
 }
 
-/// Returns whether the observer has responded since it was first asked to become a voter. If a node
-/// that has just died became one of only two voters, nothing could be committed any more, not even
-/// that node's removal.
+/// Returns whether the observer has responded since its promotion was requested, and probes it if
+/// necessary. This avoids promoting a node that has just died. As one of only two voters, it would
+/// block all commits, including its own removal.
 bool Core::has_responded_since_asked(const ReplicaKey& key, Progress& peer) {
   // This is the second part of the known bug. It skips the wait, because a leader that waits would
   // rarely change the voters before it has committed in its term.
   if (bug(bugs::raft_single_server_change)) return true;
+
   const bool responded = peer.to_vote_since != 0 && peer.read_round >= peer.to_vote_since;
   const bool was_lately = now_ < after(peer.to_vote_asked, config_.election_timeout);
   if (responded && was_lately) {
     peer.to_vote_since = 0;
     return true;
   }
+
   if (!was_lately || peer.to_vote_since == 0) {
     peer.to_vote_since = ++std::get<Leader>(role_).read_round;
     peer.to_vote_asked = now_;

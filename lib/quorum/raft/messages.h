@@ -33,7 +33,7 @@ struct VoteRequest {
 struct VoteReply {
   VoteKind kind = VoteKind::real;
   bool granted = false;
-  std::optional<ReplicaKey> leader;  // The leader from which the voter hears in this term, if any.
+  std::optional<ReplicaKey> leader;  // The leader that the voter currently follows, if any.
 };
 
 struct AppendRequest {
@@ -45,7 +45,7 @@ struct AppendRequest {
   std::uint64_t read_round = 0;
 };
 
-/// The entries match, or are in the log now.
+/// Confirms that the receiver's log now contains the entries of an AppendRequest.
 struct AppendAccepted {
   Index received;  // The logs of the sender and the receiver match up to this index.
   /// The log is synced up to this index, which is at most `received`. Only this index counts for a
@@ -56,7 +56,7 @@ struct AppendAccepted {
   bool votes_only = false;
 };
 
-/// The receiver does not have `previous`.
+/// Rejects an AppendRequest because the receiver's log lacks its `previous` entry.
 struct AppendRejected {
   Index previous;  // This index is copied from the request.
   /// The follower's last entry whose index and term do not exceed those of `previous`. The logs
@@ -73,8 +73,8 @@ struct SnapshotChunk {
   std::uint64_t read_round = 0;
 };
 
-/// How much of the snapshot has arrived. When all of it is installed and durable, AppendAccepted
-/// says so.
+/// Reports how much of a snapshot has arrived. Once the snapshot is installed and durable, the
+/// receiver sends AppendAccepted instead.
 struct SnapshotProgress {
   Position snapshot;
   std::uint64_t received_bytes = 0;
@@ -84,19 +84,20 @@ struct SnapshotProgress {
 /// The leader asks the receiver to stand for election at once (thesis 3.10).
 struct TimeoutNow {};
 
-/// Asks to be served. An observer, or a node that does not hear from its leader, sends it to the
-/// node that it believes to be the leader.
+/// Asks the presumed leader to replicate to the sender. It is sent by observers, and by nodes that
+/// no longer hear from their leader.
 struct Observe {
   Position last;
 };
 
-/// The response of a node that does not lead, and a leader's last message to its observers when it
-/// resigns.
+/// Points to the current leader, if known. A non-leader sends it as a response, and a resigning
+/// leader sends it to its observers.
 struct LeaderHint {
   std::optional<ReplicaKey> leader;
 };
 
-/// Bytes of the state machine. The driver handles them, and the core never sees this message.
+/// Carries opaque data for the state machine. The driver handles this message, so the core never
+/// sees it.
 struct Forward {
   /// If true, the leader proposes `data` as a command. Otherwise `data` is a note, which is not
   /// logged.

@@ -1,10 +1,12 @@
-// OtherHistories tracks the nodes that have shown a different history, and decides whether this
-// node must stop participating. Pure.
+// OtherHistories tracks the nodes that have reported a history different from ours, and decides
+// whether this node must stop participating. It does no I/O.
 //
-// Two nodes that diverge cannot tell which of them is right, so the majority decides. A node is
-// left out when the nodes of other histories leave it no majority of its voters. It is also left
-// out when they are a majority of the configured nodes: a recovered node is its own only voter, and
-// must not serve beside the quorum that it was meant to replace.
+// Two diverged nodes cannot determine which of them is right, so the majority decides. This node is
+// excluded in two cases:
+// - Too few of its voters share its history to form a majority.
+// - A majority of the configured nodes have another history. This case covers forced recovery,
+//   which makes a node its own sole voter. Such a node must not serve while the quorum that it was
+//   meant to replace is still running.
 #pragma once
 
 #include <map>
@@ -33,14 +35,14 @@ class OtherHistories {
   bool add(NodeId node, Divergence divergence, Time now) {
     return nodes_.insert_or_assign(node, Sighting{divergence, now}).second;
   }
-  /// Records that `node` has shown this node's history. Returns: whether it was listed before.
+  /// Records that `node` has the same history as this node. Returns: whether it was listed before.
   bool remove(NodeId node) { return nodes_.erase(node) > 0; }
   /// Forgets the nodes that were last seen before `time`.
   void expire(Time time);
 
   const std::map<NodeId, Sighting>& nodes() const { return nodes_; }
   /// Returns whether the nodes with another history leave `voters` without a majority, or are a
-  /// majority of `configured`. `configured` holds this node and the nodes that the settings name.
+  /// majority of `configured`. `configured` holds this node and the nodes listed in its settings.
   bool outnumber(const VoterSet& voters, const std::set<NodeId>& configured) const;
 
  private:

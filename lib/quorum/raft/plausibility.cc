@@ -57,6 +57,7 @@ Objection object_to(const Core& receiver, const Message& message) {
     return "a term that no elections can have reached";
   if (std::holds_alternative<Observe>(message.body))
     return object_to_observer(receiver, message.from);
+
   const auto* append = std::get_if<AppendRequest>(&message.body);
   const auto* chunk = std::get_if<SnapshotChunk>(&message.body);
   if (message.term < receiver.term() || (append == nullptr && chunk == nullptr))

@@ -1,4 +1,4 @@
-// Plausibility: whether a correct node can have sent a message, given what the receiver knows.
+// Checks whether a correct node could have sent a message, given what the receiver knows.
 //
 // Raft trusts its nodes, and the core stops when a message contradicts what is committed. A driver
 // runs this check first, so that one faulty node does not stop all the others. The check does not
@@ -10,7 +10,8 @@
 
 namespace faultline::raft {
 
-/// Errors: invalid_argument; the detail names the sender and what is impossible.
+/// Errors: invalid_argument. The detail identifies the sender and explains why the message is
+/// impossible.
 Result<> check_plausible(const Core& receiver, const Message& message);
 
 }  // namespace faultline::raft

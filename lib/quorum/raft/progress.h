@@ -1,9 +1,11 @@
 // Progress holds what a leader knows about another node, and what the leader may send next.
 //
-//   Probe         it is not known where the logs diverge: one append at a time, until one is
-//                 accepted
-//   Replicate     known: appends follow each other without waiting, up to a window
-//   Transferring  the log has no longer what the node needs: it gets a snapshot, chunk by chunk
+// Each node is in one of three states:
+// - Probe: the leader does not know where the logs diverge. It sends one append at a time until one
+//   is accepted.
+// - Replicate: the logs match. The leader pipelines appends, up to a window size.
+// - Transferring: the node needs entries that the leader has discarded. The leader sends a snapshot
+//   in chunks.
 #pragma once
 
 #include <cstdint>
@@ -42,8 +44,8 @@ struct Progress {
   /// asked.
   std::uint64_t to_vote_since = 0;
   Time to_vote_asked{};  // The time at which the round `to_vote_since` began.
-  /// The read round that began when the node rejected entries that it had acknowledged, or 0 if it
-  /// has not.
+  /// If the node has rejected previously acknowledged entries, this is the read round that began at
+  /// that point. Otherwise it is 0.
   std::uint64_t doubted_since = 0;
   std::variant<Probe, Replicate, Transferring> state;
 };

@@ -38,6 +38,7 @@ void Core::finish_read_round(Leader& leader) {
     responded += confirmed ? 1 : 0;
   }
   if (responded < voters().majority()) return;
+
   for (const std::uint64_t id : leader.reads.in_round)
     effects_.reads.push_back({.id = id, .index = leader.reads.index});
   leader.reads.in_round.clear();

@@ -1,10 +1,8 @@
-// Implements the leader's side of section 5.3 of the paper, which decides what to send to each node
-// next.
+// Implements the leader's side of log replication (section 5.3 of the paper).
 //
-// One function decides in all cases: send_to(news) after every event that may allow something to be
-// sent, send_to(heartbeat) when a node must hear that the leader is alive. A heartbeat names the
-// last entry that was sent. If the receiver does not have it, entries were lost: the response says
-// so, and the leader probes again.
+// send_to() decides what each node gets next. It is called with Send::news after any event that may
+// allow sending, and with Send::heartbeat when a heartbeat is due. A heartbeat refers to the last
+// entry sent. If entries were lost, the receiver rejects the heartbeat and the leader probes again.
 #include <algorithm>
 
 #include "base/check.h"
@@ -45,16 +43,16 @@ void Core::send_to(const ReplicaKey& key, Progress& peer, Send what) {
 }
 
 void Core::replicate(const ReplicaKey& key, Progress& peer, Replicate& state, Send what) {
-  bool spoke = false;
+  bool sent_entries = false;
   while (peer.next <= log_.last().index && state.inflight.size() < config_.max_inflight_appends) {
     const Index end = send_append(key, peer, log_.last().index);
     state.inflight.push_back(end);
     peer.next = next_after(end);
-    spoke = true;
+    sent_entries = true;
   }
   // A new commit index gets its own message, because brokers wait for it.
-  const bool silent_commit = peer.commit_sent < commit_;
-  if (!spoke && (what == Send::heartbeat || silent_commit))
+  const bool has_unsent_commit = peer.commit_sent < commit_;
+  if (!sent_entries && (what == Send::heartbeat || has_unsent_commit))
     send_append(key, peer, before(peer.next));
 }
 
@@ -119,9 +117,9 @@ void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
   finish_read_round(*leader);
 }
 
-/// Returns whether a follower has lost entries that it had acknowledged, and must get them again.
-/// Usually such a rejection is an old message that the acknowledgement has overtaken. The loss is
-/// real if the rejection belongs to a read round that began later.
+/// Returns whether a follower has lost acknowledged entries and needs them again. A rejection of
+/// such entries is usually just a stale, reordered message. So the leader starts a new read round,
+/// and treats the loss as real only if the follower rejects them again in that round or later.
 bool Core::has_lost_entries(Progress& peer, const AppendRejected& reply) {
   if (reply.previous == Index() || reply.previous > peer.match) return false;
   if (peer.doubted_since == 0) peer.doubted_since = ++std::get<Leader>(role_).read_round;
@@ -159,6 +157,7 @@ void Core::on(const ReplicaKey& from, const Observe& observe) {
     send(from, LeaderHint{.leader = leader_heard()});
     return;
   }
+
   const auto [it, added] = leader->peers.try_emplace(from);
   Progress& peer = it->second;
   if (added || !voters().contains(from)) peer.heard = now_;

@@ -1,4 +1,5 @@
-// The state that a node has only in one role: a follower has no fields of a leader.
+// The role-specific state of a node. Each role has its own type, so a follower cannot access leader
+// fields.
 #pragma once
 
 #include <cstdint>

@@ -71,15 +71,17 @@ void Core::transfer_snapshot(const ReplicaKey& key, Transferring& state, Send wh
       state.asked && what == Send::heartbeat && now_ >= after(state.asked_at, timeout);
   if (lost && ++state.unanswered >= tries_of_a_chunk &&
       snapshot_.last.index > state.snapshot.last.index) {
-    // This node's copy of the old snapshot may be unreadable. The receiver would then wait for as
-    // long as this node is the leader.
+    // Switch to the newer snapshot, in case our copy of the old one is unreadable. Otherwise the
+    // receiver could wait for as long as this node leads.
     state = Transferring();
     state.snapshot = snapshot_;
   }
+
   if (lost) reachable(probes::snapshot_chunk_lost);
   if (!state.asked || lost) send_chunk(key, state);
   if (what == Send::news) return;
-  // Position 0 matches every log, so that this message only says that the leader is alive.
+
+  // The default position 0 matches every log, so this message acts as a pure heartbeat.
   AppendRequest heartbeat;
   heartbeat.read_round = std::get<Leader>(role_).read_round;
   send(key, std::move(heartbeat));

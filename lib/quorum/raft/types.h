@@ -1,8 +1,9 @@
 // The basic types of the quorum: voters, positions in the log, entries.
 //
-// A voter is a node *and* the directory that holds its promises (KIP-853): the same node with an
-// empty disk has made none of them, and counts as another voter. Indexes start at 1 as in the
-// paper; position 0 is before the first entry and matches in every log.
+// A voter is identified by its node *and* its data directory (KIP-853). A node that returns with an
+// empty disk has lost its votes and acknowledged entries, so it counts as a different voter.
+// Indexes start at 1, as in the Raft paper. Position 0 precedes the first entry and matches in
+// every log.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +24,7 @@
 namespace faultline::raft {
 
 using Term = Strong<struct TermTag, std::int32_t>;  // Kafka calls a term an epoch.
-/// position of a log entry; 0 is before the first
+/// The index of a log entry. Index 0 precedes the first entry.
 using Index = Strong<struct IndexTag, std::int64_t>;
 using NodeId = Strong<struct NodeIdTag, std::int32_t>;
 
@@ -32,8 +33,8 @@ constexpr Index before(Index index) { return index + -1; }
 /// Returns the index after `index`.
 constexpr Index next_after(Index index) { return index + 1; }
 
-/// A random identifier that a directory gets when it is formatted. All zero: not known, any
-/// directory is meant.
+/// A random identifier assigned when a directory is formatted. The all-zero value means unknown,
+/// and matches any directory.
 struct DirectoryId {
   std::uint64_t high = 0;
   std::uint64_t low = 0;
@@ -56,8 +57,8 @@ struct Position {
   Term term;
   Index index;
 
-  /// The order of section 5.4.1 of the paper: the log that ends in the later term is more
-  /// up-to-date, then the longer one.
+  /// Orders positions by term and then by index. This is the "up-to-date" order of section 5.4.1 of
+  /// the paper.
   constexpr auto operator<=>(const Position&) const = default;
 };
 
@@ -127,8 +128,8 @@ struct Incarnation {
 
   constexpr bool known() const { return high != 0 || low != 0; }
   constexpr bool is_random() const { return high >> 32 == mark || is_of_recovery(); }
-  /// Whether an operator has forced the term, and no election has begun it
-  /// (Core::force_sole_voter()).
+  /// Returns whether the term was started by a forced recovery (Core::force_sole_voter()) rather
+  /// than an election.
   constexpr bool is_of_recovery() const { return high >> 32 == recovery_mark; }
   constexpr Incarnation as_recovery() const {
     return {recovery_mark << 32 | (high & 0xffffffff), low};
@@ -144,7 +145,7 @@ struct TermStart {
   bool operator==(const TermStart&) const = default;
 };
 
-/// The terms of a log, also of the part that a snapshot has replaced. history.h says how they
+/// The terms of a log, including those compacted into a snapshot. See history.h for how they
 /// identify a history.
 struct Lineage {
   /// The leader of the first committed term. It is unknown if an older version founded the quorum.
@@ -168,7 +169,7 @@ struct Command {
   Slice data;
 };
 
-/// The voters from this entry on, whether it is committed or not.
+/// A new voter set. It takes effect as soon as the entry is appended, even before it is committed.
 struct VotersChanged {
   VoterSet voters;
   bool operator==(const VotersChanged&) const = default;
@@ -178,7 +179,7 @@ struct Entry {
   Position at;
   std::variant<NewLeader, Command, VotersChanged> body;
 
-  /// Its size, for the limits of a message.
+  /// Returns the approximate encoded size, which is used to limit message sizes.
   std::size_t size_bytes() const;
 };
 
@@ -191,9 +192,9 @@ struct HardState {
   bool operator==(const HardState&) const = default;
 };
 
-/// The last entry that a node knows to be committed. Raft lets a node forget it. But without it, a
-/// node could not distinguish committed data that another history has lost from entries that a
-/// leader may replace.
+/// The last entry that a node knows to be committed. Raft does not require persisting it. We do, so
+/// that a node can tell whether a conflicting log has lost committed data or merely replaces
+/// uncommitted entries.
 struct KnownCommit {
   /// No term is later than this one.
   static constexpr Term any_term{std::numeric_limits<std::int32_t>::max() / 2};
@@ -216,8 +217,8 @@ struct SnapshotMeta {
   bool operator==(const SnapshotMeta&) const = default;
 };
 
-/// "3", or "3/9f1c…" when the directory is known; "4.17" for term 4, index 17: the notation of
-/// tests and traces.
+/// Formats a value for tests and traces. A key is "3", or "3/9f1c…" if its directory is known. A
+/// position is "4.17" for term 4, index 17.
 std::string to_string(const ReplicaKey& key);
 std::string to_string(const Position& position);
 

@@ -1,6 +1,6 @@
-// VoterHistory: which voters are in force from which entry on. A change counts from the entry that
-// holds it, committed or not (thesis 4.1); when that entry is truncated, the set before it is in
-// force again.
+// VoterHistory tracks the voter set at each log index. A change takes effect as soon as its entry
+// is appended, even before it is committed (thesis 4.1). Truncating that entry restores the
+// previous set.
 #pragma once
 
 #include <vector>
@@ -16,7 +16,7 @@ class VoterHistory {
   VoterHistory(Index base, VoterSet voters) : changes_{{base, std::move(voters)}} {}
 
   const VoterSet& current() const { return changes_.back().voters; }
-  /// The entry from which current() is in force.
+  /// Returns the index at which current() took effect.
   Index changed_at() const { return changes_.back().index; }
   /// Requires: index is not before the base.
   const VoterSet& at(Index index) const;
@@ -26,7 +26,7 @@ class VoterHistory {
 
   void changed(Index index, VoterSet voters) { changes_.push_back({index, std::move(voters)}); }
   void truncate_to(Index index);
-  /// Forgets what was in force only before `index`.
+  /// Forgets the voter sets that were superseded at or before `index`.
   void discard_to(Index index);
 
  private:

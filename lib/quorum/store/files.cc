@@ -67,6 +67,7 @@ bool was_whole(const Slice& file, std::size_t from) {
   if (!size) return false;
   const std::size_t end = from + *size - 1;
   if (file[end - 1] == 0) return false;
+
   for (std::size_t at = from; at < end;) {
     const std::size_t next = std::min(end, (at / sector_bytes + 1) * sector_bytes);
     const Bytes piece = file.part(at, next - at).bytes();
@@ -166,7 +167,8 @@ Result<DecodedLog> decode_log(const Slice& file) {
     const bool first = log.records.empty();
     const bool follows = decoded && (first || decoded->record.previous == end);
     if (!follows) {
-      // The first record was in the file, and durable, before the file got its name.
+      // The first record cannot be torn, because it was synced before the file was renamed into
+      // place.
       const bool written = first || decoded || was_whole(file, log.end_bytes);
       if (written || was_durable(file, log.end_bytes, raft::next_after(end.index))) {
         return Error(Errc::corrupt, fmt::format("the log is damaged after entry {}, at byte {}",
@@ -215,6 +217,7 @@ Result<Promises> decode_promises(Bytes file) {
       TRY(codec::open_checkpoint(as_bytes(text.substr(0, text.find('\0')))));
   if (lines.empty() || lines.back().key != "log-end")
     return Error(Errc::corrupt, "promises: no log end");
+
   const std::vector<std::int64_t> end = lines.back().numbers;
   if (end.size() != 2 || !is_term(end[0]) || end[1] < 0)
     return Error(Errc::corrupt, "promises: no such log end");
@@ -239,9 +242,11 @@ Result<raft::SnapshotMeta> decode_snapshot(const Slice& file) {
   if (file.size() < size_bytes) return Error(Errc::corrupt, "snapshot: too short");
   const std::size_t meta_bytes = load_be<std::uint32_t>(file.data() + file.size() - size_bytes);
   if (meta_bytes > file.size() - size_bytes) return Error(Errc::corrupt, "snapshot: too short");
+
   const Slice data = file.part(0, file.size() - size_bytes - meta_bytes);
   const auto meta = unsealed(file.part(data.size(), meta_bytes));
   if (!meta) return Error(Errc::corrupt, "snapshot: " + meta.error().detail);
+
   const auto* chunk = std::get_if<raft::SnapshotChunk>(&meta->first);
   const bool sizes_match =
       chunk != nullptr && meta->second == meta_bytes && chunk->snapshot.size_bytes == data.size();

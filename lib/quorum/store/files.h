@@ -1,8 +1,8 @@
 // These pure functions encode and decode a quorum's files: log records, the vote, the promises and
 // the snapshot trailer. The grammar is in docs/internals/formats/quorum-store.md.
 //
-// A record of the log has the entries that one step has appended, in the frame of an append
-// message, so that it is read with the same checks as a peer's messages.
+// Each log record holds the entries appended in one step. It is framed as an append message, so it
+// goes through the same checks as a message from a peer.
 #pragma once
 
 #include <cstdint>
@@ -43,10 +43,10 @@ struct DecodedLog {
   std::size_t end_bytes = 0;  // Any bytes after this offset are a torn write.
 };
 
-/// Decodes all records. Skips a tail that a power loss has torn, because that tail was never
-/// reported as durable.
-/// Errors: corrupt: an unreadable record cannot be a torn write, because it is the first record, or
-/// was written completely, or a later record says that it was durable.
+/// Decodes all records. A tail torn by a power loss is skipped, because it was never reported as
+/// durable.
+/// Errors: corrupt, if an unreadable record cannot be a torn write. That is the case for the first
+/// record, a completely written record, and one that a later record marks as durable.
 Result<DecodedLog> decode_log(const Slice& file);
 
 Slice encode_vote(const raft::HardState& state);

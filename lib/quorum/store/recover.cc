@@ -19,10 +19,12 @@ constexpr std::string_view snapshot_prefix = "snapshot-";
 constexpr std::size_t index_digits = 20;
 constexpr std::size_t term_digits = 10;
 
+/// Parses a file name of the form "snapshot-INDEX-TERM".
 std::optional<raft::Position> position_in(std::string_view name) {
   if (name.size() != snapshot_prefix.size() + index_digits + 1 + term_digits ||
       !name.starts_with(snapshot_prefix))
     return std::nullopt;
+
   name.remove_prefix(snapshot_prefix.size());
   std::int64_t index = 0;
   std::int32_t term = 0;
@@ -45,6 +47,7 @@ Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recove
     return Error(Errc::corrupt,
                  "a node has run on this directory, but its identity is gone; restore it, or empty "
                  "the directory");
+
   const raft::Term term = first.entries.empty() ? raft::Term() : first.entries.back().at.term;
   const Slice log = encode_record(options.self, term, {first.snapshot.last, first.entries, {}});
   if (!snapshot.empty()) {
@@ -53,6 +56,7 @@ Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recove
     TRY(store.append_to(draft, snapshot));
     TRY(store.finish_snapshot(std::move(draft), first.snapshot));
   }
+
   // The vote is written first. A vote of term 0 without a log shows that a crash interrupted the
   // formatting, so the directory can be formatted again.
   TRY(replace_file(env.disk, options.directory + "/vote", encode_vote(first.hard_state), deadline));
@@ -111,6 +115,7 @@ Result<raft::HardState> Store::recover_vote(const std::optional<Promises>& promi
                                    {"remedy", "restored from its copy"}});
     return promises->hard_state;
   }
+
   const bool lost = vote.error() == Errc::not_found &&
                     env_.disk.open(path("log"), OpenMode::read, deadline()).has_value();
   return lost ? Error(Errc::corrupt, "the quorum's vote is gone") : vote.error();
@@ -137,7 +142,7 @@ Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, S
   }
 
   DecodedLog log = TRY(decode_log(*file));
-  // Entries leave the log only when the name of the snapshot that covers them is durable.
+  // Entries are discarded only after their snapshot is durably in place, so a gap means corruption.
   if (log.base.index > recovered.snapshot.last.index) {
     return Error(Errc::corrupt,
                  fmt::format("the log begins after entry {}, and there is no snapshot up to there",
@@ -184,6 +189,7 @@ Result<raft::Recovered> Store::recover() {
     recovered.snapshot = {};
     snapshot_file = {};
   }
+
   log_end_ = recovered.entries.empty() ? recovered.snapshot.last : recovered.entries.back().at;
   if (promises && std::max(log_end_, recovered.snapshot.last) < promises->log_end) {
     const std::string loss = fmt::format("the quorum's log has lost its entries up to {}",
@@ -201,6 +207,7 @@ Result<raft::Recovered> Store::recover() {
   TRY(recovered.entries.empty() ? empty_log(log_end_) : replace_log(log_file));
   durable_ = log_end_.index;
   term_ = std::max(term_, log_end_.term);
+
   TRY(replace_file(env_.disk, path("vote"), encode_vote(hard_state_), deadline()));
   promises_ = {hard_state_, std::max(log_end_, lost_end_), commit_};
   TRY(replace_file(env_.disk, path("promises"), encode_promises(promises_), deadline()));

@@ -116,8 +116,8 @@ Result<> Store::promise(const Promises& promises) {
   return {};
 }
 
-/// The promised log end must never include entries that the log has dropped, and must still include
-/// the entries that the log keeps.
+/// Lowers the promised log end to `kept` before later entries are dropped. Entries up to `kept`
+/// stay promised.
 Result<> Store::promise_no_more_than(const raft::Position& kept) {
   return promise({promises_.hard_state, std::max(std::min(promises_.log_end, kept), lost_end_),
                   promises_.commit});
@@ -155,7 +155,8 @@ Result<> Store::truncate_to(raft::Index index) {
   durable_ = std::min(durable_, index);
   std::vector<Slice> pieces{bytes.part(0, at)};
 
-  // The log is cut inside this record. The entries that stay were acknowledged, too.
+  // The truncation point is inside this record. Its earlier entries may have been acknowledged, so
+  // they are rewritten.
   std::erase_if(record.entries, [&](const raft::Entry& entry) { return entry.at.index > index; });
   TRY(promise_no_more_than(record.entries.empty() ? record.previous : record.entries.back().at));
   if (at == 0 && record.entries.empty()) return empty_log(record.previous);
@@ -203,20 +204,23 @@ Result<> Store::discard_to(raft::Index index) {
     TRY(env_.disk.remove(copy->path, deadline()));
     copy.reset();
   }
+
   if (first == records_.end()) return empty_log(log_end_);
   if (gone == 0) return {};
+
   const std::size_t from = copy ? copy->until : gone;
   const Slice rest = TRY(log_->read_at(from, log_bytes_ - from, deadline()));
   if (rest.size() != log_bytes_ - from)
     return Error(Errc::io_error, "the quorum's log is shorter than what was written");
   TRY(copy ? replace_log(std::move(*copy), rest) : replace_log(rest));
+
   records_.erase(records_.begin(), first);
   for (auto& record : records_) record.first -= gone;
   return {};
 }
 
-/// The empty log still names the entry after which it continues. Otherwise a missing snapshot would
-/// not be noticed.
+/// Even an empty log records the position that precedes it, so that recovery can detect a missing
+/// snapshot.
 Result<> Store::empty_log(raft::Position end) {
   TRY(replace_log(encode_record(options_.self, std::max(term_, end.term), {end, {}, end.index})));
   records_.assign(1, {0, end.index});

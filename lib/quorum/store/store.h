@@ -11,17 +11,17 @@
 //   *.tmp                          unfinished: a snapshot that is being written, or a copy of the
 //                                  end of the log
 //
-// begin() takes over the writes of a step and does not wait. One fiber carries out, in order, all
-// writes that have gathered while it was busy. Then it syncs the log once and reports the last
-// sequence number: a sync covers only writes that were complete before it was issued. After a
-// failure it writes and reports nothing more, and the node has to be opened again (the fsync trap).
+// begin() queues the writes of a step and returns at once. One fiber performs all queued writes in
+// order, syncs the log once, and then reports the last sequence number as durable. A sync covers
+// only writes that completed before it was issued. After a failure, the store stops writing and
+// reporting, and the node must be reopened (the fsync trap).
 //
-// Any one of these files may be damaged. `promises` is the second copy of the vote. It also shows
-// whether a log has lost entries, or only its last write was interrupted. Lost entries come back
-// from the leader (docs/broker/fault-model.md).
+// Any one of these files may be damaged. `promises` holds a second copy of the vote. It also
+// distinguishes a log that lost entries from a log whose last write was interrupted. The leader
+// resends lost entries (docs/broker/fault-model.md).
 //
-// open() writes everything that it has read again and syncs it before it returns: data that a
-// killed process has left in the page cache may never have been durable.
+// open() rewrites and syncs everything that it reads, because a killed process may have left data
+// in the page cache that never reached the disk.
 #pragma once
 
 #include <cstdint>
@@ -52,8 +52,8 @@ struct StoreOptions {
 
 class Store {
  public:
-  /// Prepares a directory for a node that begins with `first`: Recovered::bootstrap, nothing, or a
-  /// snapshot with the data `snapshot`. Suspends. Errors: as the disk.
+  /// Formats a directory with the initial state `first`. That state is Recovered::bootstrap, an
+  /// empty state, or a snapshot whose data is in `snapshot`. Suspends. Errors: any disk error.
   static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first,
                          const Slice& snapshot = {});
 
@@ -67,10 +67,10 @@ class Store {
   Store(const Store&) = delete;
   Store& operator=(const Store&) = delete;
 
-  /// Takes over the writes of a step, for the store's fiber. Does not suspend.
+  /// Queues the writes of a step for the store's fiber. Does not suspend.
   void begin(raft::Writes writes);
-  /// Called by the store's fiber with the sequence number up to which all is durable. Must not
-  /// suspend.
+  /// Sets the listener that receives the sequence number of the last durable write. It runs on the
+  /// store's fiber and must not suspend.
   void on_durable(std::function<void(std::uint64_t)> listener) {
     on_durable_ = std::move(listener);
   }

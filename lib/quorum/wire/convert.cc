@@ -112,6 +112,7 @@ Result<raft::VoterSet> from_wire(const std::vector<Voter>& voters) {
     const raft::ReplicaKey key = TRY(from_wire(voter.key));
     result.push_back({key, voter.endpoint});
   }
+
   std::vector<raft::NodeId> nodes;
   nodes.reserve(result.size());
   for (const raft::Voter& voter : result) nodes.push_back(voter.key.node);
@@ -143,6 +144,7 @@ Result<raft::Entry> from_wire(const Entry& entry) {
                      static_cast<int>(entry.leader.has_value()) +
                      static_cast<int>(entry.voters.has_value());
   if (bodies != 1) return broken("an entry is not just one of command, leader, voters");
+
   const raft::Position at = TRY(from_wire(entry.at));
   if (entry.command) return raft::Entry{at, raft::Command{entry.command->joined()}};
   if (entry.leader) {

@@ -1,5 +1,5 @@
-// Converts between the core's messages and those of the wire. Messages from the wire are checked
-// for everything that the core relies on, so that no peer can make an ENSURE of a node fail.
+// Converts between the core's messages and their wire form. Incoming messages are validated against
+// all of the core's assumptions, so that a peer cannot trigger a failed ENSURE.
 #pragma once
 
 #include "base/result.h"

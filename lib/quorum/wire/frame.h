@@ -1,11 +1,11 @@
-// Frames of the quorum. Each has one message, and there are no responses: a reply is a message of
-// its own, and may be lost like any other.
+// The framing of quorum messages. Each frame holds one message. Frames are one-way: a reply is a
+// separate message, and may be lost like any other.
 //
 //   frame = length:int32 key:int16 version:int16 message
 //
-// The first eight bytes are those of a Kafka request, so one listener can take both: the quorum's
-// keys begin at 10000, where Kafka has none. The messages are tables (messages.h), always in the
-// flexible form. docs/internals/formats/quorum.md
+// The first eight bytes have the layout of a Kafka request, so one listener can accept both. The
+// quorum's keys begin at 10000, a range that Kafka does not use. Messages are defined by field
+// tables (messages.h), and always use the flexible encoding. See docs/internals/formats/quorum.md.
 #pragma once
 
 #include <memory>
@@ -20,7 +20,7 @@
 
 namespace faultline::quorum {
 
-/// The key of the first message type. The other types have the following keys.
+/// The key of the first message type. The other types are numbered consecutively.
 inline constexpr std::int16_t first_key = 10000;
 
 /// A message, and the cluster of its sender.
@@ -30,7 +30,7 @@ struct ClusterMessage {
   /// The "host:port" of the leader that the message names, or empty if the sender does not know the
   /// address.
   std::string leader_endpoint = {};
-  /// the sender's history; nothing if it runs an older version
+  /// The sender's history. It is absent if the sender runs an older version.
   std::optional<raft::History> history = {};
 };
 
@@ -40,15 +40,16 @@ struct ClusterMessage {
 std::vector<Slice> message_frame(const ClusterMessage& message,
                                  const raft::Lineage* sent = nullptr);
 
-/// Whether a frame holds a message of the quorum; all others have Kafka's keys. `frame`: what
-/// follows the length.
+/// Returns whether the frame holds a quorum message rather than a Kafka request. `frame` excludes
+/// the length prefix.
 bool is_message_frame(const Slice& frame);
 
-/// Reads what message_frame wrote. `frame`: what follows the length; commands and snapshot chunks
-/// are parts of it. `received`: the lineage of the last message on the same stream.
+/// Decodes a frame written by message_frame(). `frame` excludes the length prefix, and the decoded
+/// commands and snapshot chunks share its memory. `received` is the lineage of the last message on
+/// the same stream.
 ///
-/// Returns: a message with everything that the core relies on: consecutive entries in terms that
-/// never fall, no node twice among voters, no negative numbers.
+/// Returns: a validated message. Its entries are consecutive, their terms never decrease, its
+/// voters are distinct, and no number is negative.
 /// Errors:  unsupported (a key or version that this build does not know), truncated, malformed,
 ///          too_large.
 Result<ClusterMessage> decode_message(

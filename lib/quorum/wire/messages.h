@@ -2,8 +2,8 @@
 // types, each with a field table. Only convert.cc uses both forms. So the core needs no codec, and
 // its structs can change without changing the wire format.
 //
-// `key` is a message's number in the frame. A field that a later version adds gets `since` and a
-// default that means "not said".
+// `key` identifies the message type in a frame. A field added in a later version needs `since`, and
+// a default value that means "absent".
 #pragma once
 
 #include <cstdint>

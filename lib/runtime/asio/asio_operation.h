@@ -1,9 +1,9 @@
 // An Operation is one asynchronous Asio call for which a fiber waits.
 //
-// The operation's buffers and its Operation live on the fiber's stack or with its caller, and the
-// kernel may write to them until the completion has come. So wait() never returns before it. After
-// a deadline or a cancellation it cancels the call and waits for its completion, which may still be
-// a success.
+// The `Operation` and its buffers belong to the waiting fiber or its caller, and the kernel may
+// write to the buffers until the call completes. So wait() never returns before the completion.
+// After a timeout or a cancellation, it cancels the call and keeps waiting. The call may still
+// succeed.
 #pragma once
 
 #include <cstddef>

@@ -1,12 +1,15 @@
 // This header lets one executable contain two builds of Asio.
 //
-// Asio decides when it is compiled whether sockets go through epoll or io_uring, and two such
-// builds share all their names: the linker would merge them and one would run on the data
-// structures of the other. So reactor_uring.cc is compiled with `-Dasio=asio_uring`, which renames
-// the whole of boost::asio there, and our own classes live in the namespace FAULTLINE_REACTOR. Two
-// functions with C linkage are renamed one by one: when the first was shared, the signals of the
-// io_uring build went to the pipe of the epoll build. Only headers called asio_*.h include this
-// one, and only reactor_epoll.cc and reactor_uring.cc include those.
+// Asio chooses between epoll and io_uring at compile time. Both builds use the same symbol names,
+// so the linker would merge them, and one build's code would run on the other's data structures. To
+// prevent this, reactor_uring.cc is compiled with `-Dasio=asio_uring`, which renames the namespace
+// boost::asio. Our own classes are in the namespace FAULTLINE_REACTOR.
+//
+// Two functions with C linkage are renamed individually. A shared signal handler would send the
+// io_uring build's signals to the epoll build's pipe.
+//
+// Only the asio_*.h headers include this file, and only reactor_epoll.cc and reactor_uring.cc
+// include those headers.
 #pragma once
 
 #if defined(BOOST_ASIO_HAS_IO_URING)

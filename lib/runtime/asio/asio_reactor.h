@@ -1,9 +1,9 @@
 // The event loop runs the fibers of one node on Asio's io_context.
 //
-// Completions only mark fibers as ready. The first fiber to become ready posts one handler, which
-// runs all that are ready by then; so a burst of completions costs one pass. There is one timer,
-// armed at the earliest deadline of any fiber, and fibers re-arm lazily (runtime/timer_queue.h), so
-// a deadline on every call costs no timer on any call.
+// Completions only mark fibers as ready. The first ready fiber posts one handler that runs all
+// ready fibers, so a burst of completions costs one pass. A single timer is armed for the earliest
+// deadline of any fiber. It is re-armed lazily (runtime/timer_queue.h), so individual calls need no
+// timer for their deadlines.
 #pragma once
 
 #include <csignal>
@@ -46,6 +46,7 @@ class AsioReactor final : public Reactor, public Tasks {
     const auto failed = [&](std::string_view call, const boost::system::error_code& error) {
       return endpoint_error(error.value(), call, to_string(from_asio(endpoint)));
     };
+
     boost::system::error_code error;
     if (acceptor.open(endpoint.protocol(), error)) return failed("socket", error);
     if (acceptor.set_option(Tcp::acceptor::reuse_address(true), error))
@@ -63,6 +64,7 @@ class AsioReactor final : public Reactor, public Tasks {
     boost::system::error_code error;
     if (socket.open(endpoint.protocol(), error))
       return endpoint_error(error.value(), "socket", to_string(from_asio(endpoint)));
+
     Operation operation;
     socket.async_connect(endpoint, operation.callback());
     const Wake why = operation.wait(deadline, [&] { socket.cancel(error); });
@@ -70,6 +72,7 @@ class AsioReactor final : public Reactor, public Tasks {
     if (operation.error())
       return endpoint_error(operation.error().value(), "connect to",
                             to_string(from_asio(endpoint)));
+
     std::unique_ptr<Stream> stream = TRY(make_stream(std::move(socket)));
     // If no process listens on the port, the kernel may choose it as the local port, and TCP then
     // connects the socket to itself.

@@ -1,8 +1,8 @@
 // AsioStream implements a TCP connection.
 //
-// A read or write is first tried without waiting, straight on the socket, unless the last one
-// showed that the socket is drained or full: so a bulk transfer never passes through the reactor,
-// and an exchange of requests and responses makes no system call in vain.
+// A read or write is first tried directly on the socket, without blocking, so that bulk transfers
+// bypass the reactor. This attempt is skipped if the previous call drained or filled the socket, so
+// that request-response traffic wastes no system calls.
 //
 // Asio can only cancel all operations of a socket, reads and writes together. An operation that is
 // cancelled as a side effect starts again. A socket is closed only after its last operation has
@@ -62,6 +62,7 @@ class AsioStream final : public Stream {
       if (count >= 0) return note_read(static_cast<std::size_t>(count), buffer.size());
       if (errno != EAGAIN) return broken(errno);
     }
+
     for (;;) {
       Operation operation;
       socket_.async_receive(boost::asio::buffer(buffer.data(), buffer.size()),

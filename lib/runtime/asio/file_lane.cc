@@ -5,9 +5,9 @@
 namespace faultline {
 namespace {
 
-// When a thread reports finished tasks, that costs two thread switches, which is more than a small
-// write costs. So a thread takes several tasks at a time, but not all: the first of many large
-// writes should not wait for the last.
+// The most tasks that a thread takes at once. Batching pays off because reporting finished tasks
+// costs two thread switches, which is more than a small write. The limit keeps the first of many
+// large writes from waiting for the last.
 constexpr std::size_t tasks_at_once = 16;
 
 }  // namespace
@@ -110,14 +110,14 @@ void FileLane::work(Worker& self) {
   for (;;) {
     FileTasks group = take_group();
     if (group.empty()) {
-      if (stopping_) return;  // The threads whose groups are running do the remaining tasks.
+      if (stopping_) return;  // Any remaining task is left to the thread that runs its group.
       self.idle = true;
       idle_.push_back(&self);
       self.called.wait(lock, [&] { return !self.idle; });
       continue;
     }
 
-    // The end of a group can make several tasks runnable, of which this thread takes one.
+    // Finishing a group can make several tasks runnable. Wake another thread if any are left.
     const auto runnable = [this](const std::unique_ptr<FileTask>& task) { return can_run(*task); };
     Worker* helper =
         std::any_of(pending_.begin(), pending_.end(), runnable) ? claim_idle() : nullptr;

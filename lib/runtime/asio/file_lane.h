@@ -1,14 +1,14 @@
-// FileLane provides threads for calls that would block the reactor. Completions delivers their
+// `FileLane` provides threads for calls that would block the reactor. `Completions` delivers their
 // results to the reactor.
 //
-// A lane is a queue with a few threads. Tasks with the same group key do the same thing, so running
-// one completes all waiting tasks of its group. Group commit works this way: the file is the group
-// key of its syncs. Only one thread works on a group at a time. So the slower the disk, the more
-// tasks the next run covers.
+// A lane is a task queue with a few threads. Tasks with the same group key are equivalent, so
+// running one of them completes all queued tasks of that group. This implements group commit: all
+// syncs of a file share a key. Only one thread works on a group at a time, so a slower disk gets
+// more tasks per sync.
 //
-// Finished tasks go to one list, and only the first entry of an empty list wakes the reactor. A
-// task belongs to the lane until it is done, and may outlive the call that made it: a write whose
-// caller has timed out goes on, and keeps its bytes.
+// Finished tasks go into one list, and the reactor is woken only when that list becomes non-empty.
+// The lane owns a task until it is done, so a task may outlive its caller. For example, a write
+// keeps its buffers and continues after its caller has timed out.
 #pragma once
 
 #include <condition_variable>
@@ -66,7 +66,7 @@ class Completions {
 
 class FileLane {
  public:
-  /// Starts up to `threads` threads, each when there is work for it.
+  /// Threads are started on demand, up to the limit `threads`.
   FileLane(Completions& completions, std::size_t threads)
       : completions_(completions), thread_limit_(threads) {}
   ~FileLane() { stop(); }
@@ -147,12 +147,14 @@ auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = n
   Fiber* fiber = Fiber::current();
   ENSURE(fiber != nullptr);
   if (fiber->cancelled()) return Error(Errc::cancelled);
+
   auto task = std::make_unique<detail::WorkTask<Work>>(std::move(work));
   task->group_key = group_key;
   task->waiter = fiber;
   const detail::TaskWaiter waiter{task.get()};
   auto& submitted = *task;
   lane.submit(std::move(task));
+
   const Wake why = park(deadline);
   if (!submitted.done) return to_result(why).error();
   return submitted.take();

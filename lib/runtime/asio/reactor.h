@@ -22,7 +22,7 @@ class Reactor {
   virtual Tasks& tasks() = 0;
 
   /// Runs fibers, timers and sockets until no fiber is left. An exception that escapes a fiber is
-  /// rethrown here. The other fibers are still there then, and the next run() goes on with them.
+  /// rethrown here. The other fibers survive, and the next run() resumes them.
   virtual void run() = 0;
 
   /// Makes run() call `on_wake` at least once. May be called from any thread.

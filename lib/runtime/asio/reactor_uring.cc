@@ -14,19 +14,21 @@ constexpr int operations[] = {IORING_OP_RECVMSG,  IORING_OP_SENDMSG, IORING_OP_A
                               IORING_OP_CONNECT,  IORING_OP_TIMEOUT, IORING_OP_ASYNC_CANCEL,
                               IORING_OP_POLL_ADD, IORING_OP_READ,    IORING_OP_WRITE};
 
-/// Containers and hardened kernels often forbid io_uring. Without this check Asio would throw in
-/// the middle of its constructor.
+/// Checks that io_uring is usable. Containers and hardened kernels often forbid it, and Asio would
+/// then throw in the middle of its constructor.
 Result<> probe() {
   io_uring ring{};
   if (const int failure = io_uring_queue_init(2, &ring, 0); failure < 0) {
     return Error(Errc::unsupported, std::string("io_uring: ") + std::strerror(-failure));
   }
+
   io_uring_probe* found = io_uring_get_probe_ring(&ring);
   bool complete = found != nullptr;
   for (const int operation : operations)
     complete = complete && io_uring_opcode_supported(found, operation) != 0;
   io_uring_free_probe(found);
   io_uring_queue_exit(&ring);
+
   if (!complete) return Error(Errc::unsupported, "io_uring: this kernel's lacks socket operations");
   return {};
 }

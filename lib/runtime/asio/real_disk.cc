@@ -93,7 +93,7 @@ Result<std::vector<DirectoryEntry>> list_now(int root, const std::string& path) 
     const std::string_view name = entry->d_name;
     if (name == "." || name == "..") continue;
     struct stat status{};
-    // The file was removed meanwhile.
+    // Skip an entry that was removed in the meantime.
     if (fstatat(number, entry->d_name, &status, 0) != 0) continue;
     entries.push_back({std::string(name), S_ISDIR(status.st_mode)});
   }
@@ -171,6 +171,7 @@ Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mod
         [&] { return openat(root, name.c_str(), flags_of(mode) | O_CLOEXEC, file_permissions); });
     if (number < 0) return file_error(errno, "open", name);
     auto descriptor = std::make_shared<Descriptor>(number, name, lanes.removals);
+
     struct stat status{};
     if (fstat(number, &status) != 0) return file_error(errno, "stat", name);
     if (!S_ISREG(status.st_mode))
@@ -247,6 +248,7 @@ Result<std::unique_ptr<DirectoryLock>> RealDisk::lock() {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
   TRY(checked("", true));
+
   // The lock needs its own descriptor, because flock() ties the lock to the open directory, and
   // root_ outlives the lock.
   const int number = open_directory(root_, "");

@@ -1,9 +1,12 @@
 // RealDisk gives access to the machine's files below one data directory.
 //
-// There are four lanes (file_lane.h), so that no kind of work waits for another: changes, in the
-// order in which they were requested; syncs, grouped by file; reads that miss the page cache; and
-// removals, because removing a large file can take a millisecond per megabyte. Reads that hit the
-// page cache, and small writes into the page cache, are done at once without a thread.
+// There are four lanes (file_lane.h), so that no kind of work waits for another:
+// - Changes run in the order in which they were requested.
+// - Syncs are grouped by file.
+// - Reads use a lane if they miss the page cache.
+// - Removals are separate, because they can take a millisecond per megabyte.
+//
+// Cached reads and small writes run directly on the reactor's thread.
 #pragma once
 
 #include <memory>
@@ -60,8 +63,8 @@ class Descriptor {
   int number() const { return number_; }
   const std::string& path() const { return path_; }
 
-  /// Marks a change of this file that was handed to a lane. No later change may overtake it. Use it
-  /// only on the reactor's thread, which creates and destroys tasks.
+  /// Counts a change of this file while it is queued or running in a lane, so that no later change
+  /// overtakes it. Use it only on the reactor's thread, which creates and destroys tasks.
   class Change {
    public:
     explicit Change(std::shared_ptr<Descriptor> of) : of_(std::move(of)) { ++of_->changes_; }

@@ -18,16 +18,16 @@
 namespace faultline {
 namespace {
 
-// The reactor copies no more than this out of the page cache: all other fibers wait meanwhile.
+// The largest read that runs on the reactor's thread, where it blocks all other fibers.
 constexpr std::size_t largest_immediate_read = 256 * 1024;
-// The reactor copies no more than this into the page cache. That takes it a few microseconds, which
-// is less than it takes to hand the task to a thread and get it back.
+// The largest write that runs on the reactor's thread. Such a write takes a few microseconds, less
+// than a round trip to another thread.
 constexpr std::size_t largest_immediate_write = 16 * 1024;
 constexpr std::size_t least_allocated_write = 256 * 1024;
 constexpr std::size_t vectors_at_once = 256;  // This value stays below IOV_MAX, which is 1024.
 
-// A read that gets much less than it asked for, mostly at the end of a file, should not keep all of
-// its buffer in memory.
+// Returns the filled part of `buffer`. A short result, typical at the end of a file, is copied so
+// that it does not keep the whole buffer alive.
 Slice finish(Buffer buffer, std::size_t filled) {
   if (filled < buffer.size() / 2) return Slice::copy_of(buffer.bytes().first(filled));
   return std::move(buffer).freeze(filled);
@@ -144,10 +144,12 @@ Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time de
 Result<> RealFile::write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
+
   std::size_t bytes = 0;
   for (const Slice& piece : pieces) bytes += piece.size();
   if (bytes <= largest_immediate_write && !descriptor_->has_changes())
     return write_pieces(*descriptor_, offset, pieces);
+
   std::vector<Slice> kept(pieces.begin(), pieces.end());
   return perform(lanes_.changes, deadline,
                  [change = Descriptor::Change(descriptor_), offset, bytes, kept = std::move(kept)] {
@@ -164,8 +166,9 @@ Result<> RealFile::sync(Time deadline) {
     if (fdatasync(descriptor->number()) != 0) return file_error(errno, "sync", descriptor->path());
     return {};
   };
-  // On tmpfs the call never waits, and to hand it to a thread would cost many times as much as the
-  // call.
+
+  // On tmpfs, a sync never blocks, so handing it to a thread would cost far more than the sync
+  // itself.
   if (!in_memory_) in_memory_ = is_in_memory(*descriptor_);
   if (*in_memory_ && lanes_.sync_delay == Duration::zero()) {
     TRY(yield());
@@ -196,7 +199,8 @@ Result<> RealFile::allocate(std::uint64_t size, Time deadline) {
                  });
 }
 
-// This check requests no timestamps, because Linux would then update them with the next write.
+// The check requests only the inode. Querying timestamps would make Linux update them at the next
+// write.
 Result<> RealFile::check_in_place() {
   struct statx found{};
   if (statx(AT_FDCWD, whole_path_.c_str(), AT_STATX_DONT_SYNC, STATX_INO, &found) == 0 &&

@@ -19,8 +19,9 @@ Result<std::vector<SocketAddress>> RealNetwork::resolve(const Endpoint& endpoint
     return Error(Errc::invalid_argument, "no host in '" + to_string(endpoint) + "'");
   std::vector<SocketAddress> addresses = numeric_address(endpoint);
   if (!addresses.empty()) return addresses;
-  // If a name server is silent, repeated lookups of the same name wait for one response, and do not
-  // take one more thread each.
+
+  // The stored name serves as the group key. If a name server hangs, lookups of the same name then
+  // share one thread.
   const std::string& peer = *asked_for_.insert(to_string(endpoint)).first;
   return perform(name_lookups_, deadline, [endpoint] { return resolve_blocking(endpoint); }, &peer);
 }

@@ -19,6 +19,7 @@ Result<std::string> read_regular_file(int descriptor, const std::string& path) {
   if (fstat(descriptor, &status) < 0) return file_error(errno, "fstat", path);
   if (!S_ISREG(status.st_mode))
     return Error(Errc::invalid_argument, path + " is not a regular file");
+
   std::string content;
   std::array<char, 4096> buffer{};
   while (content.size() <= Secrets::file_bytes_max) {
@@ -36,8 +37,8 @@ Result<std::string> read_regular_file(int descriptor, const std::string& path) {
 void RealSecrets::fill(MutableBytes bytes) {
   while (!bytes.empty()) {
     const ssize_t count = getrandom(bytes.data(), bytes.size(), 0);
-    // A signal may interrupt the call while the kernel gathers entropy at boot. Without random
-    // bytes nothing is safe.
+    // A signal may interrupt the call while the kernel gathers entropy at boot. Any other error is
+    // fatal, because security depends on these bytes.
     if (count < 0) ENSURE(errno == EINTR);
     if (count > 0) bytes = bytes.subspan(static_cast<std::size_t>(count));
   }

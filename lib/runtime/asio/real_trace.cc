@@ -35,6 +35,7 @@ RealTrace::~RealTrace() {
   if (owned_) ::close(descriptor_);
 }
 
+/// Returns whether this kind of event is within its rate limit and a write would not block.
 bool RealTrace::may_write(Kind& kind) const {
   if (complete_) return true;
   if (const Time now = machine_now(); now - kind.second_began >= 1s) {
@@ -51,6 +52,7 @@ void RealTrace::record(const TracePoint& point, std::initializer_list<TraceField
     ++kind.left_out;
     return;
   }
+
   ++kind.written;
   std::vector<TraceField> all(fields);
   if (kind.left_out > 0) all.emplace_back("lines_left_out", std::exchange(kind.left_out, 0));

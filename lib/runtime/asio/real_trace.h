@@ -50,7 +50,8 @@ class RealTrace final : public Trace {
   const bool owned_;
   const TraceFormat format_;
   const std::int64_t lines_per_second_;
-  /// Depends only on the initial level, because clients can change levels later.
+  /// Whether lines are never dropped. Only the initial level decides this, because clients can
+  /// change the level later.
   const bool complete_;
   std::map<std::string_view, Kind> kinds_;
 };

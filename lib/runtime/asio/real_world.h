@@ -60,13 +60,13 @@ class RealWorld {
   /// Errors: any error from opening the directory.
   Result<Disk*> open_disk(const std::string& directory);
 
-  /// Runs `main` as the first fiber until it returns, then cancels all other fibers and waits for
-  /// them. An exception that escapes a fiber (a failed test assertion) does the same and is
-  /// rethrown here. May be called again.
+  /// Runs `main` as the first fiber. When it returns, all other fibers are cancelled and joined. If
+  /// an exception, such as a failed test assertion, escapes any fiber, all fibers are cancelled and
+  /// the exception is rethrown here. May be called repeatedly.
   void run(std::function<void(Env&)> main);
 
-  /// Suspends until SIGINT or SIGTERM arrives. From the first call on, these signals no longer end
-  /// the process; those that arrive while no fiber waits for them are kept.
+  /// Suspends until SIGINT or SIGTERM arrives. After the first call, these signals no longer end
+  /// the process. A signal is queued if no fiber is waiting.
   /// Returns: the signal's number. Errors: timed_out, cancelled.
   Result<int> wait_signal(Time deadline = no_deadline);
 

@@ -4,8 +4,8 @@
 // {"time":"2026-03-01T12:00:00.000123Z","level":"warning","component":"cluster",
 //  "event":"broker_fenced","broker":2}
 //
-// Texts may quote a peer. They are cut at 800 bytes and escaped, so that an event is one
-// well-formed line whatever they contain.
+// Text fields may contain data from a peer. They are truncated to 800 bytes and escaped, so that
+// each event is always one well-formed line.
 #pragma once
 
 #include <cstdint>

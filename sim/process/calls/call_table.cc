@@ -28,7 +28,7 @@ Outcome serve(Handlers& handlers, Thread& thread) {
   return pass_arguments(handler, handlers, thread);
 }
 
-std::vector<ArgumentTest> second_is(std::initializer_list<std::uint64_t> values) {
+std::vector<ArgumentTest> second_argument_in(std::initializer_list<std::uint64_t> values) {
   std::vector<ArgumentTest> tests;
   for (const std::uint64_t value : values) tests.push_back({1, UINT32_MAX, value});
   return tests;
@@ -179,13 +179,14 @@ void add_calls_of_threads(TableBuilder& table) {
   table.handle(SYS_signalfd4, serve<&Signals::signalfd>);
   table.handle(SYS_rt_sigsuspend, serve<&Signals::rt_sigsuspend>);
   table.handle(SYS_rt_sigtimedwait, serve<&Signals::rt_sigtimedwait>);
-  table.handle(SYS_ioctl, serve<&KernelWaits::fcntl>, second_is({FIOSETOWN, SIOCSPGRP}));
+  table.handle(SYS_ioctl, serve<&KernelWaits::fcntl>, second_argument_in({FIOSETOWN, SIOCSPGRP}));
 
   table.because("They wait for a lock, a semaphore or a message.");
   table.handle(SYS_futex, serve<&Futexes::futex>);
   table.handle(SYS_flock, serve<&KernelWaits::retry>, {{1, LOCK_NB | LOCK_UN, 0}});
-  table.handle(SYS_fcntl, serve<&KernelWaits::fcntl>,
-               second_is({F_SETLKW, F_OFD_SETLKW, F_SETOWN, F_SETOWN_EX, F_SETLEASE, F_NOTIFY}));
+  table.handle(
+      SYS_fcntl, serve<&KernelWaits::fcntl>,
+      second_argument_in({F_SETLKW, F_OFD_SETLKW, F_SETOWN, F_SETOWN_EX, F_SETLEASE, F_NOTIFY}));
   table.handle(SYS_semop, serve<&KernelWaits::retry>);
   table.handle(SYS_semtimedop, serve<&KernelWaits::semtimedop>);
   table.handle(SYS_msgsnd, serve<&KernelWaits::retry>);

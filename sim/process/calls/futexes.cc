@@ -9,8 +9,8 @@ namespace {
 
 // Returns whether a write to the first word is visible in the second word. All threads are stopped,
 // so no thread sees the test write.
-bool shows_change(const Tracee& first, Address first_word, const Tracee& second,
-                  Address second_word) {
+bool write_is_visible(const Tracee& first, Address first_word, const Tracee& second,
+                      Address second_word) {
   const std::optional<std::uint32_t> value = first.get<std::uint32_t>(first_word);
   if (!value || second.get<std::uint32_t>(second_word) != value || !first.put(first_word, ~*value))
     return false;
@@ -20,7 +20,9 @@ bool shows_change(const Tracee& first, Address first_word, const Tracee& second,
   return has_changed;
 }
 
-// Processes may map one futex at different addresses, and have different futexes at one address.
+// Returns whether `waiter` is waiting on the caller's futex. Comparing addresses is not enough: two
+// processes may map the same futex at different addresses, or different futexes at the same
+// address.
 bool waits_on(const Thread& waiter, const Thread& caller, const FutexWait& futex) {
   constexpr Address page_bytes_min = 4096;
   const std::optional<FutexWait>& own = waiter.wait.futex;
@@ -30,8 +32,8 @@ bool waits_on(const Thread& waiter, const Thread& caller, const FutexWait& futex
     return false;
 
   // One of the two mappings may be read-only.
-  return shows_change(caller.tracee, futex.address, waiter.tracee, own->address) ||
-         shows_change(waiter.tracee, own->address, caller.tracee, futex.address);
+  return write_is_visible(caller.tracee, futex.address, waiter.tracee, own->address) ||
+         write_is_visible(waiter.tracee, own->address, caller.tracee, futex.address);
 }
 
 // Evaluates the comparison that the last argument of FUTEX_WAKE_OP encodes.
@@ -70,7 +72,8 @@ Outcome Futexes::futex(Thread& thread, Address address, int operation, std::uint
     case FUTEX_WAKE_BITSET: return wake(thread, futex, std::max(count, 1));
     case FUTEX_REQUEUE:
     case FUTEX_CMP_REQUEUE: {
-      // The kernel has no waiters, so it only checks the arguments and the word.
+      // No thread waits in the real kernel, so running the call there only validates the arguments
+      // and the futex word.
       if (const long error = thread.tracee.carry_out()) return error;
       const long woken = wake(thread, futex, count);
       return woken + requeue(thread, futex, other, second_count);

@@ -1,7 +1,8 @@
-// Handlers: creates and connects the parts that serve the system calls of one start of a program.
+// `Handlers` creates and connects the objects that serve a program's system calls. Each start of
+// the program has its own instance.
 //
-// A handler is a member function that takes the thread and the arguments of its call. It has the
-// name of that call, and its source is the manual page of that name.
+// A handler is a member function that takes the calling thread and the system call's arguments. It
+// is named after the system call, and follows that call's manual page.
 #pragma once
 
 #include <tuple>

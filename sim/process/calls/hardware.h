@@ -18,7 +18,7 @@ class Hardware {
   Outcome getcpu(Thread& thread, Address processor, Address node);
   Outcome sysinfo(Thread& thread, Address result);
 
-  /// Fills the regions with at most 32 MiB. Returns: the count, or -EFAULT.
+  /// Fills the regions with up to 32 MiB of random bytes. Returns: the number of bytes, or -EFAULT.
   long put_random(const Thread& thread, std::span<const Region> regions);
 
  private:

@@ -8,7 +8,7 @@ Outcome KernelWaits::retry_until(Thread& thread, const Timeout& timeout, long on
   scheduler_.step();
   if (timeout.error != 0) return timeout.error;
 
-  // The kernel compares an absolute timeout with the real clock, so its ETIMEDOUT only says that
+  // The kernel compares an absolute timeout with the real clock, so its ETIMEDOUT means only that
   // the call would block.
   const std::optional<long> result = thread.tracee.try_without_blocking();
   if (result && *result != -ETIMEDOUT) {

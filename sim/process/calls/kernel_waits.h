@@ -1,5 +1,5 @@
-// KernelWaits: the calls that wait for an object which only the kernel knows: file locks,
-// semaphores and message queues.
+// `KernelWaits` handles the calls that block on file locks, semaphores and message queues. Only the
+// kernel tracks these objects.
 //
 // The thread tries its call without blocking, and tries again after other threads have run. So only
 // the kernel has to identify the object. The kernel does not know about the waiters, and therefore

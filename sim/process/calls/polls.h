@@ -1,7 +1,8 @@
 // Polls: the calls that wait for one of several files.
 //
-// The kernel keeps pipes, eventfds, epoll sets and the sockets that stand for connections. The
-// supervisor borrows the program's descriptors, and asks the kernel whether they are ready.
+// Pipes, eventfds, epoll sets and the sockets that represent simulated connections are real kernel
+// objects. The supervisor borrows the program's descriptors, and asks the kernel whether they are
+// ready.
 #pragma once
 
 #include "sim/process/scheduler.h"

@@ -41,7 +41,8 @@ int reap(Thread& thread) {
   return status;
 }
 
-// Returns the address of the vDSO, or -errno. Requires: the thread has stopped at an execve event.
+// Maps Faultline's vDSO into the process. Returns its address, or -errno. Requires: the thread has
+// stopped at an execve event.
 long map_vdso(Tracee& tracee) {
   tracee.hold_start();
   const Address path = tracee.stack_pointer() - 256;
@@ -54,8 +55,9 @@ long map_vdso(Tracee& tracee) {
   return address;
 }
 
-// Erlang sometimes waits for another thread in a loop that makes no system calls.
-// Returns the stop status, or nullopt if the thread keeps running.
+// Interrupts the thread, and suspends it for a time slice if it is spinning. Erlang, for example,
+// sometimes waits for another thread in a loop without system calls. Returns the stop status, or
+// nullopt if the thread keeps running.
 std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog,
                                        const Scheduler& scheduler) {
   constexpr int interrupted = W_STOPCODE(SIGTRAP) | PTRACE_EVENT_STOP << 16;
@@ -84,7 +86,7 @@ Result<> Processes::start(const Command* other) {
 }
 
 void Processes::terminate() {
-  // Its files are still being restored.
+  // There is no process to signal while the program's files are still being restored.
   if (!scheduler_.end && first_process_ == 0) scheduler_.end = Exit{.signal = SIGTERM};
   if (scheduler_.end) return;
   ::kill(first_process_, SIGTERM);
@@ -178,8 +180,8 @@ void Processes::on_new_thread(Thread& parent, bool is_vfork) {
   scheduler_.step();
 }
 
-// The new program finds its vDSO and its first random bytes in the auxiliary vector, after its
-// arguments and its environment.
+// Gives the new program Faultline's vDSO and seeded random bytes by patching its auxiliary vector.
+// That vector follows the arguments and the environment on the stack.
 void Processes::on_exec(Thread& thread) {
   Tracee& tracee = thread.tracee;
   // The seccomp filter kills a 32-bit program at its first system call. ldd tries a 32-bit loader,
@@ -214,7 +216,8 @@ void Processes::on_exec(Thread& thread) {
   scheduler_.step();
 }
 
-// The parent learns of a stop only when each thread has noticed it.
+// The kernel reports a group stop to the parent only after every thread has stopped, so the other
+// threads must get to run.
 void Processes::on_group_stop(Thread& thread) {
   thread.state = Thread::State::stopped;
   for (Thread* sibling : siblings_of(thread)) {

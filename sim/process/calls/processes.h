@@ -1,5 +1,4 @@
-// Processes: follows the threads and processes of a program from their creation to their end. The
-// source is ptrace(2).
+// `Processes` tracks a program's threads and processes from creation to exit. See ptrace(2).
 #pragma once
 
 #include "sim/process/calls/futexes.h"
@@ -31,14 +30,14 @@ class Processes {
   void terminate();
   void kill_all();
 
-  /// Waits for a thread that has been resumed. Returns: the status of waitpid(); nothing if the
-  /// thread does not come back, which ends the program.
+  /// Waits until a resumed thread stops again. Returns: the status from waitpid(), or nothing if
+  /// the watchdog gives up, which ends the program.
   std::optional<int> await_stop(Thread& thread, bool may_end_siblings);
   void on_new_thread(Thread& parent, bool is_vfork);
   void on_exec(Thread& thread);
   void on_group_stop(Thread& thread);
   void on_end(Thread& thread, int status);
-  /// Ends the processes that have got SIGKILL, before anything else happens.
+  /// Reaps the processes that have received SIGKILL. This must happen before anything else runs.
   void reap_killed();
 
  private:

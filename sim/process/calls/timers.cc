@@ -143,6 +143,8 @@ Outcome Timers::timerfd_create(Thread& thread, clockid_t clock, int flags) {
   const bool is_known =
       clock == CLOCK_REALTIME || clock == CLOCK_MONOTONIC || clock == CLOCK_BOOTTIME;
   if (!is_known || (flags & ~(TFD_NONBLOCK | TFD_CLOEXEC)) != 0) return -EINVAL;
+
+  // Drop the timerfds that the program has closed.
   timers_.remove_if([](const Timer& timer) { return timer.pipe.is_ready(0); });
 
   const Address ends = thread.process->scratch();

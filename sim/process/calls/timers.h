@@ -1,9 +1,9 @@
 // Timers: alarms, POSIX timers and timerfds in simulated time. A processor-time timer counts the
 // processor time of its whole process.
 //
-// For a timerfd the program gets the reading end of a pipe, which has a byte while the timer has
-// expired. So a timer is known by its inode in any process and under any number, and ends when its
-// last descriptor is closed.
+// A timerfd is emulated with a pipe. The program gets the read end, and the pipe holds one byte
+// while there are unread expirations. The pipe's inode identifies the timer across processes and
+// duplicated descriptors. The timer ends when its last descriptor is closed.
 #pragma once
 
 #include <csignal>

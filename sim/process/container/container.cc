@@ -42,10 +42,12 @@ bool set_up_loopback(in_addr own) {
   ifreq up{};
   std::strcpy(up.ifr_name, "lo");
   up.ifr_flags = IFF_UP;
+
   ifreq alias{};
   std::strcpy(alias.ifr_name, "lo:1");
   const sockaddr_in address{.sin_family = AF_INET, .sin_port = 0, .sin_addr = own, .sin_zero = {}};
   std::memcpy(&alias.ifr_addr, &address, sizeof address);
+
   return ::ioctl(socket.number(), SIOCSIFFLAGS, &up) == 0 &&
          ::ioctl(socket.number(), SIOCSIFADDR, &alias) == 0;
 }
@@ -114,7 +116,7 @@ Result<> Container::open() {
   directory = absolute;
 
   TRY(check_facilities());
-  filter_for(options_.has_disk);  // The processes inherit it.
+  filter_for(options_.has_disk);  // Build the filter now, so that child processes inherit it.
   tracer_ = TracerSettings::get();
   output_ = TRY(Terminal::open());
   errors_ = TRY(Terminal::open());
@@ -149,6 +151,7 @@ Result<> Container::start_init() {
   char report[2048];
   const ssize_t length = TEMP_FAILURE_RETRY(::read(requests_.number(), report, sizeof report));
   if (length <= 0) return refused_by_machine("set up namespaces", ESRCH);
+  // The init process sends a single byte on success, and otherwise an error message.
   return length == 1
              ? Result<>()
              : Error(Errc::unsupported, std::string(report, static_cast<std::size_t>(length)));
@@ -225,7 +228,7 @@ Result<> Container::set_resolvable(bool resolvable) const {
   if (!file || ::write(file.number(), text.data(), text.size()) != std::ssize(text))
     return Error(Errc::io_error, with_errno("the program's /etc/hosts cannot be written"));
 
-  // A resolver that has a cache notices the new size.
+  // The modification time can stay fixed, because a caching resolver notices the changed size.
   set_fixed_time(file.link());
   return {};
 }

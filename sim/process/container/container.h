@@ -1,5 +1,5 @@
-// Container: the namespaces in which a supervised program lives, and the first process that holds
-// them open.
+// `Container` owns the namespaces of a supervised program, and the init process that keeps them
+// alive.
 //
 //   user      gives an ordinary user the right to make the others (users.h)
 //   PID       gives the same process ids in each run. All processes die with the first one, which
@@ -73,7 +73,8 @@ class Container {
   std::shared_ptr<TracerSettings> tracer_;
   Terminal output_;
   Terminal errors_;
-  /// The first byte says that the users are mapped, and each further message asks for a process.
+  /// The socket to the init process. The first message reports that the user ids are mapped. Each
+  /// later message requests a new process.
   Descriptor requests_;
   Descriptor root_;
   Descriptor vdso_file_;

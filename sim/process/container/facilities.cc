@@ -27,7 +27,8 @@ pid_t fork_with(int namespaces) {
   return static_cast<pid_t>(::syscall(SYS_clone, namespaces | SIGCHLD, 0, 0, 0, 0));
 }
 
-// Returns the test's errno. A system call filter on the machine may also kill the child.
+// Runs `test` in a child process, and returns 0 or its errno. Returns EPERM if the child is killed,
+// for example by the machine's system call filter.
 int try_in_child(FacilityTest test, int namespaces = 0) {
   const std::string user = fmt::format("0 {} 1", ::geteuid());
   const std::string group = fmt::format("0 {} 1", ::getegid());

@@ -44,8 +44,8 @@ class OverlayMaker {
     ::endmntent(table);
   }
 
-  /// `original` is the directory that `path` named before this class mounted anything. On failure,
-  /// returns false and sets errno.
+  /// Makes `path` writable. `original` is the directory that was at `path` before this class
+  /// mounted anything. On failure, returns false and sets errno.
   bool cover(const Descriptor& original, const std::string& path) {
     const bool has_mounts = std::ranges::any_of(
         mount_points_, [&](const std::string& point) { return is_below(point, path); });

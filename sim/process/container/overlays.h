@@ -1,4 +1,4 @@
-// Makes directories of the real machine writable for a program, whose changes go to memory.
+// Lets a program write to directories of the real machine, while keeping its changes in memory.
 //
 // In a container the kernel refuses an overlay of a directory that has a mount below it. Such a
 // directory is rebuilt in memory instead: its files are copied, and each of its subdirectories is
@@ -12,8 +12,8 @@
 
 namespace faultline::sim::process {
 
-/// `store` is an empty file system for the changes. Errors: unsupported, if `own` or /tmp stays
-/// read-only.
+/// `own` is the program's directory, and `store` is an empty file system for the changes. Errors:
+/// unsupported, if `own` or /tmp stays read-only.
 Result<> make_directories_writable(const std::string& own, const std::string& store);
 
 /// Mounts a file system in memory. Returns: false, with errno, on failure.

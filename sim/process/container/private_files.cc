@@ -42,7 +42,7 @@ bool create_file(const std::string& path, std::string_view text) {
   return true;
 }
 
-// A file that the machine does not have needs no replacement.
+// Mounts a file that contains `text` over `path`. Also succeeds if `path` does not exist.
 bool replace_file(const char* path, std::string_view text) {
   std::string name = path;
   std::ranges::replace(name, '/', '-');

@@ -135,8 +135,9 @@ long DataDirectory::resize(Thread& thread, const Descriptor& file, std::uint64_t
   return resized ? 0 : failed_call(resized.error());
 }
 
-// The call returns `result` when the sync has succeeded. Another thread may rename or remove the
-// file meanwhile.
+// Runs `sync` in a fiber while the calling thread waits. On success, the system call returns
+// `result`. not_found counts as success, because another thread may rename or remove the file
+// meanwhile.
 Outcome DataDirectory::start_sync(std::function<Result<>()> sync, long result) {
   const auto ended = std::make_shared<std::optional<long>>();
   syncs_.spawn("sync", [this, result, ended, sync = std::move(sync)] {
@@ -204,8 +205,8 @@ Outcome DataDirectory::mmap(Thread& thread, Address, std::size_t size, int prote
   return result;
 }
 
-// The recorded ranges are only an optimisation. They let most calls skip reading the current
-// mappings from /proc.
+// Notes the data files whose shared mappings may become writable. `read_only_mappings_` lets most
+// calls skip reading the current mappings from /proc.
 Outcome DataDirectory::mprotect(Thread& thread, Address address, std::size_t size) {
   const auto overlaps = [&](const std::pair<Address, Address>& range) {
     return range.first < address + size && address < range.second;

@@ -1,10 +1,9 @@
-// DataDirectory: the directory of a supervised program whose files are on the node's simulated
-// disk.
+// DataDirectory stores a supervised program's data directory on the node's simulated disk.
 //
 // The kernel keeps a copy of the directory in memory, so that opening, listing, locking and mapping
-// files work as they are. Each call that changes a file or a name goes to the simulated disk first,
-// and fails if that fails. Reads come from the simulated disk, and syncs go only there. At each
-// start the copy is made anew from what the simulated disk has kept.
+// files need no emulation. A call that changes a file or a name goes to the simulated disk first,
+// and fails on a disk error. Reads and syncs go only to the simulated disk. Each time the program
+// starts, the copy is rebuilt from the simulated disk.
 //
 // A sync blocks only its own thread. Any other call holds up the whole program for as long as the
 // disk takes.
@@ -54,11 +53,13 @@ class DataDirectory {
   Outcome read(Thread& thread, const Descriptor& file, std::span<const Region> regions,
                std::optional<off_t> position);
   Outcome write(const Descriptor& file, std::string bytes, std::optional<off_t> position);
-  /// Changes only the simulated disk, if the file is there. Returns: 0 or -errno.
+  /// Resizes the file on the simulated disk, but not the kernel's copy. Does nothing for files
+  /// outside the data directory. Returns: 0 or -errno.
   long resize(Thread& thread, const Descriptor& file, std::uint64_t size, bool takes_space);
 
-  // --- data_directory_names.cc: each changes the simulated disk if the name is there, and carries
-  // out the thread's call ---
+  // --- data_directory_names.cc ---
+  // Each function carries out the thread's call. For a name in the data directory, it changes the
+  // simulated disk first.
 
   long create(Thread& thread, const FileName& name, mode_t type);
   long link(Thread& thread, const FileName& from, const FileName& to);
@@ -95,7 +96,8 @@ class DataDirectory {
   // Volatile.
   /// The next write to each of these files fails, because the previous write was cut short.
   std::map<ino_t, long> errors_due_;
-  /// These ranges of some process could become writable.
+  /// The address ranges of read-only file mappings, in any process. mprotect() could make them
+  /// writable.
   std::set<std::pair<Address, Address>> read_only_mappings_;
   Time retries_end_;  // A failed read is retried until this time.
   TaskGroup syncs_;

@@ -11,7 +11,7 @@ namespace {
 
 // Returns whether a disk fault caused the error. The kernel detects all other errors itself, and
 // reports the correct errno.
-bool is_of_disk(const Error& error) {
+bool is_disk_fault(const Error& error) {
   return error == Errc::io_error || error == Errc::no_space || error == Errc::read_only;
 }
 
@@ -30,8 +30,8 @@ std::optional<std::string> DataDirectory::path_of(const FileName& name) const {
   return directory ? std::optional(path_below(*directory, name.name)) : std::nullopt;
 }
 
-// Keeps a mapped file open, because only the kernel's copy has the data written through the
-// mapping, and a power loss may restore the file's name.
+// Keeps a mapped file open before its name is removed. A power loss may bring the name back, and
+// only the kernel's copy has the data written through the mapping.
 void DataDirectory::keep_mapped_content(const FileName& name, const std::string& path) {
   container_.former_mapped_files.erase(path);
   if (!container_.mapped_files.contains(name.status().st_ino)) return;
@@ -48,7 +48,8 @@ long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
 
   // If the file was created despite an error, the next attempt finds an empty file.
   const Result<std::unique_ptr<File>> made = env_.disk.open(*path, OpenMode::create, no_deadline);
-  return !made && is_of_disk(made.error()) ? failed_call(made.error()) : thread.tracee.carry_out();
+  return !made && is_disk_fault(made.error()) ? failed_call(made.error())
+                                              : thread.tracee.carry_out();
 }
 
 long DataDirectory::link(Thread& thread, const FileName& from, const FileName& to) {
@@ -66,9 +67,9 @@ long DataDirectory::link(Thread& thread, const FileName& from, const FileName& t
 
 long DataDirectory::remove(Thread& thread, const FileName& name, bool is_directory) {
   const std::optional<std::string> path = path_of(name);
-  const bool can_go = path && is_on_disk(name.status().st_mode) &&
-                      name.suits(name.status().st_mode) && !has_entries(name);
-  if (!can_go || !may_write(thread, name.directory)) return thread.tracee.carry_out();
+  const bool is_removable = path && is_on_disk(name.status().st_mode) &&
+                            name.suits(name.status().st_mode) && !has_entries(name);
+  if (!is_removable || !may_write(thread, name.directory)) return thread.tracee.carry_out();
 
   keep_mapped_content(name, *path);
   const Result<> removed = is_directory ? env_.disk.remove_directory(*path, no_deadline)
@@ -102,7 +103,7 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
 // make the same change.
 long DataDirectory::after_change(Thread& thread, const Result<>& changed, const std::string& path,
                                  bool is_to_exist) {
-  if (changed || !is_of_disk(changed.error())) return thread.tracee.carry_out();
+  if (changed || !is_disk_fault(changed.error())) return thread.tracee.carry_out();
 
   const Result<std::vector<DirectoryEntry>> entries =
       env_.disk.list(parent_path(path), no_deadline);

@@ -16,7 +16,7 @@ constexpr std::size_t page_bytes = 4096;
 constexpr Duration retry_pause = 100ms;
 constexpr Duration retries_timeout = 2s;
 
-// Returns whether the file had different bytes at that offset.
+// Writes `bytes` at `offset`, and returns whether this changed the file.
 Result<bool> overwrite(const Descriptor& file, std::uint64_t offset, std::string_view bytes) {
   std::string old(bytes.size(), '\0');
   if (::pread(file.number(), old.data(), old.size(), static_cast<off_t>(offset)) >= 0 &&
@@ -64,6 +64,7 @@ Result<> DataDirectory::restore_directory(const std::string& path) {
   std::error_code failure;
   const fs::path copy = fs::path(copy_) / path;
   if (fs::create_directory(copy, failure)) adopt(path);
+
   const std::set<fs::directory_entry> present(fs::directory_iterator(copy, failure), {});
   for (const fs::directory_entry& old : present) {
     const fs::file_status status = old.symlink_status();
@@ -89,7 +90,8 @@ Result<> DataDirectory::restore_directory(const std::string& path) {
   return {};
 }
 
-// An existing copy keeps its owner, its mode and its timestamp.
+// Updates the kernel's copy of one file, and notes any difference as damage. An existing copy keeps
+// its owner, mode and timestamp.
 Result<> DataDirectory::restore_file(const std::string& path) {
   const std::string name = copy_ + "/" + path;
   struct stat old{};

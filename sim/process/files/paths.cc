@@ -12,8 +12,8 @@
 namespace faultline::sim::process {
 namespace {
 
-// /proc/self would refer to the supervisor, so these links are read from the thread's own directory
-// in /proc.
+// Resolves paths such as /proc/self/... and /dev/fd/... through the thread's own directory in
+// /proc. Otherwise they would refer to the supervisor.
 std::string without_own_links(const Thread& thread, std::string path) {
   constexpr std::pair<std::string_view, std::string_view> aliases[] = {
       {"/proc/self/", ""},    {"/proc/thread-self/", ""}, {"/dev/fd/", "fd/"},

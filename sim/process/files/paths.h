@@ -11,8 +11,8 @@
 
 namespace faultline::sim::process {
 
-/// Reads the path argument of a call, which is relative to the descriptor `directory`. Returns: an
-/// absolute path; empty if the file can have none.
+/// Reads a call's path argument, which is relative to the descriptor `directory`. Returns the
+/// absolute path, or an empty string if the file has no name.
 std::string path_at(const Thread& thread, int directory, Address path);
 
 /// Opens an absolute path with O_PATH, as the program sees it.

@@ -24,7 +24,8 @@ std::string real_text(const Descriptor& file) {
   return text;
 }
 
-// The fields are numbered as in proc(5). The other fields include addresses that the JVM needs.
+// Replaces a field of /proc/PID/stat with a constant if it varies between runs. Fields are numbered
+// as in proc(5). The rest keep their real values, because the JVM needs the addresses among them.
 std::string constant_field(int number, const std::string& real) {
   if (number == 3) return "R";
   if (number == 23) return std::to_string(used_bytes);

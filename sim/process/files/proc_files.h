@@ -1,6 +1,6 @@
-// The files of /proc/PID that tell a process about the real machine: its use of memory and
-// processor time, and the mounts. Servers send such metrics to each other and print them. Even the
-// length of a text matters, because it shifts the next garbage collection.
+// Replaces the files in /proc/PID that reveal real memory use, processor time or mounts. Servers
+// print such metrics and send them to each other, which would make runs differ. Even the length of
+// the text matters, because it shifts the next garbage collection.
 #pragma once
 
 #include <optional>

@@ -52,8 +52,9 @@ Message message_at(const Tracee& tracee, Address address, int flags) {
           {reinterpret_cast<Address>(header.msg_name), header.msg_namelen}};
 }
 
-// Waits after an attempt has found no data or no space. If the file still polls as ready, the cause
-// is an object for which the supervisor has no descriptor.
+// Returns how to wait after an attempt failed with EAGAIN. If the file still polls as ready, the
+// call is blocked by something that the supervisor cannot poll, so it waits until other threads
+// have run.
 Wait wait_after_attempt(const Thread& thread, Descriptor file, short events) {
   const bool seems_ready = file.is_ready(events);
   Wait wait = wait_for_file(thread, std::move(file), events);
@@ -82,6 +83,8 @@ void Transfers::finish_output() {
   errors_.finish();
 }
 
+/// Repeats `attempt` without blocking until `total` is transferred. If a blocking call runs out of
+/// data or space, the thread waits and later continues from its saved progress.
 Outcome Transfers::complete(Thread& thread, Descriptor file, short events, int flags,
                             std::size_t total, const Attempt& attempt) {
   std::size_t& done = thread.call->progress;

@@ -44,8 +44,8 @@ class Relay {
     fibers_.join();
   }
 
-  // These two functions suspend a fiber that spawn() has started.
-  /// Returns when the program has closed its end, or the connection has broken.
+  // Call the next two functions only on a fiber started by spawn(). Both suspend.
+  /// Copies bytes in both directions until the program closes its end or the connection breaks.
   void carry(RelayedSocket& socket, Stream& stream);
   /// Waits for `events` on the file or, if `events` is 0, until both directions have ended. Errors:
   /// cancelled.

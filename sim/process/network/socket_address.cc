@@ -91,7 +91,7 @@ bool SocketAddress::is_loopback() const {
 std::optional<std::size_t> SocketAddress::host_in(const MachineOptions& machine) const {
   if (!is_ipv4() || is_loopback()) return std::nullopt;
 
-  // A host may also be named by an address, which a program has in its settings.
+  // A host's name may itself be an IP address that appears in the program's settings.
   const auto named = std::ranges::find(machine.hosts, ::inet_ntoa(ipv4()));
   if (named != machine.hosts.end()) return static_cast<std::size_t>(named - machine.hosts.begin());
 

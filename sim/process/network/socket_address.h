@@ -1,7 +1,8 @@
 // SocketAddress: an address of IPv4 or IPv6 with its port.
 //
-// The host at index n of MachineOptions::hosts is 10.0.0.1 + n. As in a default network of Docker,
-// IPv6 has the loopback address, and reaches other hosts by their mapped IPv4 addresses (ipv6(7)).
+// The host at index n of MachineOptions::hosts is 10.0.0.1 + n. As in Docker's default network, the
+// only IPv6 address is the loopback. IPv6 sockets reach other hosts through IPv4-mapped addresses
+// (ipv6(7)).
 #pragma once
 
 #include <netinet/in.h>

@@ -13,12 +13,13 @@ std::pair<Descriptor, Tcp::Socket> Sockets::look_up(const Thread& thread, int nu
   return {std::move(file), std::move(socket)};
 }
 
-// The traced thread itself resolves the path, so that every form of the path leads to the file that
-// the kernel would use.
+// Returns whether `address` is a Unix socket of the real machine. The traced thread resolves the
+// path itself, so that every form of the path leads to the file that the kernel would use.
 bool Sockets::names_host_socket(Thread& thread, const RawAddress& address) const {
   constexpr std::size_t path_begin = offsetof(sockaddr_un, sun_path);
   if (address.family() != AF_UNIX || address.size <= path_begin) return false;
   const std::string path(address.bytes().substr(path_begin));
+
   thread.tracee.write(thread.process->scratch(), path.c_str(), path.size() + 1);
   const long number = thread.tracee.call(SYS_openat, AT_FDCWD, thread.process->scratch(), O_PATH);
   if (number < 0) return number == -EMFILE;

@@ -32,6 +32,8 @@ void fail_connect(TcpSocket& socket, int error) {
 
 bool has_hung_up(const Descriptor& file) { return (file.poll(0) & POLLHUP) != 0; }
 
+/// For a connection within the program, sets ECONNRESET if the peer's close would have caused a TCP
+/// reset.
 void notice_local_reset(TcpSocket& socket, const Descriptor& file) {
   TcpSocket::LocalEnd* peer = socket.peer_end.get();
   if (peer == nullptr || peer->has_sent_reset || !has_hung_up(file)) return;
@@ -59,6 +61,7 @@ void Tcp::set_send_buffer(const Descriptor& file) {
   ::setsockopt(file.number(), SOL_SOCKET, SO_SNDBUF, &send_buffer_bytes, sizeof send_buffer_bytes);
 }
 
+/// Sends enough padding that the program's end no longer polls as writable.
 void Tcp::fill(const Descriptor& file) {
   ::send(file.number(), std::string(filling_bytes, '.').data(), filling_bytes, without_waiting);
 }
@@ -117,7 +120,8 @@ long Tcp::open(Thread& thread, int family, int flags) {
   return near;
 }
 
-// A socket whose connect has failed can connect again. It gets a new pair under the same number.
+// Replaces the socket pair, keeping the descriptor number, so that the program can connect again
+// after a failed attempt.
 long Tcp::renew(Thread& thread, TcpSocket& socket, int number, const Descriptor& file) {
   const long fresh = open(thread, socket.family, file.is_blocking() ? 0 : SOCK_NONBLOCK);
   if (fresh < 0) return fresh;
@@ -174,6 +178,7 @@ long Tcp::begin_connect(const Socket& socket, const Descriptor& file, const RawA
   std::optional<SocketAddress> peer = SocketAddress::of(address);
   if (!peer || address.family() != socket->family) return -EAFNOSUPPORT;
   if (peer->is_any()) peer = peer->on_loopback();
+
   const std::optional<std::size_t> host = peer->host_in(machine_);
   const bool is_only_ipv6 =
       socket->family == AF_INET6 && socket->real.socket_option(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
@@ -290,8 +295,8 @@ std::optional<Outcome> Tcp::before_send(Thread& thread, TcpSocket& socket, const
 
 int Tcp::take_error(TcpSocket& socket, const Descriptor& file) {
   notice_local_reset(socket, file);
-  const int of_pair = file.socket_option(SOL_SOCKET, SO_ERROR);
-  return socket.error != 0 ? std::exchange(socket.error, 0) : of_pair;
+  const int pair_error = file.socket_option(SOL_SOCKET, SO_ERROR);
+  return socket.error != 0 ? std::exchange(socket.error, 0) : pair_error;
 }
 
 }  // namespace faultline::sim::process

@@ -1,8 +1,9 @@
 // Tcp emulates the TCP sockets of a supervised program, following tcp(7).
 //
 // The kernel's TCP uses real-time timers. So the program instead gets one end of a Unix socket
-// pair, which delivers data at once and supports read, write, poll and epoll unchanged. The
-// behaviour of the other end depends on the state:
+// pair, which delivers data at once and supports read, write, poll and epoll unchanged. To make
+// that end unwritable, the supervisor fills its send buffer with padding ("filling"). The behaviour
+// of the other end depends on the state:
 //
 //   closed      It is idle.
 //   listening   It sends a byte when a connection waits. Unread filling keeps the program's end
@@ -34,7 +35,8 @@ struct TcpSocket : RelayedSocket {
     Descriptor file;
     SocketAddress peer;
   };
-  /// The state that each socket of a connection within the program shares with its peer.
+  /// For a connection between two sockets of the program, the state of one end that its peer can
+  /// see.
   struct LocalEnd {
     bool resets_on_close = false;
     bool has_sent_reset = false;
@@ -49,7 +51,8 @@ struct TcpSocket : RelayedSocket {
 
   int family = AF_INET;
   State state = State::closed;
-  bool has_unreported_connect = false;  // The next connect() returns the success of an earlier one.
+  /// If set, the next connect() reports the earlier attempt's success.
+  bool has_unreported_connect = false;
   bool has_shut_down_writing = false;
   SocketAddress local{};
   SocketAddress peer{};
@@ -71,7 +74,7 @@ class Tcp {
   /// Returns: nullptr if the file is not a TCP socket.
   Socket find(const struct stat& status) const;
 
-  // --- tcp.cc. A `long` is the result of the call, and `file` is the program's end. ---
+  // --- tcp.cc. A `long` is a system call's result; `file` is the program's end. ---
   long open(Thread& thread, int family, int flags);
   long bind(Thread& thread, TcpSocket& socket, const RawAddress& address);
   Outcome connect(Thread& thread, const Socket& socket, int number, Descriptor file,

@@ -101,7 +101,8 @@ void Tcp::close_listeners() {
   std::erase_if(ports_, [](const auto& entry) { return entry.second.listeners.empty(); });
 }
 
-// Other hosts reach the port only if one of its listeners takes the node's own address.
+// Opens, replaces or closes the port's simulated listener. Other hosts can reach the port only if
+// one of its sockets accepts connections to the node's own address.
 void Tcp::open_port(std::uint16_t number) {
   Port& port = ports_.at(number);
   const SocketAddress own(address_of_host(machine_.own_host), number);

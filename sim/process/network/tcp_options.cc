@@ -80,7 +80,7 @@ Outcome Tcp::get_option(Thread& thread, TcpSocket& socket, const Descriptor& fil
       std::min<socklen_t>(thread.tracee.get<socklen_t>(size).value_or(0), sizeof bytes);
   if (::getsockopt(socket.real.number(), level, name, bytes, &length) != 0) return -errno;
 
-  // Only the first member, the state, does not depend on the real clock.
+  // Only the first member of tcp_info, the state, is reported. The others depend on the real clock.
   if (level == IPPROTO_TCP && name == TCP_INFO) {
     std::memset(bytes + 1, 0, sizeof bytes - 1);
     if (socket.state == TcpSocket::State::connecting) bytes[0] = TCP_SYN_SENT;

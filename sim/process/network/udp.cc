@@ -65,6 +65,7 @@ std::optional<long> Udp::before_send(const Thread& thread, const Descriptor& fil
                                               : RawAddress::peer_of(file);
   const std::optional<SocketAddress> peer = named ? SocketAddress::of(*named) : std::nullopt;
   const std::optional<std::size_t> host = peer ? peer->host_in(machine) : std::nullopt;
+
   if (peer && peer->port == dns_port)
     container_.note_unknown_host(
         name_in_query(thread.tracee.gather(message.regions, dns_query_bytes_max).value_or("")));

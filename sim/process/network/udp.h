@@ -1,4 +1,4 @@
-// Udp: the datagrams of a supervised program. The source is udp(7).
+// Udp handles the datagrams of a supervised program, following udp(7).
 //
 // UDP has no timers, so the program gets real sockets of its container. A datagram for another host
 // goes over the simulated network instead. The supervisor there hands it to its own kernel, with

@@ -23,8 +23,9 @@ bool is_restart(long result) { return result <= restart_if_asked && result >= -5
 
 iovec remote(Address address, std::size_t size) { return {reinterpret_cast<void*>(address), size}; }
 
-// Finds a cycle in `states`, and returns the number of steps from the last state to the start of
-// the cycle's smallest rotation. Returns nothing unless the cycle repeats four times.
+// Finds a cycle in `states`, and returns the number of steps from the last state to the cycle's
+// canonical start, where its lexicographically smallest rotation begins. Returns nothing unless the
+// cycle repeats four times.
 std::optional<std::size_t> steps_to_start_of_cycle(std::span<const std::size_t> states) {
   for (std::size_t period = 1; period <= states.size() / 4; ++period) {
     if (!std::ranges::equal(states.subspan(period), states.first(states.size() - period))) continue;
@@ -211,8 +212,8 @@ void Tracee::rewind() {
 }
 
 void Tracee::finish(long result) {
-  // The kernel decides on a restart only at the end of a real call, and only while it looks for
-  // signals.
+  // The kernel restarts a call only at the end of a real call, while it checks for signals. So make
+  // a dummy call if necessary, and force that check.
   if (is_restart(result)) {
     if (!is_past_call_) call(SYS_getpid);
     interrupt();

@@ -1,5 +1,5 @@
 // Tracee: one stopped thread of another process, with its registers, its signals and its memory.
-// The source is ptrace(2).
+// See ptrace(2).
 #pragma once
 
 #include <sys/types.h>
@@ -48,7 +48,7 @@ class Tracee {
   /// Returns the thread id that the program sees.
   pid_t id_in_container() const;
 
-  /// Reads the registers of a new stop.
+  /// Reads the thread's registers. Call this after each stop.
   void load();
   /// Resumes the thread. If it has stopped for a signal, `signal` is the signal to deliver.
   void resume(int signal = 0);
@@ -92,13 +92,13 @@ class Tracee {
   long carry_out() { return inject(call_number(), arguments()); }
   /// Like carry_out(), for a call that may block. Returns: nothing if the call would have blocked.
   std::optional<long> try_without_blocking();
-  /// Brings the thread back to the beginning of its own call, if it has left it.
+  /// Moves the thread back to the entry of its own system call, if it has passed that point.
   void rewind();
   /// Makes the thread's own call return `result`.
   void finish(long result);
 
-  /// Between these two, a thread that has stopped for the event of an execve can make calls before
-  /// its first instruction.
+  /// Between these two calls, system calls can be injected before the new program's first
+  /// instruction. Requires: the thread has stopped at an execve event.
   void hold_start();
   void release_start();
 
@@ -106,7 +106,8 @@ class Tracee {
 
   bool read(Address address, void* to, std::size_t size) const;
   bool write(Address address, const void* from, std::size_t size) const;
-  /// The text that ends with a zero byte; empty if there is none within `size_max`.
+  /// Reads a null-terminated string. Returns an empty string if there is no terminator within
+  /// `size_max` bytes.
   std::string text_at(Address address, std::size_t size_max) const;
   /// Reads an array of struct iovec. Returns an empty list if the kernel would refuse the array.
   std::vector<Region> regions_at(Address address, std::size_t count) const;
@@ -139,7 +140,7 @@ class Tracee {
   std::string status_field(std::string_view name) const;
 
   pid_t id_;
-  /// These keep the values of the thread's own call while it executes injected calls.
+  /// The registers of the thread's own call. Injected calls do not change this copy.
   Registers registers_;
   bool is_past_call_ = false;  // The thread has stopped at the end of a call, not at its beginning.
   long first_word_ = 0;        // The new program's first word, which hold_start() saves.

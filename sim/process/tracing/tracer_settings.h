@@ -1,9 +1,10 @@
 // TracerSettings: the settings that this process needs while it has any container. The earlier
 // settings are restored when the last container is destroyed.
 //
-// This process waits for SIGCHLD, so that signal is blocked. It shares one processor with its
-// programs, because only one of them runs at a time, and a switch on one processor is several times
-// faster. It holds descriptors for the sockets of all its programs.
+// SIGCHLD is blocked, so that this process can wait for it. The process and its programs are pinned
+// to one processor, because only one of them runs at a time and switching on one processor is
+// several times faster. The limit on open files is raised, because this process holds descriptors
+// for the sockets of all its programs.
 #pragma once
 
 #include <sched.h>

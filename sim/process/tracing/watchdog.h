@@ -22,8 +22,8 @@ class Watchdog {
   /// ...".
   /// Errors: timed_out: the thread computes without end; unsupported: it waits in the kernel.
   Result<> await_any_child();
-  /// Returns whether await_any_child() ended after a second while the thread was not sleeping in
-  /// the kernel.
+  /// Returns whether the last await_any_child() timed out while the thread was running rather than
+  /// blocked in the kernel.
   bool is_computing() const { return is_computing_; }
 
  private:

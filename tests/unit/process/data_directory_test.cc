@@ -89,7 +89,7 @@ TEST_CASE(
         std::set<std::string>{"['b']\n"});
 }
 
-TEST_CASE("data directory: the program gets the errors of the disk, and reads what has rotted") {
+TEST_CASE("data directory: the program sees disk errors and corrupted data") {
   const std::string tries = R"(
 try:
   with open("logs/b", "wb", buffering=0) as file:
@@ -137,8 +137,8 @@ mmap.mmap(os.open("logs/a", os.O_RDWR), 0)[:6] = b"mapped"
 }
 
 TEST_CASE(
-    "data directory: with a journal a power loss never keeps a removal and loses the name that was "
-    "given before it") {
+    "data directory: with a journal, a removal survives a power loss only if earlier new names "
+    "survive too") {
   const std::string replaces = writes_twice + R"(
 os.close(os.open("new", os.O_CREAT))
 os.remove("logs/a")
@@ -184,8 +184,8 @@ TEST_CASE("data directory: a file keeps its mode over a power loss") {
 }
 
 TEST_CASE(
-    "data directory: ext4 cuts an append short at a page, and never leaves zeros or a replaced "
-    "file without content") {
+    "data directory: ext4 truncates an append at a page boundary, and never leaves zeros or an "
+    "empty replacement file") {
   const std::string appends = writes_twice + R"(os.write(file, b"x" * 5000))";
   const std::string counts =
       R"(text = open("logs/a").read(); print(len(text), text.count(chr(0))))";

@@ -116,7 +116,7 @@ TEST_CASE("supervisor: children, pipes that fill up, and signals work") {
   CHECK(Supervised(shell("timeout 60 sleep 1000; echo $?")).run() == "124\n");
   CHECK(Supervised(shell("sleep 1000 & kill -9 $!; wait $! 2>/dev/null; echo $?")).run() ==
         "137\n");
-  // the child ends with the first process
+  // The background child is killed when the first process exits.
   CHECK(Supervised(shell("sleep 100000 & echo done")).run() == "done\n");
 
   Supervised suicide(
@@ -186,8 +186,8 @@ print(server.accept()[0].makefile().read()))"))
 }
 
 TEST_CASE(
-    "supervisor: files outlive a kill of the program, and reach neither the user nor another "
-    "machine") {
+    "supervisor: files survive a kill of the program, and are invisible to the host and to other "
+    "machines") {
   const std::string file = "written-by-" + std::to_string(::getpid());
   const auto counting = shell("echo x >> " + file + "; echo x >> /tmp/" + file + "; cat " + file +
                               " /tmp/" + file + " | wc -l; sleep 9");
@@ -227,7 +227,7 @@ TEST_CASE("supervisor: a call that is not simulated fails, and is noted") {
   CHECK(program.machine->notes().refused_calls == std::set<std::string>{"chroot"});
 }
 
-TEST_CASE("supervisor: work keeps its price, and a loop that only polls sees minutes pass") {
+TEST_CASE("supervisor: virtual time speeds up for a loop that only polls, but not for real work") {
   sim::process::StepCost working;
   sim::process::StepCost polling;
   Duration worked{};
@@ -242,8 +242,8 @@ TEST_CASE("supervisor: work keeps its price, and a loop that only polls sees min
 }
 
 TEST_CASE(
-    "supervisor: another node gets datagrams, and reaches only the listeners that take its "
-    "address") {
+    "supervisor: another node receives datagrams, and reaches only listeners that are bound to a "
+    "matching address") {
   const auto script = python(R"(
 import socket as s, time
 udp = s.socket(type=s.SOCK_DGRAM)

@@ -5,7 +5,7 @@
 namespace faultline::reports {
 namespace {
 
-TEST_CASE("grid: boxes of one lane that touch in time stand below each other") {
+TEST_CASE("grid: consecutive boxes in one lane are stacked vertically") {
   const Grid grid = lay_out(
       {{"a", Time(2ms), Time(3ms)}, {"a", Time(2ms), Time(2ms)}, {"a", Time(1ms), Time(2ms)}});
   CHECK(grid.columns.size() == 1);
@@ -14,8 +14,8 @@ TEST_CASE("grid: boxes of one lane that touch in time stand below each other") {
 }
 
 TEST_CASE(
-    "grid: boxes of one lane that overlap stand side by side, and lanes share the row of a "
-    "moment") {
+    "grid: overlapping boxes in one lane are side by side, and all lanes use the same row for an "
+    "instant") {
   const Grid grid = lay_out(
       {{"a", Time(1ms), Time(3ms)}, {"b", Time(1ms), Time(3ms)}, {"a", Time(2ms), Time(2ms)}});
   CHECK(grid.columns == std::vector<std::string>{"a", "a", "b"});

@@ -44,7 +44,7 @@ TEST_CASE("overview: a rule has held only if it was applied and never broken") {
   CHECK(html.find(">mine<") > html.find("Rules without a count"));
 }
 
-TEST_CASE("index: a report with a symptom of a known cause is a link in the entry of that cause") {
+TEST_CASE("index: a report that matches a known cause is linked from that cause's entry") {
   const std::vector<IndexEntry> entries{{"earlier", {.anomaly = "lost-write"}},
                                         {"first", {.anomaly = "replicas-differ"}},
                                         {"other", {.anomaly = "two-votes-in-term"}}};

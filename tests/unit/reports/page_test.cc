@@ -17,8 +17,8 @@ bool contains(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
 }
 
-// A client writes two lines, in pieces that end elsewhere, and a third one after the network is
-// cut.
+// A client writes two lines, in pieces that do not end at line boundaries. It writes a third line
+// after the network is cut.
 void run_lines(sim::World& world) {
   const sim::NodeId server = world.add_node("server", {"server"}, [](Env& env) {
     const auto listener = env.network.listen({"0.0.0.0", 7}).value();
@@ -80,7 +80,7 @@ TEST_CASE("plots: a write with acks=1 counts as acknowledged, and one with acks=
   CHECK(plots.at(2).rows.back().values.at(0) == 0);
 }
 
-TEST_CASE("page: it gives its summary back, and no text of it becomes markup") {
+TEST_CASE("page: the summary can be read back, and all text is escaped") {
   const std::string hostile = "</script><img src=x> {{name}} <!-- \xff\x01";
   Summary summary{
       .name = hostile, .headline = hostile, .scenario = hostile, .seed = UINT64_MAX - 1};
@@ -97,7 +97,7 @@ TEST_CASE("page: it gives its summary back, and no text of it becomes markup") {
   CHECK(!read_summary(R"({"faultline_report": 2, "findings": []})"));
 }
 
-TEST_CASE("page: of too many messages it holds those around the chain") {
+TEST_CASE("page: if there are too many messages, it keeps those near the causal chain") {
   Diagram diagram{.end = Time(10s)};
   for (int i = 0; i < 10'000; ++i)
     diagram.messages.push_back(
@@ -117,8 +117,8 @@ TEST_CASE("page: of too many messages it holds those around the chain") {
 }
 
 TEST_CASE(
-    "snapshots: a truncation has a snapshot of its own, also if the log has grown again by the "
-    "next instant") {
+    "snapshots: a truncation gets its own snapshot, even if the log has regrown by the next "
+    "instant") {
   const LogTimeline log{.states = {{.at = Time(1s), .node = "a", .end = 9},
                                    {.at = Time(2s), .node = "a", .end = 5},
                                    {.at = Time(3s), .node = "a", .end = 12}}};

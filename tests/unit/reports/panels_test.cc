@@ -70,7 +70,7 @@ TransactionTimeline interleaved_transactions() {
           .leader = {{Time(1s), 0, 0, 1}, {Time(7s), 2, 4, 4}}};
 }
 
-TEST_CASE("transactions: a batch ends with the next marker of its producer that stays in the log") {
+TEST_CASE("transactions: a batch's transaction ends at its producer's next surviving marker") {
   const TransactionTimeline timeline = interleaved_transactions();
   CHECK(!marker_of(timeline, 0));
   CHECK(marker_of(timeline, 1) == 4U);
@@ -99,7 +99,7 @@ TEST_CASE("transactions: only a finding about a transaction gets their timeline"
   CHECK(transaction_timeline(stable, recorder.history(), overdue, Time(8s)).batches.empty());
 }
 
-TEST_CASE("cycle: of a long transaction the operations that its edges touch are listed") {
+TEST_CASE("cycle: a long transaction lists the operations at the ends of its edges") {
   checkers::CycleNode node{.entered_at = 50, .left_at = 2};
   list_operations(node, 100, [](std::size_t index) { return "#" + std::to_string(index); });
   CHECK(node.operations == std::vector<std::string>{"#0", "#1", "#2", "47 more", "#50", "49 more"});
@@ -107,7 +107,7 @@ TEST_CASE("cycle: of a long transaction the operations that its edges touch are 
   CHECK(node.left_at == 2U);
 }
 
-TEST_CASE("cycle: one node stands for the middle of a long cycle") {
+TEST_CASE("cycle: the middle of a long cycle is collapsed into one node") {
   const auto node_at = [](std::size_t index) {
     return checkers::CycleNode{.name = std::to_string(index)};
   };
@@ -118,7 +118,9 @@ TEST_CASE("cycle: one node stands for the middle of a long cycle") {
   CHECK(nodes[10].name == "997");
 }
 
-TEST_CASE("page: of a long run it holds the messages around a fault that is no step of the chain") {
+TEST_CASE(
+    "page: a long run keeps the messages near a fault, even if the fault is not in the causal "
+    "chain") {
   Diagram diagram{.end = Time(10s), .faults = {{"kill", "a", Time(3s), Time(4s)}}};
   for (int i = 0; i < 10'000; ++i)
     diagram.messages.push_back(
@@ -133,7 +135,7 @@ TEST_CASE("page: of a long run it holds the messages around a fault that is no s
   CHECK(page.find("at 6000") == std::string::npos);
 }
 
-TEST_CASE("plots: an outage of a second shows in a run of ten minutes if it follows a fault") {
+TEST_CASE("plots: a one-second outage after a fault is visible in a ten-minute run") {
   Diagram diagram;
   std::vector<Operation> writes;
   for (Duration at{}; at < 600s; at += 100ms) {

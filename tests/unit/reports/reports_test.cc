@@ -21,7 +21,8 @@ using checkers::PartitionIndex;
 
 namespace {
 
-// Two acknowledged sends, a crash, a poll that sees only the second: a lost write.
+// Returns a history with a lost write. Two sends are acknowledged, but after a crash a poll sees
+// only the second.
 LogHistory lost_write() {
   HistoryRecorder recorder;
   const PartitionIndex partition = recorder.partition("t-0");
@@ -45,7 +46,7 @@ LogHistory lost_write() {
 
 }  // namespace
 
-TEST_CASE("reports: the text says each finding with its witness, and what was tested") {
+TEST_CASE("reports: the text lists each finding with its witness, and describes what was tested") {
   const LogHistory history = lost_write();
   const checkers::Verdict verdict = check_run_log(history);
   CHECK(findings_text(verdict, &history) ==
@@ -67,7 +68,7 @@ TEST_CASE("reports: the text says each finding with its witness, and what was te
 }
 
 TEST_CASE(
-    "reports: one finding of each rule is shown, with how many more there are; allowed ones are "
+    "reports: each rule shows one finding and a count of the rest, and allowed findings are "
     "marked") {
   checkers::Verdict verdict;
   verdict.counts = {{"lost-write", true, 5}, {"duplicate", false, 1}};
@@ -98,8 +99,8 @@ TEST_CASE("reports: the JSON parses and holds what the text says") {
 }
 
 TEST_CASE(
-    "reports: a finding as JSON has its rule, what it is about, and the things that its sentence "
-    "speaks of") {
+    "reports: a finding's JSON contains its rule, its subject, and the items that its sentence "
+    "mentions") {
   LogHistory history = lost_write();
   history.topic_partitions = {{PartitionIndex(0), {"t", 0}}};
   const auto lost = finding_json(check_run_log(history).findings.at(0), &history);
@@ -157,7 +158,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "reports: the timeline of what no operation shows has what the system did until it was seen") {
+    "reports: for a finding without a witness, the timeline shows the system's events up to its "
+    "detection") {
   const LogHistory history = lost_write();
   using Role = checkers::RunEvent::Role;
   const std::vector<checkers::RunEvent> events{
@@ -189,7 +191,8 @@ TEST_CASE(
   const std::string picture = spacetime_dot(history, finding, events);
   CHECK(picture.find("\"event2\" [label=\"fails\"") != std::string::npos);
   CHECK(picture.find("\"finding\" [label=\"watermark-went-back\"") != std::string::npos);
-  // Nothing is known of the moment: all of it is shown, but for the middle of what is too much.
+  // If the finding has no time, the timeline covers the whole run, and omits the middle if it is
+  // too long.
   finding.seen.reset();
   CHECK(timeline_text(history, finding, events, {.max_faults = 0, .max_events = 2}) ==
         "    0.001000 s    broker-1: starts\n"

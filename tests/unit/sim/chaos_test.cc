@@ -15,7 +15,7 @@ using namespace faultline;
 
 namespace {
 
-constexpr Time quiet = Time{} + 40s;  // no fault begins later
+constexpr Time quiet = Time{} + 40s;  // No fault begins after this time.
 
 /// Echoes, and writes what it echoes to a file that it reads back now and then.
 void serve(Env& env) {
@@ -50,7 +50,7 @@ void serve(Env& env) {
   }
 }
 
-/// Counts up on each connection and checks that the echo does too.
+/// Sends increasing numbers on each connection, and checks that they are echoed in order.
 void ask(Env& env, int& wrong) {
   RandomStream random = env.random.stream("ask");
   while (env.clock.now() < quiet + 10s) {
@@ -157,8 +157,8 @@ std::uint64_t run(std::uint64_t seed, Counts& counts) {
 }  // namespace
 
 TEST_CASE(
-    "chaos: with every fault there is, a seed is still one run, bytes arrive in order, and no "
-    "connection is left over") {
+    "chaos: with all faults enabled, runs are deterministic, bytes arrive in order, and no "
+    "connection leaks") {
   Counts counts{};
   for (std::uint64_t seed = 1; seed <= 24; ++seed) {
     const std::uint64_t hash = run(seed, counts);

@@ -130,8 +130,8 @@ TEST_CASE("determinism: a seed run twice is the same run, another seed is anothe
 }
 
 TEST_CASE("determinism: the hash of a fixed run is the same in every build") {
-  // If a change of the simulator moves it, that is a fact for the change log: all seeds mean other
-  // runs from then on.
+  // If a change to the simulator alters this hash, note it in the change log, because existing
+  // seeds will give different runs.
   const Run pinned = run({});
   REQUIRE(pinned.events == 6512);
   REQUIRE(pinned.hash == 0x322c2a06d467d129u);
@@ -153,9 +153,9 @@ TEST_CASE("determinism: the first diverging event of two runs is found and print
           second.log.records()[divergence->index - 1].hash);
 }
 
-TEST_CASE("determinism: taking a client away moves no sample of the others") {
-  // Without contention at the server: each client talks to it over links of its own, and the disk
-  // is instant.
+TEST_CASE("determinism: removing a client does not change the random samples of other clients") {
+  // The clients do not contend at the server, because each has its own links and the disk takes no
+  // time.
   const auto lonely = [](std::vector<std::string> clients) {
     sim::Options options{.seed = 9};
     options.link.short_read = {1, 4};
@@ -189,7 +189,8 @@ TEST_CASE("determinism: taking a client away moves no sample of the others") {
   REQUIRE(three[2].responses == two[0].responses);
 }
 
-TEST_CASE("determinism: switching one kind of fault on or off moves no sample of another kind") {
+TEST_CASE(
+    "determinism: toggling one kind of fault does not change the random samples of other kinds") {
   // Latencies are sampled per write. Stalls delay some writes, but must not change any sampled
   // latency. So with stalls of length zero, all times must stay the same.
   const auto responses = [](bool zero_stalls, bool rare_short_reads) {

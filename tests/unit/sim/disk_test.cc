@@ -103,7 +103,8 @@ TEST_CASE("disk: a process kill keeps the page cache") {
 }
 
 TEST_CASE(
-    "disk: a replaced file is old or new after a power cut, whenever it comes, and both happen") {
+    "disk: a power cut at any time leaves a replaced file either old or new, and both outcomes "
+    "occur") {
   std::vector<std::string> seen;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     sim::World world({.seed = seed});
@@ -176,7 +177,7 @@ TEST_CASE("disk: every open file is told once of a failed sync") {
   REQUIRE(ended);
 }
 
-TEST_CASE("disk: a full disk says no_space, to the write or to the sync after it") {
+TEST_CASE("disk: a full disk returns no_space from the write or from the next sync") {
   sim::Options options{.seed = 1};
   options.disk.capacity_bytes = 10'000;
   sim::World world(options);
@@ -260,7 +261,8 @@ TEST_CASE(
           REQUIRE(env.disk.sync_dir("", no_deadline).has_value());
           disk = faulty;
           if (which == 2) disk.lying_sync = {1, 1};
-          // a write that is sent to its own page misses nothing
+          // Repeat until a fault occurs, because a write that is misdirected to its own page does
+          // no damage.
           while (lives.world.faults().events().empty()) {
             REQUIRE(write(*file, 4096, new_text).has_value());
             REQUIRE(file->sync(no_deadline).has_value());
@@ -277,8 +279,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "disk: a write that is under way when its process is killed lands wholly, in part, or not, "
-    "before the next one runs") {
+    "disk: a write interrupted by a kill lands fully, partly or not at all before the next process "
+    "starts") {
   int whole = 0;
   int part = 0;
   int none = 0;
@@ -314,8 +316,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "disk: an unreadable sector shows when the page has left the cache, and ends when it is "
-    "written over") {
+    "disk: an unreadable sector fails reads once its page leaves the cache, until it is "
+    "overwritten") {
   sim::Options options{.seed = 1};
   options.disk.latent_error = {1, 1};
   TwoLives lives(options);
@@ -380,7 +382,7 @@ TEST_CASE(
           REQUIRE(failed.error().injected);
           REQUIRE(env.disk.open("other", OpenMode::create, no_deadline).error() == Errc::read_only);
           REQUIRE(write(*old_file, 0, "x").error() == Errc::read_only);
-          // Not a lie the second time either.
+          // The second sync must not report success either.
           REQUIRE(env.disk.sync_dir("", no_deadline).error() == Errc::io_error);
           REQUIRE(env.disk.list("", no_deadline)->size() == 2);
         },
@@ -420,8 +422,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "disk: on a full disk the sync of new names may find no space, that of removed ones never") {
+TEST_CASE("disk: on a full disk, a directory sync may fail for new names, but never for removals") {
   int refused = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     sim::World world({.seed = seed});
@@ -449,7 +450,7 @@ TEST_CASE(
   REQUIRE(refused > 0);
 }
 
-TEST_CASE("disk: a timeout is a staged fault if the caller waited long enough for a sound disk") {
+TEST_CASE("disk: a timeout counts as injected if a healthy disk would have met the deadline") {
   sim::Options options;
   options.disk.sync_time = {1ms, 0ms, 5ms};
   options.disk.read_time = options.disk.write_time = options.disk.metadata_time = {1ms, 0ms, 1ms};

@@ -44,7 +44,7 @@ std::string echo(Env& env, Stream& stream, const std::string& text, Duration tim
 }  // namespace
 
 TEST_CASE(
-    "network: a hold keeps the chosen request or its response until its release, and no other "
+    "network: a hold delays the chosen request or response until its release, and affects no other "
     "connection") {
   sim::World world({.seed = 1});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
@@ -189,15 +189,15 @@ TEST_CASE(
           std::vector<std::string>{"one", "timed_out (injected)", "connection_reset (injected)"});
 }
 
-TEST_CASE("network: a connect while the machine loses power reaches the process that is back") {
+TEST_CASE("network: a connect during a power loss reaches the restarted process") {
   sim::World world({.seed = 1});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
   std::string response;
   const sim::NodeId client = world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
     response = echo(env, *stream, "hello");
-    // A fiber that reads at the other end when its process is killed must not be woken by this
-    // later.
+    // The peer's process is killed while one of its fibers is reading. The later reset must not
+    // wake that fiber.
     static_cast<void>(sleep_until(at(5s)));
     stream->reset();
   });
@@ -363,7 +363,7 @@ TEST_CASE("network: a renamed host is found under its new name only") {
   REQUIRE(errors == std::vector<Errc>{Errc::unreachable, Errc::none});
 }
 
-TEST_CASE("network: staged resets and refusals say that they were staged") {
+TEST_CASE("network: injected resets and refusals are marked as injected") {
   sim::Options options{.seed = 12};
   options.link.reset = {1, 5};
   options.link.refuse = {1, 5};

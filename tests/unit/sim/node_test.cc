@@ -73,7 +73,7 @@ TEST_CASE("node: code that runs on the node may order the node's own crash") {
   REQUIRE(world.faults().events().at(0).end == at(1s));
 }
 
-TEST_CASE("node: a paused process runs late, a slow one a little later each time") {
+TEST_CASE("node: a paused process resumes late, and a slow process is delayed at every step") {
   sim::World world({.seed = 1});
   std::vector<Time> woken;
   const sim::NodeId node = world.add_node("node", {}, [&](Env& env) {
@@ -106,7 +106,8 @@ TEST_CASE("node: a drifting clock keeps its own time, and its timers") {
   REQUIRE(real == Time{} + Duration(909'090'909'091));
 }
 
-TEST_CASE("node: a frozen clock fires no timer, a step of the wall clock moves nothing else") {
+TEST_CASE(
+    "node: a frozen clock fires no timers, and a wall clock step affects only the wall clock") {
   sim::World world({.seed = 1});
   std::vector<Time> woken;
   std::vector<std::int64_t> wall_ms;
@@ -159,7 +160,7 @@ TEST_CASE(
   world.add_node("node", {}, [&](Env& env) {
     for (state = 1; state <= 4; ++state) {
       env.trace.emit(state % 2 == 0 ? moved : other, {{"to", state}});
-      state *= 10;  // what follows in the same turn is seen, too
+      state *= 10;  // The listener also sees later changes in the same turn.
       (void)sleep_until(after(env.clock.now(), 1s));
       state /= 10;
     }
@@ -197,8 +198,8 @@ TEST_CASE("node: hours without anything to do cost nothing") {
   REQUIRE(world.event_count() < 3u * 24 * 365);
 }
 
-TEST_CASE("node: one that keeps the time from passing breaks the run, which would hang else") {
-  // In a process of its own, which ends as the run does.
+TEST_CASE("node: a node that keeps time from advancing aborts the run instead of hanging it") {
+  // The test forks, because aborting the run also ends the process.
   const pid_t child = fork();
   REQUIRE(child >= 0);
   if (child == 0) {

@@ -21,7 +21,8 @@ using namespace faultline;
 
 namespace {
 
-/// What a disk holds: content by path; directories end in '/' and hold nothing.
+/// Maps each path on a disk to its content. A directory's path ends in '/', and its content is
+/// empty.
 using Image = std::map<std::string, std::string>;
 
 struct Step {
@@ -38,7 +39,7 @@ struct Step {
   };
   Kind kind;
   std::string path{};
-  std::string text{};  // what is written, or the new name
+  std::string text{};  // The bytes to write, or the new name.
   std::uint64_t offset = 0;
 };
 using Kind = Step::Kind;
@@ -149,17 +150,18 @@ std::set<Image> simulated_images(const Steps& steps) {
 // --- the rules ---
 
 struct ModelFile {
-  // after each change; those before `durable` are out of reach
+  // The file's content after each change. A power cut cannot restore a snapshot before `durable`.
   std::vector<std::string> snapshots{""};
   std::size_t durable = 0;
-  // a sync has failed and nothing was written since: only the length is still open
+  // Whether a sync has failed with no write since. If so, only the file's length is still
+  // undecided.
   bool lost = false;
 
   std::set<std::string> legal() const;
 };
 
 struct ModelChange {
-  // path and file, or -1 for none, or -2 for a directory
+  // Each edit maps a path to a file index, to -1 for no file, or to -2 for a directory.
   std::vector<std::pair<std::string, int>> edits;
 };
 
@@ -173,7 +175,8 @@ std::string page_of(const std::string& content, std::size_t index) {
   return part;
 }
 
-/// The durable page, any later version, or sectors of one such version over an older one.
+/// Returns the legal contents of a page: the durable version, any later version, or a sector-wise
+/// mix of two versions.
 std::set<std::string> legal_pages(const std::vector<std::string>& versions) {
   std::set<std::string> pages(versions.begin(), versions.end());
   for (std::size_t older = 0; older < versions.size(); ++older) {
@@ -218,7 +221,7 @@ std::set<std::string> ModelFile::legal() const {
 }
 
 struct Model {
-  std::map<std::string, int> names;  // as the program sees them
+  std::map<std::string, int> names;  // The names as the program sees them.
   std::map<std::string, int> durable;
   std::vector<ModelFile> files;
   std::vector<ModelChange> pending;
@@ -335,7 +338,7 @@ std::set<Image> Model::legal() const {
     std::set<Image> partial{{}};
     for (const auto& [path, file] : tree) {
       const std::string parent(parent_path(path));
-      if (!parent.empty() && !tree.contains(parent)) continue;  // nothing leads there
+      if (!parent.empty() && !tree.contains(parent)) continue;  // The path is unreachable.
       std::set<Image> more;
       for (const Image& image : partial) {
         for (const std::string& content : file == -2
@@ -370,9 +373,9 @@ void compare(const char* what, Steps steps, const Steps& more, std::size_t expec
   const std::set<Image> simulated = simulated_images(steps);
   const std::set<Image> legal = legal_images(steps);
   CHECK(simulated.size() == expected_images);
-  // nothing that must not be
+  // Every simulated image is legal.
   CHECK(std::includes(legal.begin(), legal.end(), simulated.begin(), simulated.end()));
-  // all that may be
+  // Every legal image is simulated.
   CHECK(std::includes(simulated.begin(), simulated.end(), legal.begin(), legal.end()));
 }
 

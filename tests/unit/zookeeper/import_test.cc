@@ -44,7 +44,7 @@ TEST_CASE("an import refuses a log whose predecessor is missing") {
   CHECK(Importer().replay_log(apache_file("log.e")).error().code == Errc::corrupt);
 }
 
-TEST_CASE("an import takes the whole records of a log that is cut off at any byte") {
+TEST_CASE("an import keeps all complete records of a log that is truncated at any byte") {
   const Slice log = apache_file("log.e");
   Zxid reached = zxid_of_snapshot;
   for (std::size_t size = 0; size <= log.size(); ++size) {

@@ -26,7 +26,7 @@ bool permits_without_index(const Acl& acl, const Identities& identities, std::in
   return false;
 }
 
-TEST_CASE("an indexed ACL permits what a comparison of each entry with each identity permits") {
+TEST_CASE("an indexed ACL gives the same decisions as comparing each entry with each identity") {
   const Identities ids{{"digest", "a:1"},  {"digest", "a:2"},     {"digest", "bob:1"},
                        {"x509", "a:1"},    {"x509", "CN=a"},      {"ip", "10.0.0.1"},
                        {"ip", "fd00::1"},  {"ip", "10.0.0.0/31"}, {"ip", "fd00::/65"},
@@ -47,7 +47,7 @@ TEST_CASE("an indexed ACL permits what a comparison of each entry with each iden
   }
 }
 
-TEST_CASE("reads that pause show the tree as it was when they began, also inside each other") {
+TEST_CASE("a read that pauses sees the tree as of its start, even when reads are nested") {
   for (std::uint64_t seed = 0; seed < 5; ++seed) {
     CAPTURE(seed);
     RandomStream random(seed);
@@ -95,7 +95,9 @@ TEST_CASE("reads that pause show the tree as it was when they began, also inside
   }
 }
 
-TEST_CASE("a session counts the bytes of its ephemeral znodes, and a write those that it may add") {
+TEST_CASE(
+    "a session counts the bytes of its ephemeral znodes, and a write counts the bytes that it may "
+    "add") {
   Rig rig;
   const SessionId session = rig.open();
   const Request request = multi({create("/a", CreateMode::ephemeral),

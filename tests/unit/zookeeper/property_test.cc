@@ -22,7 +22,7 @@ struct Model {
     std::string data{};
     int children_created = 0;
   };
-  // the child is /zookeeper
+  // The root's only child is /zookeeper.
   std::map<std::string, Node> nodes{{"/", {.stat = {.cversion = -1, .num_children = 1}}}};
 
   Node& parent(const std::string& path) { return nodes.at(std::string(parent_of(path))); }
@@ -128,7 +128,7 @@ class Clients : public Rig {
   }
 
   Operation operation() {
-    // "a-" sorts between "a" and "a/", so a wrong order of the tree's keys shows.
+    // "a-" sorts between "a" and "a/", which exposes a wrong key order in the tree.
     constexpr std::array names{"/a", "/a-", "/b"};
     std::string path;
     for (std::uint64_t depth = 1 + random.below(1 + random.below(3)); depth > 0; --depth)
@@ -223,7 +223,7 @@ TEST_CASE("a failed multi takes a zxid and leaves no other trace") {
   }
 }
 
-TEST_CASE("a command that is in the log again changes nothing") {
+TEST_CASE("a duplicate command in the log changes nothing") {
   for (std::uint64_t seed = 0; seed < seeds; ++seed) {
     CAPTURE(seed);
     Clients once(seed);

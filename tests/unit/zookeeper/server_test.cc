@@ -13,7 +13,7 @@ using Ids = std::vector<SessionId>;
 
 constexpr Zxid no_import = -1;
 
-/// Of three participants, 1 to 3, and the observer 4.
+/// Calls decide_founding() for an ensemble with participants 1 to 3 and observer 4.
 Founding decide(std::int32_t self, Zxid imported,
                 const std::map<std::int32_t, Standing>& responses) {
   return decide_founding({{1, {}}, {2, {}}, {3, {}}, {4, {.is_observer = true}}}, self, imported,
@@ -34,7 +34,7 @@ TEST_CASE("an empty server joins an ensemble that runs, even if a majority is em
   CHECK(decide(4, no_import, {{3, {Phase::running}}}) == Founding::join);
 }
 
-TEST_CASE("an import is refused if the ensemble has begun with less") {
+TEST_CASE("an import is refused if the ensemble was founded with older data") {
   CHECK(decide(1, 7, {{2, {Phase::founded}}}) == Founding::refuse_import);
   CHECK(decide(1, 7, {{2, {Phase::running, 6}}}) == Founding::refuse_import);
   CHECK(decide(1, 7, {{2, {Phase::running, 7}}}) == Founding::join);
@@ -62,7 +62,9 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("a session expires after a whole timeout of silence, and again if it is still there") {
+TEST_CASE(
+    "a session expires after a full timeout of silence, and the expiry is repeated if the session "
+    "remains") {
   const std::map<SessionId, Session> sessions{{1, {.timeout_ms = 1000}}, {2, {.timeout_ms = 1000}}};
   SessionTimers timers(Time(5s), 1h);
   CHECK(timers.take_expired(sessions, Time(5s)).empty());

@@ -13,7 +13,8 @@ using coordinator::Shard;
 using coordinator::Step;
 using group::GroupMachine;
 
-/// `describe(machine, step, id)` returns a Description.
+/// Describes the groups in `ids` by calling `describe(machine, step, id)`, which returns a
+/// `Description`.
 template <class Description, class Describe>
 std::vector<Description> describe_groups(GroupCall& call, const std::vector<std::string>& ids,
                                          bool with_operations, Describe describe) {
@@ -24,6 +25,7 @@ std::vector<Description> describe_groups(GroupCall& call, const std::vector<std:
                             std::size_t i) { return machine.description_bytes(ids[i]); },
       .decide = [&](GroupMachine& machine, Step& step,
                     std::size_t i) { described[i] = describe(machine, step, ids[i]); }};
+
   std::vector<Description> responses;
   for (const auto& [i, error] : call.groups().decide_each(groups, call.memory)) {
     Description& response = responses.emplace_back(error == ErrorCode::none

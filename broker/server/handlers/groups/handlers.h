@@ -17,7 +17,7 @@ struct GroupCall {
   coordinator::GroupCoordinator& groups() const { return context.broker.groups(); }
 };
 
-/// Errors: UNSUPPORTED_VERSION, unless the cluster has the groups of KIP-848.
+/// Checks that the cluster supports KIP-848 consumer groups. Errors: UNSUPPORTED_VERSION.
 Outcome<> check_consumer_groups(const GroupCall& call);
 
 // member_requests.cc

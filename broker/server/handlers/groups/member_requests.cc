@@ -31,8 +31,8 @@ std::size_t payload_bytes(const protocol::JoinGroupResponse& response) {
   return bytes;
 }
 
-/// Does not wait for memory, because the response already exists and would hold its memory during
-/// the wait. The client retries.
+/// Charges memory for a response, or fails so that the client retries. It does not wait, because
+/// the response already exists and would hold its memory during the wait.
 Outcome<> charge_response(GroupCall& call, std::size_t bytes) {
   if (call.memory.try_grow(2 * bytes)) return {};
   return ApiError(ErrorCode::coordinator_not_available,
@@ -52,6 +52,7 @@ Outcome<Response> deferred_response(GroupCall& call, const std::string& group_id
     ~OpenRequest() { deferred.close(request_id); }
   };
   const OpenRequest open{shard->machine<GroupMachine>().deferred()};
+
   TRY(shard->check_not_stalled());
   TRY(shard->step<GroupMachine>(
       [&](GroupMachine& machine, Step& step) { ask(machine, step, open.request_id); }));
@@ -67,6 +68,7 @@ Outcome<Response> deferred_response(GroupCall& call, const std::string& group_id
                                               after(call.context.env.clock.now(), look_interval));
     if (!woken && woken.error().code != ErrorCode::request_timed_out) return woken.error();
   }
+
   Response response = std::move(*open.deferred.template response<Response>(open.request_id));
   TRY(charge_response(call, payload_bytes(response)));
   TRY(shard->wait_committed());
@@ -75,8 +77,8 @@ Outcome<Response> deferred_response(GroupCall& call, const std::string& group_id
 
 Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(
     GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request) {
-  // Only the group's coordinator reports that the feature is off, because that error is fatal for
-  // clients, and another broker may have just started with old metadata.
+  // Only the group's coordinator reports that the feature is off. That error is fatal for clients,
+  // and another broker may have just started with old metadata.
   if (const Outcome<> served = check_consumer_groups(call); !served) {
     TRY(call.groups().shard_of(request.group_id, EmptyGroupId::valid));
     return served.error();
@@ -130,6 +132,7 @@ protocol::SyncGroupResponse handle(GroupCall& call, const protocol::SyncGroupReq
         machine.sync(step, request, request_id);
       });
   if (response) return std::move(*response);
+
   // Clients do not expect COORDINATOR_LOAD_IN_PROGRESS here. They must join again anyway, because
   // the coordinator has changed.
   const ErrorCode error = response.error().code;

@@ -37,6 +37,7 @@ Outcome<protocol::TxnOffsetCommitResponse> commit_in_transaction(
   const TransactionGuard guard = TRY(call.context.broker.transactions().add_or_verify(
       {request.transactional_id, request.producer_id, request.producer_epoch, adds},
       shard->partition()));
+
   // Nothing suspends between the check of the guard and the append.
   TRY(shard->check_serving());
   TRY(shard->partition().check_guard(guard));
@@ -56,6 +57,7 @@ std::vector<OffsetFetchResponse::Group> fetch_offsets(
                     std::size_t i) { fetched[i] = machine.fetch(step, wanted[i], require_stable); },
       .must_be_fresh = require_stable && call.context.broker.config().own.confirms_offsets};
   for (const OffsetFetchRequest::Group& one : wanted) groups.ids.push_back(one.group_id);
+
   std::vector<OffsetFetchResponse::Group> responses;
   for (auto [i, error] : call.groups().decide_each(groups, call.memory)) {
     // Consumers before Kafka 3.9 retry after NOT_COORDINATOR, but not after
@@ -101,12 +103,14 @@ OffsetFetchResponse handle(GroupCall& call, const OffsetFetchRequest& request) {
     response.groups = fetch_offsets(call, request.groups, request.require_stable);
     return response;
   }
+
   auto responses = fetch_offsets(call, {{request.group_id, std::nullopt, -1, request.topics}},
                                  request.require_stable);
   response.topics = std::move(responses.front().topics);
   response.error_code = responses.front().error_code;
   if (response.error_code == ErrorCode::none || call.header.api_version >= 2 || !request.topics)
     return response;
+
   // Version 1 has no top-level error code, so each partition carries the error.
   for (const auto& [name, indexes, no_id] : *request.topics) {
     response.topics.push_back({name, {}});

@@ -58,11 +58,13 @@ Result<> BrokerQuotas::admit_connection(const Caller& caller) {
                ? Result<>()
                : Error(Errc::timed_out, std::string("new connections come faster than ") + what);
   };
+
   if (const metadata::QuotaTable& quotas = image_.quotas(kind); !quotas.empty()) {
     const std::string address = quota::canonical_address(caller.host).value_or(caller.host);
     if (const std::optional<quota::Rule> rule = quota::rule_for_address(quotas, address))
       TRY(take_turn(meter_of(kind, *rule), "the connection_creation_rate of this address"));
   }
+
   if (config_.max_connection_creation_rate == INT32_MAX) return {};
   const quota::Limit limit =
       quota::limit_of(kind, config_.max_connection_creation_rate, windows_of(config_, kind));
@@ -94,9 +96,9 @@ void BrokerQuotas::mute(Caller& caller, Duration delay) const {
   throttle.muted_as_of = image_.quotas_as_of();
 }
 
-// A disconnected peer must not occupy a connection slot until its debt is paid. But a producer with
-// acks=0 may close its connection while records are still in the socket. So the broker still reads
-// such a peer's requests, one request after each check.
+// A disconnected peer should not hold a connection slot for its whole delay. But a producer with
+// acks=0 may close its connection while records are still in the socket. So the broker keeps
+// reading such a peer's requests, one per `mute_check_interval`.
 Result<> BrokerQuotas::wait_unmuted(Caller& caller) const {
   Throttle& throttle = caller.throttle;
   while (throttle.muted_until && env_.clock.now() < *throttle.muted_until &&

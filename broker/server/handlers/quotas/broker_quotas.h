@@ -42,13 +42,14 @@ class BrokerQuotas {
   /// Returns nothing if the caller has no such quota.
   std::optional<Meter> meter(const Caller& caller, std::string_view client_id,
                              metadata::QuotaKind kind);
-  /// If there are several delays, the longest applies.
+  /// Stops reading the caller's requests for `delay`. If there are several delays, the longest
+  /// applies.
   void mute(Caller& caller, Duration delay) const;
   /// Suspends while the connection is muted. Errors: cancelled.
   Result<> wait_unmuted(Caller& caller) const;
 
-  /// Charges the time that the connection has taken (KIP-124). Call it when the response is ready.
-  /// Returns: its throttle_time_ms, which is how long the connection is still muted.
+  /// Charges the connection's processing time (KIP-124). Call this when the response is ready.
+  /// Returns the response's throttle_time_ms, which is how long the connection remains muted.
   std::int32_t finish_request(Caller& caller, std::string_view client_id);
 
  private:

@@ -57,9 +57,11 @@ Result<FetchResult> fetch_within_quota(HandlerContext context,
     request.max_bytes =
         static_cast<std::int32_t>(std::min<std::int64_t>(request.max_bytes, bytes_max));
   }
+
   const Time& next_fetch_at = context.caller.throttle.next_fetch_at;
   const Time before = next_fetch_at;
   Result<FetchResult> result = handle_fetch(context, request, header.api_version);
+
   // As in Kafka, a throttled response lists no partitions. A session is an exception, because it
   // assumes that its client has received the response's contents.
   const bool is_withheld = next_fetch_at != before && next_fetch_at != no_deadline;

@@ -95,6 +95,7 @@ client::ResponseTo<Request> forward_mutations(HandlerContext context, const Requ
     if (header.api_key != protocol::ApiKey::metadata)
       caller.throttle.quotas->mute(caller, spent->delay());
   }
+
   const auto errors = refused(rejected, ApiError(ErrorCode::throttling_quota_exceeded,
                                                  "controller_mutation_rate is exceeded"));
   (response.*results)

@@ -23,7 +23,7 @@ struct Throttle {
   /// The request whose response is being built, which gives the client id. A connection builds one
   /// response at a time.
   const protocol::RequestHeader* responding = nullptr;
-  /// The time for which the connection's fibers have run, and that no request has been charged for.
+  /// The run time of the connection's fibers that has not yet been charged to a request.
   Duration run_time{};
   std::optional<Time> muted_until;
   /// The value of ClusterImage::quotas_as_of() when the connection was muted. A quota change

@@ -29,6 +29,7 @@ void FetchSession::update(const protocol::FetchRequest& request, Time now) {
   if (std::exchange(isolation_level_, request.isolation_level) != request.isolation_level) {
     for (auto& [key, entry] : entries_) activate(entry);
   }
+
   for (const auto& topic : request.topics) {
     for (const auto& wanted : topic.partitions)
       name({topic.topic_id, topic.topic, wanted.partition}, wanted);
@@ -37,13 +38,14 @@ void FetchSession::update(const protocol::FetchRequest& request, Time now) {
     for (const std::int32_t partition : topic.partitions)
       forget({topic.topic_id, topic.topic, partition});
   }
+
   // Update the time last, because this request does not confirm the old positions of the partitions
   // that it lists or forgets.
   heard_at_ = now;
 }
 
-// A follower decides the order of the partitions that it lists. Other partitions that have become
-// active in the meantime come first.
+// Adds or updates a partition that the request lists. A follower's partitions are read in the order
+// listed, after any others that have become active in the meantime.
 void FetchSession::name(const Key& key, const protocol::FetchRequest::Topic::Partition& wanted) {
   const auto [found, is_new] = entries_.try_emplace(key, *this);
   Entry& entry = found->second;
@@ -131,6 +133,7 @@ protocol::FetchRequest FetchSession::request_for_active(
   whole.max_bytes = request.max_bytes;
   whole.isolation_level = request.isolation_level;
   whole.rack_id = request.rack_id;
+
   for (const auto& [turn, entry] : active_) {
     const Key& key = *entry->key;
     if (whole.topics.empty() || whole.topics.back().topic_id != key.topic_id ||
@@ -141,7 +144,7 @@ protocol::FetchRequest FetchSession::request_for_active(
   return whole;
 }
 
-/// Removes the data that the client already knows from the response. Does not suspend.
+/// Removes the partitions that have nothing new for the client from the response. Does not suspend.
 void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& response,
                           Reader reader) {
   for (protocol::FetchResponse::Topic& topic : response.responses) {
@@ -166,20 +169,22 @@ bool FetchSession::take_result(HandlerContext context, Entry& entry,
     entry.reported.reset();
     return true;
   }
+
   const Bounds bounds{result.high_watermark, result.last_stable_offset, result.log_start_offset};
   const bool has_new_bounds = std::exchange(entry.reported, bounds) != bounds;
   if (!result.records.empty()) {
     move_to_end(entry);
     return true;
   }
-  // A follower names the partitions that were reported, and so decides their order when not all of
-  // them fit into a response.
+
+  // A partition that stays active is always reported to a follower. The follower then lists it in
+  // its next request, and so controls the order when not all partitions fit into one response.
   const bool rests = try_to_rest(context, entry, reader);
   return has_new_bounds || (!rests && fetcher_.is_replica());
 }
 
-// Uses the partition's current state, because the partition may have changed after it was read,
-// while no alarm was set.
+// Puts the partition at rest if the client is up to date, and returns whether it did. This checks
+// the partition's current state, because no alarm would have reported a change since the read.
 bool FetchSession::try_to_rest(HandlerContext context, Entry& entry, Reader reader) {
   const Replicas& replicas = context.broker.replicas();
   const Key& key = *entry.key;
@@ -191,10 +196,12 @@ bool FetchSession::try_to_rest(HandlerContext context, Entry& entry, Reader read
   const std::int64_t offset = entry.wanted.fetch_offset;
   if (!partition.check_leader_epoch(entry.wanted.current_leader_epoch, ReadFrom::any_replica))
     return false;
+
   const std::int64_t watermark = partition.high_watermark();
   const std::int64_t stable =
       reader == Reader::follower ? watermark : partition.last_stable_offset();
   if (entry.reported != Bounds{watermark, stable, partition.log_start_offset()}) return false;
+
   const bool has_all =
       reader == Reader::follower
           ? partition.is_at_rest(position_of(entry))

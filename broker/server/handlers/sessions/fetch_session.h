@@ -38,7 +38,7 @@ class FetchSession {
   Result<std::optional<FetchResult>> serve(HandlerContext context,
                                            const protocol::FetchRequest& request,
                                            protocol::Version version);
-  /// Drops all partitions, and ends the wait of a request.
+  /// Drops all partitions and wakes any waiting request.
   void end();
   std::size_t partition_count() const { return entries_.size(); }
   bool empty() const { return entries_.empty(); }
@@ -64,7 +64,7 @@ class FetchSession {
 
     const Key* key = nullptr;
     protocol::FetchRequest::Topic::Partition wanted;
-    /// unset if the client has not received the partition yet, or got an error
+    /// The bounds last sent to the client. Unset if none were sent yet, or the client got an error.
     std::optional<Bounds> reported;
     std::uint64_t turn = 0;        // The entry with the lowest turn is read first.
     Partition* at_rest = nullptr;  // This pointer is valid while the alarm is set or firing.

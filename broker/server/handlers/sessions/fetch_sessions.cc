@@ -30,8 +30,9 @@ ErrorCode error_of(fetch_cache::Verdict verdict) {
   return ErrorCode::unknown_server_error;
 }
 
-// The memory of the request covers only the partitions that it names, and the session may serve the
-// next request before the client has read this response.
+// Charges the memory of the response's partition entries. The request's charge covers only the
+// partitions that it lists. The session's charge is not enough either, because the session may
+// serve another request before the client has read this response.
 void charge_partitions(FetchResult& result) {
   constexpr std::size_t frame_bytes_per_partition = 64;
   std::size_t bytes = record_bytes(result.response);
@@ -91,10 +92,12 @@ Result<FetchResult> FetchSessions::serve_full(const Call& call) {
   call.close(call.request.session_id);
   if (call.request.session_epoch == fetch_cache::closing_epoch || call.fetcher.repairs())
     return call.serve_without_session();
+
   auto session = std::make_shared<FetchSession>(call.fetcher);
   const std::size_t bytes = session->bytes_with(call.request);
   if (bytes == 0 || call.context.env.buggify.fires("fetch_sessions.decline"))
     return call.serve_without_session();
+
   const auto sample = static_cast<std::uint32_t>(ids_.next());
   const SessionId id =
       call.table.cache.open(sample, call.owner, call.has_topic_ids(), bytes, call.now());
@@ -112,7 +115,8 @@ Result<FetchResult> FetchSessions::serve_incremental(const Call& call) {
   return error == ErrorCode::none ? serve_in(call, id) : session_error(error);
 }
 
-/// Requires: the session is busy.
+/// Serves the call in session `id`, then releases the session. Requires: the cache has marked the
+/// session as busy.
 Result<FetchResult> FetchSessions::serve_in(const Call& call, SessionId id) {
   fetch_cache::SessionCache& cache = call.table.cache;
   struct Release {

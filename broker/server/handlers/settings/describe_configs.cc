@@ -41,6 +41,7 @@ class Describer {
     description.read_only = read_only;
     description.config_source = static_cast<std::int8_t>(values.front().source);
     description.config_type = static_cast<std::int8_t>(key.type());
+
     if (request_.include_documentation)
       description.documentation =
           (key.has_effect ? "" : "No effect here. ") + std::string(key.documentation);
@@ -119,6 +120,8 @@ const ConfigKey<TopicConfig>* key_of(const TopicDefaultKey& alias) {
   return alias.scale == 1 ? topic_config_table().find(alias.topic_key) : nullptr;
 }
 
+/// Describes the stored broker settings that Faultline does not recognise. An empty `broker`
+/// selects the cluster-wide defaults.
 void describe_unknown(const metadata::ClusterImage& image, const std::string& broker,
                       Describer& describer) {
   const metadata::ConfigValues& own = image.config(metadata::ConfigScope::broker, broker);

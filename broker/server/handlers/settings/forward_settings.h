@@ -1,6 +1,6 @@
-// forward_settings(): forward() for the two APIs that change settings. Only this broker can read
-// the key stores and trust stores that its own settings name. So it checks them before it asks the
-// controller, and loads them before it responds (KIP-226).
+// Forwards AlterConfigs and IncrementalAlterConfigs to the controller. A request may change this
+// broker's key stores or trust stores, which only this broker can read. So the broker validates the
+// stores before forwarding the request, and loads them before responding (KIP-226).
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace faultline {
 
-/// The settings that a resource has after the request, as far as they are single values.
+/// Returns the settings that a resource will have after the request, ignoring list operations.
 inline metadata::ConfigValues values_after(
     const metadata::ConfigValues&, const protocol::AlterConfigsRequest::Resource& resource) {
   metadata::ConfigValues values;
@@ -32,8 +32,8 @@ inline metadata::ConfigValues values_after(
   return values;
 }
 
-/// Requires: the caller may alter all resources of the request, since an error tells which files
-/// this machine has.
+/// Requires: the caller is authorized to alter every resource in the request, because an error
+/// reveals which files exist on this machine.
 template <class Request>
 client::ResponseTo<Request> forward_settings(HandlerContext context, const Request& request) {
   ListenerTls& tls = context.broker.tls();

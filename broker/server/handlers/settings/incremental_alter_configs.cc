@@ -46,11 +46,13 @@ IncrementalAlterConfigsResponse handle(HandlerContext context,
   others.validate_only = request.validate_only;
   for (const auto& resource : request.resources)
     (resource.resource_type == logger_resource ? loggers : others).resources.push_back(resource);
+
   auto response =
       control::alter_resources<IncrementalAlterConfigsResponse>(loggers, [&](const auto& resource) {
         return alter_loggers(context.broker, resource, request.validate_only);
       });
   if (others.resources.empty()) return response;
+
   for (auto& result : forward_settings(context, others).responses)
     response.responses.push_back(std::move(result));
   tell_idle_settings(context.env.trace, others, response);

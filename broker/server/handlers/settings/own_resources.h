@@ -1,4 +1,5 @@
-// Config API resources that name a broker, and that only that broker can serve.
+// Helpers for configuration resources that belong to one broker. Only that broker can serve
+// requests for them.
 #pragma once
 
 #include <cstdint>

@@ -52,13 +52,15 @@ Outcome<DescribedTransaction> describe_transaction(const coordinator::Shards& sh
         .producer_epoch = found.producer.epoch,
         .topics = transaction::by_topic<DescribedTransaction::Topic>(found.partitions)};
   };
+
   std::optional<DescribedTransaction> described =
       TRY(shard->decide<transaction::TransactionMachine>(look));
   if (!described) return ApiError(ErrorCode::transactional_id_not_found);
   return *std::move(described);
 }
 
-// A response and its frame together are smaller than the shard's state.
+// Returns the size of the shard's state. This is an upper bound for a response about the shard plus
+// its frame.
 std::size_t bytes_held_by(const coordinator::Shard& shard) {
   return static_cast<std::size_t>(shard.machine<transaction::TransactionMachine>().bytes());
 }
@@ -189,9 +191,11 @@ Result<protocol::ListTransactionsResponse> view(HandlerContext context,
   std::size_t bytes = request.transactional_id_pattern ? Regex::memory_bytes_max : 0;
   for (const auto& shard : *shards) bytes += bytes_held_by(*shard);
   TRY(memory.grow(bytes));
+
   const Outcome<TransactionFilter> filter =
       filter_of(request, to_unix_ms(context.env.clock.wall_now()));
   if (!filter) return no_transaction_list(filter.error().code);
+
   protocol::ListTransactionsResponse response;
   for (const std::string_view name : filter->states) {
     if (!transaction::is_state_name(name)) response.unknown_state_filters.emplace_back(name);

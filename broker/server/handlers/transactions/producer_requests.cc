@@ -12,8 +12,8 @@ namespace faultline {
 namespace {
 
 constexpr protocol::Version producer_fenced_since = 2;
-constexpr protocol::Version additions_of_brokers_since = 4;
-constexpr protocol::Version end_bumps_since = 5;
+constexpr protocol::Version broker_additions_since = 4;
+constexpr protocol::Version end_txn_bumps_epoch_since = 5;
 
 auto add_for_client(HandlerContext context, const coordinator::Addition& addition,
                     protocol::Version version) {
@@ -27,8 +27,8 @@ auto add_for_client(HandlerContext context, const coordinator::Addition& additio
   return topics;
 }
 
-// Each addition rewrites its whole transaction, so a short request with many additions could write
-// gigabytes.
+// Limits how many bytes a client's request may write. Each addition rewrites its whole transaction,
+// so a short request with many additions could otherwise write gigabytes.
 auto add_each_for_client(HandlerContext context,
                          const std::vector<coordinator::Addition>& additions,
                          protocol::Version version) {
@@ -52,8 +52,8 @@ auto add_each_for_client(HandlerContext context,
   return results;
 }
 
-// The first FindCoordinator request for a group creates the offsets topic, but a producer may name
-// a group before any such request.
+// Returns the offsets topic, and tries to create it if it is missing. Normally the first
+// FindCoordinator request for a group creates it, but AddOffsetsToTxn may arrive earlier.
 const metadata::TopicImage* offsets_topic_of(HandlerContext context) {
   const metadata::ClusterImage& image = context.broker.image();
   if (image.topic(metadata::offsets_topic) == nullptr)
@@ -67,7 +67,7 @@ protocol::AddPartitionsToTxnResponse handle(HandlerContext context,
                                             const protocol::AddPartitionsToTxnRequest& request,
                                             protocol::Version version) {
   protocol::AddPartitionsToTxnResponse response;
-  if (version < additions_of_brokers_since) {
+  if (version < broker_additions_since) {
     const coordinator::Addition addition{
         request.v3_and_below_transactional_id, request.v3_and_below_producer_id,
         request.v3_and_below_producer_epoch, false, request.v3_and_below_topics};
@@ -75,8 +75,8 @@ protocol::AddPartitionsToTxnResponse handle(HandlerContext context,
   } else if (context.caller.is_node) {
     response.results_by_transaction = context.broker.transactions().add(request.transactions);
   } else {
-    // Some clients send the highest version that a broker offers. That version gives them no more
-    // rights than the lower versions do.
+    // This version is meant for brokers, but some clients always send the highest version on offer.
+    // It gives them no extra rights.
     response.results_by_transaction = add_each_for_client(context, request.transactions, version);
   }
   return response;
@@ -102,8 +102,9 @@ protocol::AddOffsetsToTxnResponse handle(HandlerContext context,
 
 protocol::EndTxnResponse handle(HandlerContext context, const protocol::EndTxnRequest& request,
                                 protocol::Version version) {
-  const transaction::Ending ending{
-      {request.producer_id, request.producer_epoch}, request.committed, version >= end_bumps_since};
+  const transaction::Ending ending{{request.producer_id, request.producer_epoch},
+                                   request.committed,
+                                   version >= end_txn_bumps_epoch_since};
   const Outcome<transaction::Producer> next =
       context.broker.transactions().end(request.transactional_id, ending);
   if (!next)

@@ -24,6 +24,7 @@ void read_assertions(std::string_view lines, Assertions& assertions) {
     assertion.must_be_met = stated["must_hit"] == true;
     if (is_reached && (is_true || type != "sometimes")) assertion.is_met = true;
 
+    // A reachability assertion that need not be met is an Unreachable, so reaching it is a failure.
     const bool is_broken =
         type == "always" ? !is_true : type == "reachability" && !assertion.must_be_met;
     if (!is_reached || !is_broken || assertion.has_failed) continue;

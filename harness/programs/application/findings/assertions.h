@@ -1,5 +1,6 @@
-// The assertions that a program makes with the Antithesis SDK. Outside of Antithesis, the SDK
-// writes them as JSON lines into the file that $ANTITHESIS_SDK_LOCAL_OUTPUT names. Pure.
+// Parses the assertions that a program makes with the Antithesis SDK. Outside of Antithesis, the
+// SDK writes them as JSON lines to the file $ANTITHESIS_SDK_LOCAL_OUTPUT. This code performs no
+// I/O.
 #pragma once
 
 #include <map>
@@ -10,8 +11,8 @@ namespace faultline::harness {
 inline constexpr const char* assertions_file = "faultline-assertions.jsonl";
 inline constexpr std::size_t assertions_bytes_max = 4 << 20;
 
-/// A run has one of these counters for each assertion that at least one run should meet. The
-/// assertion's message follows the prefix.
+/// Some assertions must be met in at least one run. For each of them, a run has a counter whose id
+/// is one of these prefixes followed by the assertion's message.
 inline constexpr std::string_view assertion_met_prefix = "assertion_met:";
 inline constexpr std::string_view assertion_unmet_prefix = "assertion_unmet:";
 

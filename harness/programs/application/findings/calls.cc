@@ -19,7 +19,8 @@ bool is_write(const ServerCall& call) {
   return call.kind != nullptr && call.kind->purpose == Purpose::write;
 }
 
-/// A command may read any server.
+/// Returns whether the call went to the server that stores `record`. If the record was read by a
+/// command, any server matches.
 bool is_to_server_of(const ServerCall& call, const checkers::OutputRecord& record) {
   const IoChannel channel(record.topic);
   return channel.kind == IoChannel::Kind::command ||
@@ -118,7 +119,8 @@ std::optional<Explanation> explain_lost_request(const Observation& seen,
     return one.topic != record.topic && shares_input(one.inputs, record);
   });
 
-  // An outbox relay deletes or marks rows by its own row numbers.
+  // An outbox relay deletes or marks rows by its own row numbers, so these writes are matched by
+  // time rather than by input id.
   const ServerCalls marks = calls_where(seen, [&](const ServerCall& call) {
     const bool is_before_end = &seen.starts[call.start] == ended && call.sent >= source->written;
     return is_before_end && is_write(call) && call.has_taken_effect && !call.is_idle;
@@ -157,6 +159,7 @@ std::optional<Explanation> explain_repeated_call(const Observation& seen,
   }
 
   ServerCalls writes = writes_of(seen, record);
+  // Keep only the writes that took effect, or that were sent and got no response.
   std::erase_if(writes, [](const ServerCall* call) {
     return !call->has_taken_effect && (call->responded || !call->has_left);
   });

@@ -1,5 +1,5 @@
-// Explanations based on a program's calls to databases and peers, and on the requests that it
-// received. Pure.
+// Pure functions that explain a finding from a program's calls to databases and peers, and from the
+// requests that it received.
 #pragma once
 
 #include <optional>
@@ -17,8 +17,8 @@ struct WriteAttempt {
   std::string missing_step{};  // For example "COMMIT".
 };
 
-/// Returns nullopt unless the record belongs to a server or a command, and the program has written
-/// to some server.
+/// Describes the program's last attempt to write `record` to a server. Returns nullopt if the
+/// record does not come from a server or a command, or if the program never wrote to that server.
 std::optional<WriteAttempt> last_attempt_at(const Observation& seen,
                                             const checkers::OutputRecord& record);
 
@@ -29,7 +29,7 @@ std::optional<Explanation> explain_lost_request(const Observation& seen,
 std::optional<Explanation> explain_repeated_call(const Observation& seen,
                                                  const checkers::OutputRecord& record);
 
-/// The result uses the world's clock.
+/// Converts a call to an operation for the report. Its times are on the world's clock.
 reports::Operation operation_of(const Observation& seen, const ServerCall& call);
 
 }  // namespace faultline::harness

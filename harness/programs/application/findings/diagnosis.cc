@@ -29,6 +29,7 @@ constexpr std::size_t missing_bytes_shown = 200;
 std::vector<OutputRecord> required_of(const Program& program, const Observation& seen,
                                       const Observation& baseline) {
   if (program.confirms.empty()) return expected_of(seen, baseline);
+
   std::vector<OutputRecord> required;
   std::map<std::string_view, const OutputRecord*> known;
   for (const OutputRecord& record : baseline.output) known.emplace(record.id, &record);
@@ -89,9 +90,11 @@ class GuaranteeChecker {
     run_.result.service.emplace();
     run_.count(program_rules::runs);
     run_.count(program_rules::output, required_.size());
+
     if (!evidence_.baseline.output_from_aborted.empty()) keep_only_losses();
     check_output();
     check_assertions();
+
     const Metric metrics[] = {
         {"records_owed", "records expected", required_.size()},
         {"records_lost", "lost", difference_.lost.size()},
@@ -127,6 +130,8 @@ class GuaranteeChecker {
 
   bool is_broker_suspected() const { return program_.suspect == Suspect::broker; }
 
+  // Returns the given explanation, which blames the program. If the broker is the suspect, returns
+  // the brokers' responses for `record` instead.
   Explanation explained(const OutputRecord& record,
                         const Explanation& as_mistake_of_program) const {
     return is_broker_suspected() ? responses_to(seen_, record)
@@ -139,8 +144,9 @@ class GuaranteeChecker {
                        program_.confirms.empty() ? "" : "confirmed ");
   }
 
-  /// If a program reads aborted records, its extra output depends on how many aborted records were
-  /// written despite the faults.
+  /// Discards all differences except losses. This is for a program that reads aborted records:
+  /// faults change how many such records exist, so its extra output cannot be compared with the
+  /// baseline.
   void keep_only_losses() {
     const bool can_compare = !evidence_.baseline.depends_on_offsets;
     difference_ = {.lost = can_compare ? difference_.lost : std::vector<std::size_t>(),
@@ -155,6 +161,7 @@ class GuaranteeChecker {
     if (evidence_.has_stalled) set_late_records_aside();
     check_completeness();
     check_surplus();
+
     if (difference_.reordered.empty()) return;
     const OutputRecord& late = seen_.output[difference_.reordered.front()];
     report(program_rules::reordered,
@@ -230,6 +237,7 @@ class GuaranteeChecker {
       for (const std::size_t index : difference_.lost) lost.push_back(required_[index]);
       add_missing(lost);
       Explanation explanation = explain_loss(seen_, lost);
+
       // Unexpected printed lines are often just log messages. But unexpected records in a topic may
       // be the missing records in another form.
       const auto is_of_topic = [&](std::size_t index) {
@@ -251,6 +259,7 @@ class GuaranteeChecker {
              fmt::format("{} never reached {}", share_of(difference_.lost), outputs),
              explained(lost.front(), explanation));
     }
+
     if (difference_.wrong_last.empty()) return;
     const OutputRecord& wrong = seen_.output[difference_.wrong_last.front()];
     const auto has_its_key = [&](const OutputRecord& one) {
@@ -273,6 +282,7 @@ class GuaranteeChecker {
                          outputs_text(seen_.output, difference_.duplicated)),
              explained(copy, explain_duplicate(seen_, copy)));
     }
+
     if (difference_.unexpected.empty()) return;
     report(program_rules::unexpected,
            fmt::format("it wrote {} that it does not write without faults, such as {}",
@@ -294,7 +304,7 @@ class GuaranteeChecker {
     }
   }
 
-  /// The counters of several applications are summed.
+  /// Adds `metric` to the run's result. Counts with the same id are summed across applications.
   void count(const Metric& metric) {
     const auto known = std::ranges::find(run_.result.metrics, metric.id, &Metric::id);
     if (known == run_.result.metrics.end()) return run_.result.metrics.push_back(metric);
@@ -308,7 +318,8 @@ class GuaranteeChecker {
     return channels_text({outputs.begin(), outputs.end()});
   }
 
-  /// A Kafka transaction does not cover a database or a peer.
+  /// If the record was written to a database or a peer, recommends idempotent writes instead of a
+  /// Kafka transaction, which would not cover that write.
   static Explanation with_remedy_for(const OutputRecord& record, Explanation explanation) {
     const bool is_of_server = !record.topic.empty() && !is_topic(record.topic);
     if (is_of_server && explanation.mistake == mistakes::no_transaction.id)
@@ -388,10 +399,12 @@ std::span<const checkers::Rule> program_rules::all() {
 checkers::OutputDifference difference_of(const Program& program, const Observation& seen,
                                          const Observation& baseline) {
   if (program.confirms.empty()) return compare_with_baseline(program, seen, baseline);
+
   // A restarted producer begins again with its first record, so each process may write each record.
   std::vector<OutputRecord> written;
   std::map<std::string_view, std::size_t> copies;
   for (const OutputRecord& record : baseline.output) ++copies[record.id];
+
   // An endless producer may write records beyond the end of the baseline.
   std::size_t most_copies = 1;
   for (const auto& [id, count] : copies) most_copies = std::max(most_copies, count);
@@ -399,6 +412,7 @@ checkers::OutputDifference difference_of(const Program& program, const Observati
     written.push_back({"", "", record.id});
     copies.try_emplace(record.id, most_copies);
   }
+
   const std::size_t instances =
       std::min(seen.starts.size(), static_cast<std::size_t>(program.count));
   const std::size_t restarts = program.reads.empty() ? seen.starts.size() - instances : 0;

@@ -58,8 +58,8 @@ struct ProgramEvidence {
   Time healed_at{};
   Time settled_at{};
 
-  /// A standstill beyond the stall limit is a stall even if the program later continued. A
-  /// standstill that no program can avoid is not a stall.
+  /// Returns whether the program stalled, either until the end of the run or for at least
+  /// `limits.stall`. A standstill that no program could avoid does not count.
   bool is_stall() const;
 };
 

@@ -71,6 +71,7 @@ std::vector<checkers::OutputRecord> expected_of(const Observation& seen,
       return true;
     if (written.contains({record.topic, record.id})) return false;
     if (record.inputs.empty()) return without_id[record.topic]++ < without_id_max;
+    // Each dead letter without an id excuses one further input.
     return inputs.size() < excuses.inputs.size() + excuses.dead_letters_without_id &&
            inputs.insert(record.inputs.front()).second;
   };

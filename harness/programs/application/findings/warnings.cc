@@ -102,8 +102,8 @@ class WarningFinder {
     }
   }
 
-  // A process that a fault has ended could not finish its sends. A running process may still wait
-  // for a response.
+  // Returns whether the program itself abandoned the send. This excludes a process that a fault
+  // ended, and a running process that may still be waiting for the response.
   bool has_given_up(const FailedSend& send) const {
     const ProgramStart& start = seen_.starts[send.exchange->start];
     if (start.ended) return start.exit && !start.terminated;
@@ -127,7 +127,8 @@ class WarningFinder {
                       find_library_error(seen_).value_or(as_seen)});
   }
 
-  // A send that times out in the client's queue never reaches the wire.
+  // Finds records that were confirmed in the baseline but not in this run. This catches sends that
+  // time out in the client's queue, which never reach the wire.
   void find_unconfirmed() {
     if (evidence_.baseline.is_endless || evidence_.has_stalled) return;
     std::set<std::string> unconfirmed;

@@ -1,5 +1,5 @@
-// Findings that break no guarantee, but that an operator would notice in a program under a fault.
-// Pure.
+// Pure functions that find warnings. A warning is program behaviour under a fault that breaks no
+// guarantee, but that an operator would notice.
 #pragma once
 
 #include <span>

@@ -13,9 +13,10 @@ constexpr Duration cut_off_time = 8s;
 constexpr Duration kafka_cut_off_time = 20s;
 // This time is longer than the request timeouts of most clients.
 constexpr Duration no_leader_time = 60s;
-// A broker stays down until a program that waits for it counts as stalled, but at most this long.
+// The upper limit for a broker's downtime. Within this limit, the broker stays down long enough for
+// a waiting program to count as stalled.
 constexpr Duration broker_away_max = 10min;
-// This time includes the progress that the program may still make on other brokers.
+// Extra downtime, which allows for the progress that the program may still make on other brokers.
 constexpr Duration failover_time = 60s;
 // An endless producer may write this many records during one fault.
 constexpr std::int64_t endless_records_max = output_records_max / 5;
@@ -61,15 +62,16 @@ class BrokerFormMaker : private FaultMaker {
     return made;
   }
 
-  // An isolated broker also delays offset commits, because it has a replica of the offsets topic. A
-  // program that crashes after a failed commit writes its record again, which hides the loss. So in
-  // one form, the leader's acknowledgement arrives after the fault.
+  // Returns the faults that isolate a broker from the other brokers. Isolation also delays offset
+  // commits, because the broker has a replica of the offsets topic. The program may then crash and
+  // write its record again, which would hide an acks=1 loss. So a second form delays the leader's
+  // acknowledgement until the isolation has ended.
   std::vector<FaultForm> cut_offs() const {
     const Duration length = is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time;
     const FaultSpec cut_off = partition(subject, "all brokers", length);
-    const bool trusts_leader =
+    const bool uses_acks_1 =
         std::ranges::count(setting_.baseline.wire.exchanges, 1, &Exchange::acks) > 0;
-    if (!trusts_leader || api_ != protocol::ApiKey::produce || moment_.is_after) return {{cut_off}};
+    if (!uses_acks_1 || api_ != protocol::ApiKey::produce || moment_.is_after) return {{cut_off}};
 
     FaultSpec late = with_latency(fault(FaultKind::late_response, actor), length + 5s);
     late.when = Moment{moment_.request, true}.probe().name;

@@ -10,7 +10,7 @@
 namespace faultline::harness {
 namespace {
 
-constexpr Duration leader_change_time = 500ms;  // That is several ticks.
+constexpr Duration leader_change_time = 500ms;  // This time spans several ticks.
 
 std::vector<std::int32_t> leader_epochs_in(const metadata::ClusterImage& image,
                                            const std::vector<Topic>& topics) {

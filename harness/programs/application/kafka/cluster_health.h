@@ -11,11 +11,12 @@ class ClusterHealth {
   /// Requires: both arguments outlive this object.
   ClusterHealth(const Run& run, const KafkaDeployment& cluster);
 
-  /// A server that is down is ignored if the other servers have taken over all of its work.
+  /// Returns whether the cluster can serve all partitions. Servers may be down if the others have
+  /// taken over all of their work.
   bool can_serve() const;
 
-  /// A leader that does not know about its successor reports an end offset that is too low. Call
-  /// this several times a second.
+  /// Records whether the brokers disagree about the leaders. This matters because a deposed leader
+  /// may report an end offset that is too low. Call this several times a second.
   void note_leaders();
   /// Returns the time until which the brokers may have disagreed about the leaders.
   Time leaders_unsure_until() const { return leaders_unsure_until_; }

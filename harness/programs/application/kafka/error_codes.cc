@@ -37,9 +37,9 @@ class ErrorTable {
       rows.push_back({api, code, effect, true, condition.since, condition.needs});
   }
 
-  /// A coordinator that has written to its log may lose its partition before the write is
-  /// committed.
-  void of_coordinator(ApiKey api, Effect effect) {
+  /// Adds the retriable errors of a coordinator. The request may take effect despite an error,
+  /// because a coordinator can lose its partition between a write and its commit.
+  void add_coordinator_errors(ApiKey api, Effect effect) {
     retriable(api, effect, {ErrorCode::coordinator_not_available, ErrorCode::not_coordinator});
     retriable(api, effect == Effect::either ? Effect::refused : effect,
               {ErrorCode::coordinator_load_in_progress});
@@ -56,6 +56,7 @@ class ErrorTable {
     retriable(ApiKey::produce, refused, {concurrent_transactions},
               {12, &RequestTraits::is_transactional});
     retriable(ApiKey::produce, refused, {unknown_topic_id}, {13, nullptr});
+
     fatal(ApiKey::produce, refused,
           {out_of_order_sequence_number, unknown_producer_id, invalid_producer_epoch},
           {0, &RequestTraits::has_producer_id});
@@ -71,11 +72,13 @@ class ErrorTable {
                 {not_leader_or_follower, unknown_topic_or_partition, kafka_storage_error});
       fatal(api, carried_out, {topic_authorization_failed, unknown_server_error});
     }
+
     retriable(ApiKey::fetch, carried_out, {unknown_leader_epoch}, {9, nullptr});
     retriable(ApiKey::fetch, carried_out, {unknown_topic_id}, {13, nullptr});
     retriable(ApiKey::fetch, carried_out, {fetch_session_id_not_found, invalid_fetch_session_epoch},
               {7, &RequestTraits::has_fetch_session});
     fatal(ApiKey::fetch, carried_out, {offset_out_of_range, corrupt_message});
+
     retriable(ApiKey::list_offsets, carried_out, {leader_not_available});
     retriable(ApiKey::list_offsets, carried_out, {unknown_leader_epoch}, {4, nullptr});
     retriable(ApiKey::list_offsets, carried_out, {offset_not_available}, {5, nullptr});
@@ -86,13 +89,13 @@ class ErrorTable {
     using enum ErrorCode;
     using enum Effect;
     retriable(ApiKey::find_coordinator, carried_out, {coordinator_not_available});
-    of_coordinator(ApiKey::offset_fetch, carried_out);
+    add_coordinator_errors(ApiKey::offset_fetch, carried_out);
     retriable(ApiKey::offset_fetch, carried_out, {unstable_offset_commit},
               {7, &RequestTraits::requires_stable});
     fatal(ApiKey::offset_fetch, carried_out, {group_authorization_failed});
 
     for (const ApiKey api : {ApiKey::offset_commit, ApiKey::txn_offset_commit}) {
-      of_coordinator(api, either);
+      add_coordinator_errors(api, either);
       retriable(api, carried_out, {request_timed_out});
       retriable(api, refused, {unknown_topic_or_partition});
       fatal(api, refused,
@@ -107,13 +110,14 @@ class ErrorTable {
       fatal(api, refused, {unknown_member_id, group_authorization_failed});
       if (api != ApiKey::join_group) fatal(api, refused, {illegal_generation});
     }
+
     // A loading coordinator responds to a Heartbeat without an error. The Java client does not
     // retry a SyncGroup that fails because the coordinator is loading.
     retriable(ApiKey::join_group, refused, {coordinator_load_in_progress});
     fatal(ApiKey::sync_group, refused, {coordinator_load_in_progress});
     fatal(ApiKey::join_group, refused, {group_max_size_reached}, {4, nullptr});
-    of_coordinator(ApiKey::leave_group, refused);
-    of_coordinator(ApiKey::consumer_group_heartbeat, refused);
+    add_coordinator_errors(ApiKey::leave_group, refused);
+    add_coordinator_errors(ApiKey::consumer_group_heartbeat, refused);
     fatal(ApiKey::consumer_group_heartbeat, refused,
           {unknown_member_id, fenced_member_epoch, group_authorization_failed});
   }
@@ -123,7 +127,7 @@ class ErrorTable {
     using enum Effect;
     for (const ApiKey api :
          {ApiKey::end_txn, ApiKey::add_offsets_to_txn, ApiKey::add_partitions_to_txn}) {
-      of_coordinator(api, either);
+      add_coordinator_errors(api, either);
       retriable(api, refused, {concurrent_transactions});
       fatal(
           api, refused,

@@ -1,9 +1,9 @@
 // Lists the error codes that Apache Kafka returns for each client request, and whether the request
 // has taken effect in each case. This code does no I/O.
 //
-// The retriable codes exclude codes that result from a change in the cluster, because other faults
-// cause the real change. For example, a leader move causes FENCED_LEADER_EPOCH, and a pause causes
-// UNKNOWN_MEMBER_ID.
+// Codes that result from a change in the cluster are not listed as retriable, because other faults
+// cause that change for real. For example, a leader change causes FENCED_LEADER_EPOCH, and a pause
+// causes UNKNOWN_MEMBER_ID.
 // Sources: the lists of possible errors in Kafka's response classes; ReplicaManager and the two
 // coordinators.
 #pragma once
@@ -33,8 +33,8 @@ struct InjectedError {
   protocol::ApiKey api{};
   protocol::ErrorCode code{};
   Effect effect = Effect::refused;
-  /// A correct program need not survive the error, or the error contradicts the state of the
-  /// brokers.
+  /// True if a correct program need not survive the error, or if the error contradicts the state of
+  /// the brokers.
   bool is_fatal = false;
   protocol::Version since = 0;
   bool RequestTraits::* needs = nullptr;

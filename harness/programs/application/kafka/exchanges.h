@@ -25,7 +25,7 @@ Exchanges fetches_of(const Observation& seen, const FedRecord* source);
 const ProducedBatch* batch_with(const Exchange& exchange, const checkers::OutputRecord& record);
 /// Returns the input from which an output record was made, if the output quotes that input.
 const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord& record);
-/// Returns the exchange's offset span that extends past the record.
+/// Returns the exchange's offset span that contains the record.
 const OffsetSpan* span_past(const Exchange& exchange, const FedRecord& record);
 /// Returns the next EndTxn request of the same process.
 const Exchange* end_of_transaction(const Observation& seen, const Exchange& send);

@@ -36,6 +36,8 @@ bool was_epoch_raised(const Observation& seen, const Exchange& first, const Exch
   });
 }
 
+/// Returns the id of the mistake that best explains why the retry `second` went wrong, or an empty
+/// string.
 std::string_view mistake_of_retry(const Observation& seen, const Exchange& first,
                                   const Exchange& second, const OutputRecord& record) {
   if (batch_with(first, record)->producer_id < 0) return mistakes::no_idempotence.id;
@@ -54,8 +56,8 @@ bool ends_client(ErrorCode code) {
   return std::ranges::count(ending, code) > 0;
 }
 
-/// Returns whether a later batch was acknowledged before the broker refused this batch. In that
-/// case the broker had stored this batch and then forgotten it.
+/// Returns whether the broker refused a batch as out of order although it acknowledged a later
+/// batch. The broker had then stored the refused batch and forgotten it.
 bool is_forgotten_retry(const Observation& seen, const Exchange& refused) {
   const auto batch = std::ranges::find(refused.batches, ErrorCode::out_of_order_sequence_number,
                                        &ProducedBatch::error);
@@ -125,6 +127,7 @@ Explanation explain_reprocessing(const Observation& seen, const Exchange& first,
   const auto any = [&](ApiKey api) {
     return std::ranges::count(seen.wire.exchanges, api, &Exchange::api) > 0;
   };
+
   if (std::optional<Explanation> error = find_library_error(seen)) return *error;
   if (has_changed_group(seen, first.start, second.start))
     return {fmt::format("it processed {} again under another group.id", what),
@@ -143,6 +146,7 @@ Explanation explain_reprocessing(const Observation& seen, const Exchange& first,
     return {fmt::format("it processed {} twice, without a restart or a rebalance in between", what),
             {},
             std::move(witness)};
+
   const mistakes::Mistake& without_transaction =
       had_ended ? mistakes::no_transaction : mistakes::work_after_revoke;
   const mistakes::Mistake& mistake = is_outside ? mistakes::offsets_outside : without_transaction;
@@ -163,6 +167,7 @@ Explanation explain_duplicate(const Observation& seen, const OutputRecord& recor
   Exchanges witness = fetches_of(seen, source);
   const Exchanges& turns = sends.size() >= 2 ? sends : witness;
   if (turns.size() < 2) return explain_repetition(seen);
+
   const Exchange& first = *turns.front();
   const Exchange& second = *turns.back();
   const bool is_retry =
@@ -176,6 +181,7 @@ Explanation explain_duplicate(const Observation& seen, const OutputRecord& recor
             mistake_of_retry(seen, first, second, record),
             {&first, &second}};
   }
+
   if (sends.size() >= 2) witness.insert(witness.end(), {&first, &second});
   if (const Exchange* end = end_of_transaction(seen, first)) witness.push_back(end);
   const std::string what = source != nullptr && !source->partition.empty()
@@ -230,6 +236,7 @@ Explanation explain_stall(const Observation& seen, Time since) {
     return {.text = fmt::format("it ended and was started again {} times{}", restarts,
                                 last_line_of(ended))};
   }
+
   const Exchanges leaves = exchanges_where(seen, [&](const Exchange& one) {
     return one.api == ApiKey::leave_group && one.sent > since;
   });
@@ -256,6 +263,7 @@ Explanation explain_stall(const Observation& seen, Time since) {
             mistakes::no_recovery.id,
             {failed}};
   }
+
   Explanation explanation = explain_standstill(seen, {since, Duration::max()});
   explanation.text = "it runs, and has stopped working" + last_line_of(last);
   return explanation;

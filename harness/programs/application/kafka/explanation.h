@@ -1,5 +1,5 @@
-// Explains how one record of a program's output was lost or duplicated, as far as the network
-// traffic shows. Pure.
+// Pure functions that use the network traffic to explain how a record of a program's output was
+// lost or duplicated.
 #pragma once
 
 #include <cstdint>
@@ -54,7 +54,7 @@ Explanation last_responses(const Observation& seen);
 
 /// Describes what the program did in an exchange, for example "committed offset 20 of in-0".
 std::string action_in(const Exchange& exchange);
-/// The result uses the world's clock.
+/// Converts an exchange to an operation for a report. Its times use the simulated world's clock.
 reports::Operation operation_of(const Observation& seen, const Exchange& exchange);
 
 }  // namespace faultline::harness

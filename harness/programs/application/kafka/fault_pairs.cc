@@ -14,7 +14,8 @@ namespace {
 
 using protocol::ApiKey;
 
-// A commit within this time after the first fault may not cover the records that the fault delays.
+// Commits within this time after the first fault are skipped, because they may not yet cover the
+// delayed records.
 constexpr Duration commit_delay = 500ms;
 constexpr Duration holding_time = 20s;
 // This time is longer than the usual timeouts of flush(), after which some programs commit anyway.
@@ -23,8 +24,8 @@ constexpr Duration long_holding_time = 130s;
 constexpr Duration recovery_delay = 20us;
 constexpr Duration recovery_margin = 15s;
 
-/// Returns the requests with which a program recovers after a fault of kind `aim` at the request
-/// `hit`.
+/// Returns the requests that a program sends to recover after a fault of kind `aim` has hit the
+/// request `hit`.
 std::vector<ApiKey> recovery_requests(Aim aim, ApiKey hit) {
   using enum ApiKey;
   if (aim == Aim::kill)
@@ -75,6 +76,8 @@ class PairPlanner {
     return found == moments_.end() ? nullptr : &*found;
   }
 
+  // Adds pairs whose first fault holds back the program's output, and whose second fault ends the
+  // program.
   void add_held_back() {
     for (const Aim holder : {Aim::cut_off, Aim::outage, Aim::late_response, Aim::metadata,
                              Aim::disk_full, Aim::network}) {
@@ -89,8 +92,9 @@ class PairPlanner {
     }
   }
 
-  /// Only one partition of each output loses its leader, so the program can continue with all other
-  /// partitions.
+  /// Adds pairs that hold back output for a long time, and kill the program after its next commit.
+  /// Only one partition of each output loses its leader, so the program can continue with the
+  /// others.
   void add_long_holds() {
     const Moment* send = find_moment(ApiKey::produce, false);
     const Moment* commit = find_moment(ApiKey::offset_commit, true);
@@ -108,8 +112,8 @@ class PairPlanner {
     }
   }
 
-  /// A program that commits on a timer may do so while it still retries a write to its database or
-  /// its peer.
+  /// Adds pairs that take a database or peer down, and kill the program after its next commit. A
+  /// program that commits on a timer may do so while it is still retrying the write.
   void add_absent_servers() {
     const Moment* commit = find_moment(ApiKey::offset_commit, true);
     std::set<std::string> servers{""};
@@ -129,6 +133,8 @@ class PairPlanner {
     }
   }
 
+  // Pairs `first` with the fault `ender`, which ends the program either after its next commit or
+  // after a delay.
   void add_ends(const FaultSpec& first, Aim ender, const Moment& send, const AimedTime& time) {
     std::vector<std::optional<FaultSpec>> seconds;
     if (const Moment* commit = find_moment(ApiKey::offset_commit, true))
@@ -150,8 +156,8 @@ class PairPlanner {
       if (!moment.server.empty()) continue;
       const ApiKey hit = probes_named(moment.probe().name)->api;
 
-      // A restart is the same at every moment, so one moment is enough. A move should come before a
-      // request, so that the request reaches the affected broker.
+      // A restart is the same at every moment, so one moment is enough. An `Aim::move` fault should
+      // come before a request, so that the request reaches the affected broker.
       const bool has_before = find_moment(hit, false) != nullptr;
       if (restarts && &moment != &*std::ranges::find(moments_, "", &Moment::server)) continue;
       if (aim == Aim::move && moment.is_after && has_before) continue;
@@ -162,11 +168,12 @@ class PairPlanner {
       const Duration slack = time.reached - time.armed + recovery_margin +
                              (restarts ? baseline_.wire.timeouts.session_or_default() : 0s);
       for (const ApiKey api : recovery_requests(aim, hit))
-        add_seconds(*first, api, time.reached + recovery_delay, slack);
+        add_second_faults(*first, api, time.reached + recovery_delay, slack);
     }
   }
 
-  void add_seconds(const FaultSpec& first, ApiKey api, Duration armed, Duration slack) {
+  // Pairs `first` with each fault that can hit the recovery request `api`.
+  void add_second_faults(const FaultSpec& first, ApiKey api, Duration armed, Duration slack) {
     // These requests may be missing from the baseline, where the program has no reason to leave its
     // group or to check its position after an election.
     const bool is_member = baseline_.wire.traits.contains(ApiKey::join_group);

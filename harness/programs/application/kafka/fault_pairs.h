@@ -1,4 +1,4 @@
-// The runs of `faultline app` with two aimed faults. There are two sorts:
+// Plans the runs of `faultline app` that inject two targeted faults. There are two kinds of pair:
 //
 // - The first fault keeps the output from reaching the brokers. The second fault then kills the
 //   program, after its next commit or after a delay.
@@ -17,8 +17,8 @@ struct FaultPairs {
   std::vector<PlannedRun> further;
 };
 
-/// `moments` are the moments of the baseline that transfer data. Both faults of a pair come from
-/// `aims`.
+/// `moments` are the points at which the fault-free baseline run transfers data. Both faults of a
+/// pair have a kind from `aims`.
 FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments,
                       std::span<const Aim> aims);
 

@@ -33,8 +33,8 @@ std::string hint_from_brokers(const Program& program, const Observation& seen) {
 std::string input_left_in(const Observation& seen) {
   if (!seen.has_fetched_input) return "stops fetching before the end of its input";
 
-  // A filter, or a program that commits rarely, may also leave its last input uncommitted. But its
-  // counts of committed and written records then differ.
+  // A program that filters records or commits rarely may also leave its last input uncommitted. But
+  // its counts of committed and written records then differ.
   const std::int64_t committed = std::ranges::count_if(seen.input, [&](const FedRecord& record) {
     return record.offset < seen.wire.committed_offset(record.partition);
   });

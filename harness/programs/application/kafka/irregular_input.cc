@@ -21,7 +21,8 @@ constexpr std::size_t gaps_max = 8;
 // first round closes the segment, and the second round cleans it.
 constexpr Duration compaction_time = 35s;
 
-/// Returns how many of the first records survive a compaction.
+/// Returns how many leading records would survive compaction, because they have a value and a
+/// distinct key.
 std::size_t records_with_own_key(std::span<const client::ProducerRecord> records) {
   std::set<std::pair<std::string, std::string_view>> keys;
   for (const client::ProducerRecord& record :
@@ -111,13 +112,13 @@ Result<> write_with_gaps(Env& env, const Scenario& scenario,
   const std::size_t count = records_with_own_key(records);
   if (count == 0 || has_own_cleanup(scenario)) return {};
 
-  // The last batch of this producer stays in the log without its records, as Kafka keeps it for its
-  // sequence number.
+  // After compaction, this producer's last batch remains in the log as an empty batch. Kafka keeps
+  // it to preserve the sequence number.
   client::ProducerConfig config;
   config.cluster = harness_client(scenario, "older-input");
-  client::Producer of_older_versions(env, config, "older");
+  client::Producer older_versions_producer(env, config, "older");
   for (std::size_t i = 0; i < count; ++i) {
-    const auto sent = of_older_versions.send_and_wait(records[i]);
+    const auto sent = older_versions_producer.send_and_wait(records[i]);
     if (!sent)
       return Error(Errc::invalid_argument,
                    "the input cannot be written: " + to_string(sent.error()));

@@ -39,9 +39,9 @@ class AbortedTransactions {
   bool is_open_ = false;
 };
 
-/// Writes the leading records with distinct keys, each after an older version of itself. Then waits
-/// until compaction has removed the older versions, and switches compaction off again. `write`
-/// writes the input up to an index. Suspends.
+/// Creates gaps in the input's offsets. Writes the leading records twice, as long as their keys are
+/// distinct. Then waits until compaction has removed the first copies, and switches compaction off
+/// again. `write` writes the input up to an index. Suspends.
 /// Errors: timed_out, invalid_argument, cancelled.
 Result<> write_with_gaps(Env& env, const Scenario& scenario,
                          std::span<const client::ProducerRecord> records,

@@ -18,9 +18,9 @@ std::optional<Explanation> find_library_error(const Observation& seen);
 /// Finds a running process whose last OffsetFetch failed because the coordinator was unavailable.
 std::optional<Explanation> find_forgotten_offset_fetch(const Observation& seen);
 
-/// Finds a forgotten OffsetFetch in librdkafka, where it is an open bug (issue 5586). The bug would
-/// fail the test of every consumer, whatever the program does, and end the search before the
-/// program's own mistakes are found. So it is only a warning.
+/// Finds a failed OffsetFetch that librdkafka never retried, which is an open bug (issue 5586).
+/// This is only a warning. Otherwise the bug would fail every consumer's test, and end the search
+/// before the program's own mistakes are found.
 std::optional<Explanation> find_unavoidable_standstill(const Observation& seen);
 
 }  // namespace faultline::harness

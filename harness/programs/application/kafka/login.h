@@ -1,5 +1,5 @@
-// The login at the start of a connection to a broker (KIP-43, KIP-152), with the mechanisms of our
-// own broker.
+// Serves the SASL login at the start of a program's connection to a broker (KIP-43, KIP-152). It
+// reuses the mechanisms of Faultline's broker.
 #pragma once
 
 #include "runtime/network.h"

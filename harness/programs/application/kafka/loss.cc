@@ -23,8 +23,9 @@ using protocol::ApiKey;
 // If a process ends within this time after a commit, the commit was part of its shutdown.
 constexpr Duration closing_time = 1s;
 
-/// Returns true if the process never fetched an earlier record of the partition. This excludes
-/// offset lookups for metrics, which do not change the position.
+/// Returns whether the process that sent `lookup` skipped to `end`, that is, never fetched an
+/// earlier record of the partition. This excludes offset lookups for metrics, which do not change
+/// the position.
 bool has_skipped_to(const Observation& seen, const Exchange& lookup, const OffsetSpan& end) {
   return std::ranges::none_of(seen.wire.exchanges, [&](const Exchange& one) {
     const auto is_earlier = [&](const OffsetSpan& span) {
@@ -95,6 +96,7 @@ class LossExplainer {
     if (!sends_.empty()) explanation_.witness.push_back(sends_.back());
     commit_ = find_commit();
     if (commit_ != nullptr) explanation_.witness.push_back(commit_);
+
     // A process that has skipped to the end of its input commits offsets past records that it never
     // fetched.
     const bool has_committer_read =
@@ -113,17 +115,20 @@ class LossExplainer {
     if (!sends_.empty() && sends_.back()->has_acknowledged(*batch_with(*sends_.back(), record_)))
       return after_acknowledgement(*sends_.back());
     if (std::optional<Explanation> error = find_library_error(seen_)) return *error;
+
     if (const Exchange* end = find_commit_despite_failure()) {
       explanation_.witness.push_back(end);
       return with(mistakes::commit_after_failure,
                   seen_.wire.library_text() + " committed a transaction although its send of " +
                       them() + " had failed");
     }
+
     if (const Exchange* abort = find_abort(fetches)) {
       explanation_.witness.push_back(abort);
       return with(mistakes::no_rewind, "it aborted the transaction with " + them() +
                                            ", and did not read the input again");
     }
+
     if (lookup != nullptr) {
       explanation_.witness.push_back(lookup);
       if (had_committed_offset(*lookup))
@@ -143,6 +148,7 @@ class LossExplainer {
   Explanation with(const mistakes::Mistake& mistake, std::string text) {
     return {std::move(text), mistake.id, explanation_.witness, explanation_.calls};
   }
+  // Returns a description of the lost records for use in a sentence.
   std::string them() const {
     return source_ != nullptr ? records_text(first_, last_) : quoted_bytes(record_.id);
   }
@@ -153,11 +159,12 @@ class LossExplainer {
     const Exchanges commits = exchanges_where(
         seen_, [&](const Exchange& one) { return may_have_moved_offsets(seen_, one); });
     const Exchange* send = sends_.empty() ? nullptr : sends_.back();
-    const bool died_with_it =
+    const bool died_before_response =
         send == nullptr || (!send->responded && seen_.starts[send->start].ended);
+
     const Exchange* found = nullptr;
     for (const Exchange* commit : commits) {
-      if (source_ == nullptr && died_with_it) {
+      if (source_ == nullptr && died_before_response) {
         const Exchange* of_process = send != nullptr ? send : found;
         if (seen_.starts[commit->start].ended &&
             (of_process == nullptr || of_process->start == commit->start))
@@ -171,8 +178,8 @@ class LossExplainer {
     return found;
   }
 
-  /// If the committing process never got the record, an earlier commit has taken effect despite its
-  /// error or its lost response.
+  /// Returns the commit to blame. If the sender of `commit` never fetched the record, an earlier
+  /// commit must have taken effect despite its error or its lost response.
   const Exchange* commit_of_reader(const Exchange& commit) const {
     const Exchanges fetches = fetches_of(seen_, source_);
     const auto has_read = [&](const Exchange& one) {
@@ -220,6 +227,7 @@ class LossExplainer {
     return aborts.empty() ? nullptr : aborts.front();
   }
 
+  // Finds the offset lookup with which a process skipped past the record to the end of its input.
   const Exchange* find_reset() const {
     const Exchanges lookups = exchanges_where(seen_, [&](const Exchange& one) {
       const auto is_fetched_from = [&](const OffsetSpan& end) {
@@ -263,6 +271,7 @@ class LossExplainer {
     return inits.empty() ? nullptr : inits.front();
   }
 
+  // Explains the loss of a record that the cluster had acknowledged.
   Explanation after_acknowledgement(const Exchange& send) {
     const ProducedBatch& batch = *batch_with(send, record_);
     if (send.acks != -1) {
@@ -309,8 +318,8 @@ class LossExplainer {
                             batch.sequence));
   }
 
-  /// A client has a queue for each partition, so the records that are still queued at a commit may
-  /// be sent in any order.
+  /// Returns whether the send of `output` had completed before the commit. Records that were still
+  /// queued may be sent in any order, because a client has a queue for each partition.
   bool was_finished_at_commit(const OutputRecord& output) const {
     const auto has_its_response = [this](const Exchange* send) {
       return send->responded && *send->responded <= commit_->sent;
@@ -318,6 +327,8 @@ class LossExplainer {
     return output.topic.empty() || std::ranges::any_of(sends_of(seen_, output), has_its_response);
   }
 
+  // Returns whether the commit also covers a later input of the same partition whose output was
+  // already written.
   bool has_written_later_record() const {
     const std::span examined =
         std::span(seen_.output).first(std::min(seen_.output.size(), records_examined_max));
@@ -329,8 +340,8 @@ class LossExplainer {
            });
   }
 
-  /// An earlier process may have marked the record as done before doing the work, for example in a
-  /// set of seen ids.
+  /// Explains the loss if an earlier process marked the record as done before doing the work, for
+  /// example in a set of seen ids.
   std::optional<Explanation> after_mark(const std::string& missing_step) {
     const auto mark = std::ranges::find_if(seen_.calls, [&](const ServerCall& call) {
       const bool is_write =
@@ -389,9 +400,11 @@ class LossExplainer {
       return with(mistakes::commit_on_revoke,
                   committed + " at a rebalance, and never wrote " + them());
     }
+
     if (!start.ended || has_failed)
       return with(mistake_of_failed_send(),
                   committed + ", although it had not succeeded in writing " + them());
+
     const std::string text =
         fmt::format("{}, and {} before it had written {}", committed, how_it_ended(start), them());
     if (start.exit && commit_->sent >= start.terminated.value_or(*start.ended - closing_time))
@@ -411,8 +424,8 @@ class LossExplainer {
            writes_between_commits(seen_, commit_->start);
   }
 
-  /// A record that was never sent may have timed out in the client's queue, but only if the cluster
-  /// was out of reach.
+  /// Returns the mistake of ignoring a failed write, if a write may have failed. An unsent record
+  /// may have timed out in the client's queue, but only if the cluster was unreachable.
   mistakes::Mistake mistake_of_failed_send() const {
     const auto has_no_success = [](const ServerCall& call) {
       return call.kind != nullptr && !call.responded;
@@ -420,6 +433,7 @@ class LossExplainer {
     if (sends_.empty() && !seen_.was_cut_off && std::ranges::any_of(seen_.calls, has_no_success))
       return mistakes::ignored_failure;
     if (!is_topic(record_.topic)) return {};  // A printed line is never sent.
+
     const auto has_failed = [this](const Exchange& one) {
       const bool is_of_committer = commit_ == nullptr || one.start == commit_->start;
       return is_of_committer && one.api == ApiKey::produce && !one.is_acknowledged();

@@ -9,8 +9,8 @@ using protocol::ApiKey;
 
 constexpr RequestProbes aimed_at(ApiKey api, bool moves_data, std::string_view before,
                                  std::string_view after) {
-  const Purpose of_data = api == ApiKey::fetch ? Purpose::fetch : Purpose::write;
-  return {{moves_data ? of_data : Purpose::other, before, after}, api};
+  const Purpose data_purpose = api == ApiKey::fetch ? Purpose::fetch : Purpose::write;
+  return {{moves_data ? data_purpose : Purpose::other, before, after}, api};
 }
 
 constexpr RequestProbes all_request_probes[] = {

@@ -26,6 +26,7 @@ constexpr std::int16_t sasl_handshake_key = 17;
 constexpr Duration retry_interval = 50ms;
 constexpr std::int64_t retries_in_burst = 300;
 
+/// Returns whether the wire log keeps every exchange of this kind.
 bool is_worth_keeping(ApiKey api) {
   using enum ApiKey;
   return api == produce || api == offset_commit || api == txn_offset_commit || api == end_txn ||
@@ -33,16 +34,18 @@ bool is_worth_keeping(ApiKey api) {
          api == join_group || api == leave_group;
 }
 
-/// The proxy also reads ApiVersions, which names the client library. A client may first send a
-/// version that is too new, and then retry with an older version.
+/// Returns whether the proxy decodes this request: either a fault can target it, or it is
+/// ApiVersions, which identifies the client library. Unsupported versions are skipped, because a
+/// client may first try a version that is too new.
 bool is_read_by_proxy(const protocol::RequestHeader& header) {
   const bool is_of_interest =
       header.api_key == ApiKey::api_versions || probes_of(header.api_key) != nullptr;
   return is_of_interest && protocol::api_info(header.api_key).has(header.api_version);
 }
 
-/// Returns whether the fault targets `api` or names no kind of request. Metadata has no injectable
-/// errors, so an error fault that is triggered by Metadata applies to the next request.
+/// Returns whether the fault applies to `api`. A fault that specifies no kind of request applies to
+/// all kinds. Metadata has no injectable errors, so an error fault triggered by Metadata applies to
+/// the next request.
 bool is_aimed_at(const FaultSpec& fault, ApiKey api) {
   const RequestProbes* aim = probes_named(fault.when);
   if (harness::is_aimed_at(fault, *probes_of(api))) return true;
@@ -83,6 +86,7 @@ class RequestProxy::Connection final : public ForwardingStream {
     const std::size_t before = outgoing_.size();
     for (const Bytes piece : pieces) outgoing_.insert(outgoing_.end(), piece.begin(), piece.end());
     const std::size_t taken = outgoing_.size() - before;
+
     while (outgoing_.size() >= frame_length_bytes) {
       const std::size_t length = frame_length_bytes + load_be<std::uint32_t>(outgoing_.data());
       if (length > request_bytes_max) {
@@ -106,6 +110,7 @@ class RequestProxy::Connection final : public ForwardingStream {
       TRY(read_exactly(inner(), MutableBytes(frame).subspan(frame_length_bytes), no_deadline));
       incoming_ = TRY(pass_response(Slice::copy_of(Bytes(frame))));
     }
+
     const std::size_t count = std::min(buffer.size(), incoming_.size());
     std::memcpy(buffer.data(), incoming_.data(), count);
     incoming_ = incoming_.from(count);
@@ -133,7 +138,7 @@ class RequestProxy::Connection final : public ForwardingStream {
   }
 
   /// Returns nullopt if no fault targets this kind of request, or if the request cannot be parsed.
-  /// The broker then responds as Kafka does.
+  /// Such a request is forwarded unchanged.
   std::optional<Asked> read_request(const Slice& frame) {
     if (frame.size() >= 6 &&
         load_be<std::int16_t>(frame.data() + frame_length_bytes) == sasl_handshake_key)
@@ -165,6 +170,7 @@ class RequestProxy::Connection final : public ForwardingStream {
       seen_.failure = too_much_output();
       return Error(Errc::connection_reset);
     }
+
     const ApiKey api = asked->own.api;
     if (is_worth_keeping(api)) asked->kept = &seen_.wire.exchanges.emplace_back(asked->own);
     TRY(reach(probes_of(api)->before, asked->own));
@@ -179,6 +185,8 @@ class RequestProxy::Connection final : public ForwardingStream {
     return send(sent, api);
   }
 
+  // Returns the error with which the proxy itself refuses the request, or nullopt if the request
+  // goes to the broker.
   std::optional<protocol::ErrorCode> refusal_of(const Exchange& exchange) {
     for (const LastingFault& lasting : proxy_.lasting_faults()) {
       const auto is_unavailable = [&](const ProducedBatch& batch) {
@@ -236,7 +244,7 @@ class RequestProxy::Connection final : public ForwardingStream {
     }
     seen_.wire.read_response(asked.exchange(), response);
 
-    // No fault aims at a Fetch without records.
+    // Faults do not target a Fetch that returned no records.
     const bool is_empty_fetch = api == ApiKey::fetch && asked.own.offsets.empty();
     if (api == ApiKey::fetch && !is_empty_fetch)
       asked.kept = &seen_.wire.exchanges.emplace_back(asked.own);
@@ -244,16 +252,17 @@ class RequestProxy::Connection final : public ForwardingStream {
 
     // Delay a response only if no other request is pending. Otherwise the delays would add up for a
     // client that pipelines its requests.
-    const bool only_asks = api == ApiKey::metadata || api == ApiKey::find_coordinator;
-    if (asked_.empty() && (only_asks || first_error(api, response) != protocol::ErrorCode::none)) {
+    const bool is_lookup = api == ApiKey::metadata || api == ApiKey::find_coordinator;
+    if (asked_.empty() && (is_lookup || first_error(api, response) != protocol::ErrorCode::none)) {
       const Duration delay = proxy_.delay_of_retry();
       if (delay > Duration{}) TRY(sleep_until(interceptor_.env.clock.now() + delay));
     }
 
     seen_.wire.read_delivery(asked.exchange(), response, now());
-    const bool is_of_member = api == ApiKey::heartbeat || api == ApiKey::consumer_group_heartbeat ||
-                              api == ApiKey::sync_group;
-    if (is_of_member && asked.own.error != protocol::ErrorCode::none)
+    const bool is_membership_request = api == ApiKey::heartbeat ||
+                                       api == ApiKey::consumer_group_heartbeat ||
+                                       api == ApiKey::sync_group;
+    if (is_membership_request && asked.own.error != protocol::ErrorCode::none)
       seen_.wire.exchanges.push_back(asked.own);
 
     if (!was_hit && !asked.refusal && lasting.empty()) return frame;
@@ -262,7 +271,8 @@ class RequestProxy::Connection final : public ForwardingStream {
                                  protocol::response_of(api).type, response.get(), no_pause));
   }
 
-  /// Returns whether a fault has hit the response.
+  /// Reaches the request's "after" probe, and applies any fault that loses, delays or changes the
+  /// response. Returns whether a fault was applied.
   Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
     const Exchange& exchange = asked.exchange();
     TRY(reach(probes_of(exchange.api)->after, exchange));
@@ -305,6 +315,8 @@ Duration RequestProxy::delay_of_retry() {
   return retries_drained_at_ > full_at ? retries_drained_at_ - full_at : Duration{};
 }
 
+/// Chooses the partition that `fault` makes unavailable. It is based on the partition that the
+/// program used last.
 UnavailablePartition RequestProxy::unavailable_by(const FaultSpec& fault) const {
   const std::vector<Topic>& topics = spec_of(run_.scenario).topics;
   UnavailablePartition unavailable{fault.kind, topics.empty() ? "" : topics.front().name};
@@ -312,8 +324,8 @@ UnavailablePartition RequestProxy::unavailable_by(const FaultSpec& fault) const 
     unavailable.topic = topic_in(last_partition_);
     unavailable.index = std::stoi(last_partition_.substr(unavailable.topic.size() + 1));
   }
-  // A key maps to the same partition index in each topic, so the program is likely to use that
-  // partition soon.
+  // Keep the partition index even if the fault specifies another topic. A key maps to the same
+  // index in each topic, so the program is likely to use that partition soon.
   if (!fault.topic.empty()) unavailable.topic = fault.topic;
 
   const auto topic = std::ranges::find(topics, unavailable.topic, &Topic::name);

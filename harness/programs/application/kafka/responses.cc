@@ -112,9 +112,9 @@ void fail_produce(const protocol::ProduceRequest& request, protocol::ProduceResp
 }
 
 void fail_fetch(protocol::FetchResponse& response, ErrorCode code) {
-  const bool is_of_session = code == ErrorCode::fetch_session_id_not_found ||
-                             code == ErrorCode::invalid_fetch_session_epoch;
-  if (!is_of_session) return fail_partitions(response.responses, code);
+  const bool is_session_error = code == ErrorCode::fetch_session_id_not_found ||
+                                code == ErrorCode::invalid_fetch_session_epoch;
+  if (!is_session_error) return fail_partitions(response.responses, code);
   response = {};
   response.error_code = code;
 }
@@ -132,9 +132,9 @@ void fail_commit(const Request& request, Response& response, ErrorCode code) {
 // Before version 2 the response has no top-level error code.
 void fail_offset_fetch(protocol::OffsetFetchResponse& response, protocol::Version version,
                        ErrorCode code) {
-  const bool is_of_partitions = version < 2 || code == ErrorCode::unstable_offset_commit;
+  const bool is_partition_error = version < 2 || code == ErrorCode::unstable_offset_commit;
   const auto fail = [&](auto& group) {
-    if (is_of_partitions) return fail_partitions(group.topics, code);
+    if (is_partition_error) return fail_partitions(group.topics, code);
     group.topics.clear();
     group.error_code = code;
   };

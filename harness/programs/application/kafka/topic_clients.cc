@@ -41,7 +41,7 @@ void read_output(Env& env, const Run& run, const std::vector<std::string>& topic
   config.cluster = harness_client(run.scenario, "output");
   config.offset_reset = client::OffsetReset::earliest;
   // This consumer reads uncommitted data, so its end offsets include open transactions.
-  client::Consumer of_ends(env, config, "ends");
+  client::Consumer end_offset_reader(env, config, "ends");
   config.isolation = client::Isolation::read_committed;
   client::Consumer consumer(env, config);
   consumer.assign(partitions);
@@ -53,7 +53,7 @@ void read_output(Env& env, const Run& run, const std::vector<std::string>& topic
       continue;
 
     const Time asked_at = run.world.now();
-    const auto ends = of_ends.end_offsets(partitions, env.clock.now() + 2s);
+    const auto ends = end_offset_reader.end_offsets(partitions, env.clock.now() + 2s);
     const auto is_read = [&](const auto& end) {
       return consumer.position(end.first) >= end.second;
     };

@@ -1,5 +1,5 @@
-// The harness's own clients in a run of applications. No fault aims at them. The output is read
-// with read_committed.
+// The Kafka clients that the harness itself uses while it tests an application. Faults do not
+// target them. They read the output with read_committed.
 #pragma once
 
 #include <span>
@@ -18,8 +18,9 @@ client::ClusterConfig harness_client(const Scenario& scenario, std::string name)
 std::vector<TopicPartition> partitions_in(const Scenario& scenario,
                                           const std::vector<std::string>& topics);
 
-/// Never returns. Sets `complete_at` to the last time at which all output had been read and no
-/// transaction was open, but only after the run's faults and input have ended.
+/// Passes each output record to `on_record` until it is cancelled. Once the run's faults and input
+/// have ended, it updates `complete_at` whenever all output has been read and no transaction is
+/// open.
 void read_output(Env& env, const Run& run, const std::vector<std::string>& topics,
                  const Observation& seen,
                  const std::function<void(const client::ConsumerRecord&)>& on_record,

@@ -114,8 +114,8 @@ void WireLog::read_fetch(Exchange& exchange, const Message& request) {
       if (previous < 0) positions[reader].first = partition.fetch_offset;
       if (previous >= 0 && partition.fetch_offset >= previous) continue;
 
-      // A process cannot know which offsets other processes have committed since its own last
-      // OffsetFetch.
+      // Compare with the last commit that this process knows of. It cannot know what other
+      // processes have committed since its last OffsetFetch.
       const auto told = known_commits_.find(reader);
       const std::int64_t known =
           told != known_commits_.end() ? told->second : committed_offset(reader.second);
@@ -175,6 +175,8 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
   traits[exchange.api] = exchange.traits;
 }
 
+/// Records committed offsets, and a `Rewind` if an offset goes backwards. A commit is ignored if a
+/// more recently sent commit is already recorded.
 void WireLog::note_committed(const std::vector<OffsetSpan>& offsets, Time sent) {
   for (const OffsetSpan& span : offsets) {
     Commit& commit = committed[span.partition];
@@ -199,7 +201,7 @@ void WireLog::read_fetched(Exchange& exchange, const Message& response) {
   }
 }
 
-// An OffsetFetch shows the commits whose responses were lost.
+// An OffsetFetch response also reveals commits whose own responses were lost.
 void WireLog::read_stored_offsets(Exchange& exchange, const Message& response) {
   const auto read_topics = [&](const auto& topics) {
     for (const auto& topic : topics) {
@@ -213,6 +215,7 @@ void WireLog::read_stored_offsets(Exchange& exchange, const Message& response) {
       }
     }
   };
+
   const auto& stored = message_as<protocol::OffsetFetchResponse>(response);
   read_topics(stored.topics);
   for (const auto& group : stored.groups) read_topics(group.topics);
@@ -271,10 +274,10 @@ void WireLog::read_delivery(Exchange& exchange, const Message& response, Time no
   if (exchange.api == ApiKey::produce) read_batch_errors(exchange, response);
   if (exchange.error != ErrorCode::none) return;
 
-  const bool tells_commit =
+  const bool reports_commit =
       exchange.api == ApiKey::offset_commit || exchange.api == ApiKey::offset_fetch;
   for (const OffsetSpan& span : exchange.offsets) {
-    if (tells_commit) known_commits_[{exchange.start, span.partition}] = span.end;
+    if (reports_commit) known_commits_[{exchange.start, span.partition}] = span.end;
     if (exchange.api == ApiKey::fetch)
       positions[{exchange.start, span.partition}].received = span.end;
   }

@@ -42,13 +42,14 @@ struct ProducedBatch {
   std::int32_t sequence = -1;
   std::vector<checkers::OutputRecord> records{};
   protocol::ErrorCode error{};  // The error that the program received.
-  /// `records` has more entries than this if one record holds several ids.
+  /// The number of Kafka records in the batch. `records` has more entries if one Kafka record holds
+  /// several ids.
   std::int64_t count = std::ssize(records);
 };
 
 /// One request with its response. Times use the world's clock.
 struct Exchange {
-  /// The start of the instance that sent the request, as an index into Observation::starts.
+  /// The process that sent the request, as an index into Observation::starts.
   std::size_t start = 0;
   protocol::ApiKey api{};
   Time sent{};
@@ -62,7 +63,7 @@ struct Exchange {
   std::vector<ProducedBatch> batches{};
   std::int16_t acks = -1;
   bool commits = false;         // True for an EndTxn that does not abort.
-  bool asks_for_end = false;    // Applies to ListOffsets.
+  bool asks_for_end = false;    // True for a ListOffsets that asks for the latest offset.
   bool has_generation = false;  // True for a TxnOffsetCommit that the group can fence (KIP-447).
 
   bool is_commit() const {
@@ -98,7 +99,8 @@ struct Rewind {
 class WireLog {
  public:
   using Message = protocol::AnyMessage::Object;
-  /// The index of a process start, and the name of a partition.
+  /// Identifies one process reading one partition: an index into Observation::starts, and the
+  /// partition's name.
   using Reader = std::pair<std::size_t, std::string>;
 
   struct Position {
@@ -139,7 +141,7 @@ class WireLog {
   std::map<Reader, Position> positions;
   std::vector<Rewind> rewinds;
   std::map<protocol::ApiKey, RequestTraits> traits;  // The traits of the last request of each kind.
-  /// For each start, the groups for which it has committed.
+  /// The groups for which each process has committed. The key is an index into Observation::starts.
   std::map<std::size_t, std::set<std::string>> groups;
   ClientTimeouts timeouts;
   bool reads_uncommitted = false;  // At least one Fetch has read uncommitted data.
@@ -156,7 +158,7 @@ class WireLog {
 
   Identity identity_;
   std::map<Uuid, std::string> topics_;
-  /// The key is the index of the process start.
+  /// The offsets in each process's open transaction. The key is an index into Observation::starts.
   std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;
   /// The committed offsets that each process has learned from responses.
   std::map<Reader, std::int64_t> known_commits_;

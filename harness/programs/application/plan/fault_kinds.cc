@@ -55,8 +55,8 @@ std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
   return forms;
 }
 
-// A peer may refuse a request. A gateway may also time out although the request is then carried
-// out.
+// Returns the HTTP errors to inject. Before a request, the peer refuses it (503, 429). After a
+// request, the error comes although the request was carried out (504, 500).
 std::vector<FaultForm> http_errors(const Moment& moment) {
   if (!is_http(*moment.request)) return {};
 
@@ -86,8 +86,8 @@ std::span<const AimedKind> aimed_kinds() { return all_aimed_kinds; }
 
 std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting) {
   const FaultMaker make(moment);
-  const bool is_of_process = aim == Aim::kill || aim == Aim::sigterm || aim == Aim::pause;
-  if (is_of_process && moment.request->purpose != Purpose::lookup)
+  const bool targets_process = aim == Aim::kill || aim == Aim::sigterm || aim == Aim::pause;
+  if (targets_process && moment.request->purpose != Purpose::lookup)
     return faults_of_process(aim, make, setting);
   if (aim == Aim::lost_response && moment.is_after)
     return {{make.fault(FaultKind::lost_response, actor)}};

@@ -92,8 +92,8 @@ class FaultMaker {
   std::string_view when_;
 };
 
-/// Returns the forms that make sense at that moment, the most informative one first. Their times
-/// are not set yet.
+/// Returns the forms of `aim` that apply at `moment`, the most informative first. The faults' start
+/// times are not set yet.
 std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting);
 
 /// Returns how long a fault prevents the program from working.

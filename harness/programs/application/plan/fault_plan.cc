@@ -19,9 +19,11 @@ constexpr Duration random_fault_length_max = 60s;
 
 using Queues = std::map<std::optional<Aim>, std::vector<PlannedRun>>;
 
-/// A broker fault reveals most if it comes just before a request. A fault in the program reveals
-/// most if it comes just after a request.
+/// Returns whether this fault kind is best injected just after a request, like faults in the
+/// program. Broker faults reveal more just before a request.
 bool prefers_after(Aim aim) { return aim == Aim::sigterm || aim == Aim::error_response; }
+
+/// Returns whether the required runs inject this kind both before and after the request.
 bool needs_both_sides(Aim aim, const Moment& moment) {
   if (moment.request->purpose == Purpose::lookup) return false;
   return aim == Aim::kill || aim == Aim::outage || aim == Aim::server_down ||
@@ -32,8 +34,8 @@ bool needs_both_sides(Aim aim, const Moment& moment) {
 /// runs cycle through the forms.
 bool rotates_forms(Aim aim) { return aim == Aim::metadata || aim == Aim::network; }
 
-/// Excludes faults that, combined with other faults, would make even a correct program lose records
-/// or leave a group without partitions.
+/// Returns false for faults that are unsafe to combine with others. In combination they could make
+/// even a correct program lose records, or leave a group without partitions.
 bool suits_random_runs(const FaultSpec& fault) {
   using enum FaultKind;
   return fault.kind != power_loss && fault.kind != missing_topic && fault.kind != missing_partition;
@@ -70,16 +72,16 @@ class Planner {
 
   FaultPlan make() && {
     FaultPlan plan{.fault_free = setting_.fault_free, .random = random_scenario()};
-    const FaultPairs pairs = plan_pairs(setting_, of_data_, aims_);
+    const FaultPairs pairs = plan_pairs(setting_, data_moments_, aims_);
 
     add_findings_of_baselines();
     for (const Aim aim : aims_) add_required(aim);
     queues_[Aim::pairs] = pairs.required;
 
-    // The kills after and before a COMMIT or a call find most mistakes, and give the shortest
-    // explanations.
+    // Run the kills just after and just before a COMMIT or a server call first. They find most
+    // mistakes, and give the shortest explanations.
     const std::vector<PlannedRun>& kills = queues_[Aim::kill];
-    const bool writes_to_server = !of_data_.empty() && !of_data_.front().server.empty();
+    const bool writes_to_server = !data_moments_.empty() && !data_moments_.front().server.empty();
     if (writes_to_server && kills.size() >= 2 && queues_[std::nullopt].empty())
       plan.runs = {kills[0], kills[1]};
     take_turns(plan.runs, std::exchange(queues_, {}), true);
@@ -99,7 +101,8 @@ class Planner {
     const Purpose purpose = moment.request->purpose;
     const bool moves_data =
         purpose != Purpose::other && (moment.is_after || purpose != Purpose::fetch);
-    if (moment.times_in(baseline_) != nullptr) (moves_data ? of_data_ : others_).push_back(moment);
+    if (moment.times_in(baseline_) != nullptr)
+      (moves_data ? data_moments_ : others_).push_back(moment);
   }
 
   void add(Aim aim, FaultForm form, const Moment& moment, Occurrence occurrence,
@@ -139,8 +142,9 @@ class Planner {
       queues_[std::nullopt].push_back({.aim = std::nullopt, .has_irregular_input = true});
   }
 
-  /// A process that ends in the middle of a transaction loses no more data than a process that ends
-  /// just before its COMMIT.
+  /// Returns whether a kill or pause at an SQL write is redundant because all writes are in
+  /// transactions. Ending in the middle of a transaction loses no more data than ending just before
+  /// its COMMIT.
   bool is_covered_by_commit(Aim aim, const Moment& moment) const {
     const bool is_of_process = aim == Aim::kill || aim == Aim::pause;
     if (!is_of_process || moment.request != &request_kinds::sql_write) return false;
@@ -149,11 +153,11 @@ class Planner {
     });
   }
 
-  /// Returns one moment for each request that transfers data. The moment is before or after the
-  /// request as the fault kind prefers, provided that the kind has a form there.
+  /// Returns the moments for the required runs, usually one for each request that transfers data.
+  /// If the fault kind applies both before and after a request, prefers_after() decides.
   std::vector<Moment> required_moments(Aim aim) const {
     std::vector<Moment> moments;
-    for (const Moment& moment : of_data_.empty() ? others_ : of_data_) {
+    for (const Moment& moment : data_moments_.empty() ? others_ : data_moments_) {
       if (forms_of(aim, moment, setting_).empty() || is_covered_by_commit(aim, moment)) continue;
       const bool has_request = !moments.empty() && moments.back().request == moment.request &&
                                moments.back().server == moment.server;
@@ -176,7 +180,8 @@ class Planner {
     if (aim == Aim::cut_off) add_round(aim, moments, Occurrence::busiest, SIZE_MAX);
     if (aim != Aim::kill) return;
 
-    // A program that has not committed yet starts from its auto.offset.reset.
+    // Also kill at the first fetch, because a program that has not committed yet restarts from its
+    // auto.offset.reset.
     const auto fetch = std::ranges::find(moments, Purpose::fetch,
                                          [](const Moment& one) { return one.request->purpose; });
     if (fetch != moments.end()) add_round(aim, {fetch, 1}, Occurrence::first, 1);
@@ -190,7 +195,7 @@ class Planner {
   void add_error_codes() {
     std::multimap<std::size_t, std::tuple<FaultForm, Moment, Occurrence>> by_round;
     for (const auto& [moments, occurrence] :
-         {std::pair(&others_, Occurrence::first), {&of_data_, Occurrence::busiest}}) {
+         {std::pair(&others_, Occurrence::first), {&data_moments_, Occurrence::busiest}}) {
       for (const Moment& moment : *moments) {
         const std::vector<FaultForm> forms = forms_of(Aim::error_response, moment, setting_);
         for (std::size_t i = 0; i < forms.size(); ++i)
@@ -208,28 +213,32 @@ class Planner {
     if (aim == Aim::error_response) {
       add_error_codes();
     } else {
-      add_round(aim, of_data_, Occurrence::busiest, SIZE_MAX);
+      add_round(aim, data_moments_, Occurrence::busiest, SIZE_MAX);
     }
-    add_round(aim, of_data_, Occurrence::first, 1);
+    add_round(aim, data_moments_, Occurrence::first, 1);
     add_round(aim, others_, Occurrence::first, 1);
-    if (can_compare_irregular()) add_round(aim, of_data_, Occurrence::middle, 1, true);
-    add_round(aim, of_data_, Occurrence::last, 1);
-    add_round(aim, of_data_, Occurrence::middle, 1);
+    if (can_compare_irregular()) add_round(aim, data_moments_, Occurrence::middle, 1, true);
+    add_round(aim, data_moments_, Occurrence::last, 1);
+    add_round(aim, data_moments_, Occurrence::middle, 1);
     add_round(aim, others_, Occurrence::middle, 1);
   }
 
+  // Adds a family of random faults modelled on `fault`. If `waits` is set, they wait for the probe
+  // of `fault`. Otherwise they occur at random times.
   void add_family(Chaos& chaos, Aim aim, const FaultSpec& fault, bool waits) const {
     FaultFamily family{fault, fault.kind};
     if (family.lasts)
       family.lasts = {{100ms, std::min(family.lasts->high, random_fault_length_max)}};
     if (family.latency) family.latency->low = std::min<Duration>(family.latency->low, 100ms);
     family.restart_after.reset();
+
     if (!waits) {
       family.when.clear();
       family.error.clear();
       if (family.node == actor) family.node = "clients";
       if (family.node == subject) family.node = "brokers";
     }
+
     std::string name = std::string(aimed_kinds()[static_cast<std::size_t>(aim)].name) +
                        (waits ? " " + family.when : "");
     std::ranges::replace(name, ' ', '-');
@@ -252,9 +261,10 @@ class Planner {
         if (!forms.empty() && suits_random_runs(forms.front().front()))
           add_family(scenario.chaos, aim, forms.front().front(), waits);
       };
-      for (const Moment& moment : of_data_) add_first_form(moment, true);
+      for (const Moment& moment : data_moments_) add_first_form(moment, true);
       add_first_form({kind_with_probe("after Produce"), true}, false);
     }
+
     const Duration every = until * std::ssize(scenario.chaos.families) / random_faults_per_run;
     for (auto& [name, family] : scenario.chaos.families)
       family.every = std::chrono::ceil<std::chrono::seconds>(every);
@@ -265,7 +275,7 @@ class Planner {
   const Observation& baseline_;
   const Observation* const irregular_;
   const std::span<const Aim> aims_;
-  std::vector<Moment> of_data_;
+  std::vector<Moment> data_moments_;
   std::vector<Moment> others_;
   Queues queues_;
 };

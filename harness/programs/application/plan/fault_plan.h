@@ -1,10 +1,11 @@
-// The runs of `faultline app`, in the order in which they are made.
+// Plans the runs of `faultline app` and their order.
 //
-// Kills at random times rarely hit the few milliseconds between two requests in which most mistakes
-// show. So most runs aim one or two faults at requests seen in the baseline. The *required* runs
-// come first: each kind of fault at each request that transfers records or offsets. Further forms,
-// moments and pairs follow, and after them only random faults. Both the required and the further
-// runs alternate between the kinds of fault.
+// Most bugs appear only if a fault hits the few milliseconds between two requests, which a random
+// kill rarely does. So most runs aim one or two faults at requests seen in the baseline, the run
+// without faults. The *required* runs come first. They inject each kind of fault at each request
+// that transfers records or offsets. Runs with other fault variants, other moments and pairs of
+// faults follow. Both groups alternate between the kinds of fault. All remaining runs use random
+// faults.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@
 namespace faultline::harness {
 
 struct PlannedRun {
-  std::optional<Aim> aim;  // If unset, the run has no fault and shows what a baseline has found.
+  std::optional<Aim> aim;  // If unset, the run has no fault and reports a baseline's finding.
   std::vector<FaultSpec> faults{};
   Duration wait{};  // The longest time for which a fault may have to wait for its probe.
   bool has_irregular_input = false;  // The input has transactions and gaps.

@@ -7,8 +7,8 @@
 namespace faultline::harness {
 namespace {
 
-/// Returns the early occurrences, which happen while a run with faults still has the same input as
-/// the baseline.
+/// Returns the occurrences that a fault can target. These are the early ones, because a run with
+/// faults later gets different input from the baseline.
 std::span<const Reached> aimable_times(const std::vector<Reached>& times,
                                        const Observation& baseline) {
   const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
@@ -18,15 +18,15 @@ std::span<const Reached> aimable_times(const std::vector<Reached>& times,
   return std::span(times).first(std::max<std::size_t>(count, 1));
 }
 
-/// Follows the baseline through time, and says how much work was under way.
+/// Steps through the baseline in time order, and measures the program's unfinished work.
 class WorkUnderWay {
  public:
   explicit WorkUnderWay(const Observation& baseline)
       : baseline_(baseline), next_(baseline.wire.exchanges.begin()) {}
 
-  /// Returns how far the commits are ahead of the output, whether any commit has been made, and how
-  /// far the input is ahead of the output. The three kinds of record are compared as shares of
-  /// their totals. Requires: `at` never decreases between calls.
+  /// Returns the lead of the commits over the output, whether anything has been committed, and the
+  /// lead of the input over the output. Input and output counts are scaled by their totals to make
+  /// them comparable. Requires: `at` never decreases between calls.
   std::tuple<std::int64_t, bool, std::int64_t> at(Time at) {
     for (; next_ != baseline_.wire.exchanges.end() && next_->sent <= at; ++next_) {
       has_committed_ =

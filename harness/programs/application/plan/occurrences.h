@@ -1,4 +1,5 @@
-// Chooses which occurrence of a request in the baseline a fault aims at. Pure.
+// A request usually occurs many times in the baseline. These pure functions choose the occurrence
+// that a fault targets.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@ enum class Occurrence : std::uint8_t {
   busiest,
   first,
   middle,
-  last,  // The last occurrence before the part of the input that flows during the faults.
+  last,  // The last occurrence during the first part of the input.
 };
 
 /// Both times are relative to the start of the workload.

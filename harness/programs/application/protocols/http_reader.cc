@@ -57,8 +57,8 @@ struct HttpReader::State {
 
   Direction direction = Direction::requests;
   std::string unread;
-  std::optional<http::request_parser<http::string_body>> of_requests;
-  std::optional<http::response_parser<http::string_body>> of_responses;
+  std::optional<http::request_parser<http::string_body>> request_reader;
+  std::optional<http::response_parser<http::string_body>> response_reader;
   bool skips_body = false;
   bool has_failed = false;
 };
@@ -71,8 +71,8 @@ HttpReader::~HttpReader() = default;
 std::vector<HttpMessage> HttpReader::add(std::string_view bytes) {
   if (state_->has_failed) return {};
   state_->unread += bytes;
-  return state_->direction == Direction::requests ? state_->read(state_->of_requests)
-                                                  : state_->read(state_->of_responses);
+  return state_->direction == Direction::requests ? state_->read(state_->request_reader)
+                                                  : state_->read(state_->response_reader);
 }
 
 void HttpReader::expect_response_to(std::string_view method) {

@@ -31,10 +31,12 @@ class HttpReader {
   explicit HttpReader(Direction direction);
   ~HttpReader();
 
-  /// Returns: the messages that end in these bytes, without the interim responses. A response that
-  /// lasts until the connection closes is returned as soon as its header is complete.
+  /// Parses the next bytes and returns the messages that they complete, except interim (1xx)
+  /// responses. If a response's body ends only when the connection closes, the response is returned
+  /// as soon as its header is complete.
   std::vector<HttpMessage> add(std::string_view bytes);
-  /// The response to HEAD has a length, but no body.
+  /// Sets the method of the pending request. The parser needs it because a response to HEAD has a
+  /// length but no body.
   void expect_response_to(std::string_view method);
   /// Returns true if the bytes are not HTTP, or a message exceeds 16 MiB. Nothing more is read
   /// after that.

@@ -1,5 +1,5 @@
-// Interceptor holds the requests and responses of one process at their probes, and supplies the
-// faults that are waiting for those messages.
+// `Interceptor` pauses the requests and responses of one process at their probes, and hands out the
+// pending faults that target those messages.
 //
 // The connections of all protocols use this class. Each message is held for an instant, so that a
 // fault that waits at the message's probe happens first.
@@ -26,12 +26,13 @@ class Interceptor {
         start(seen.starts.size() - 1),
         last_reached_(last_reached) {}
 
-  /// Returns the time when a fault must be armed to hit this occurrence. `server_id` names the
-  /// probe's subject. Suspends. Errors: cancelled.
+  /// Fires `probe` and pauses briefly. Returns the times of this and the previous occurrence; a
+  /// fault armed between them hits this one. `server_id` is the probe's subject. Suspends. Errors:
+  /// cancelled.
   Result<Reached> reach(const Probe& probe, std::int32_t server_id);
 
-  /// The fault hits the message that is waiting at the fault's probe, or otherwise the next
-  /// matching message.
+  /// Queues a fault. It hits the message that is paused at its probe, or else the next matching
+  /// message.
   void inject(const FaultSpec& fault) { waiting_faults_.push_back(&fault); }
   void cancel_waiting_faults() { waiting_faults_.clear(); }
   /// Removes and returns the first waiting fault that fits. Returns nullptr if there is none.
@@ -53,7 +54,7 @@ class Interceptor {
   std::size_t delayed_ = 0;
 };
 
-/// Returns: whether the fault names this kind of request, or no kind at all.
+/// Returns whether the fault targets this kind of request or has no specific target.
 bool is_aimed_at(const FaultSpec& fault, const RequestKind& kind);
 
 /// A stream that forwards every call to another stream. A subclass overrides the calls that it

@@ -90,6 +90,8 @@ class MysqlProtocol final : public WireProtocol {
     return {kind_of_sql(statement), statement, std::string(body)};
   }
 
+  // Parses the first packet of a response. `prepared` is the statement's text if the command was
+  // COM_STMT_PREPARE, and empty otherwise.
   WireResponse read_result(std::string_view body, const std::string& prepared) {
     WireResponse response{.text = "OK",
                           .is_error = body.starts_with('\xff'),
@@ -116,9 +118,9 @@ class MysqlProtocol final : public WireProtocol {
 
   MessageBuffer from_client_;
   MessageBuffer from_server_;
-  // Each command without a response has the statement that it prepares, if any.
+  // One entry per command that awaits a response: the statement being prepared, or an empty string.
   std::deque<std::string> awaited_;
-  std::map<std::string, std::string> statements_;  // The key is the id.
+  std::map<std::string, std::string> statements_;  // The prepared statements, by id.
   std::string last_prepared_;
   bool is_in_transaction_ = false;
 };

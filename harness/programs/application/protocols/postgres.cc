@@ -30,6 +30,7 @@ class PostgresProtocol final : public WireProtocol {
 
   std::vector<WireResponse> read_responses(std::string_view bytes) override {
     from_server_.add(bytes);
+    // "N" means that the server declines encryption. Otherwise the traffic cannot be parsed.
     if (std::exchange(has_asked_for_encryption_, false) && from_server_.take(1) != "N") {
       from_client_.give_up();
       from_server_.give_up();
@@ -78,6 +79,7 @@ class PostgresProtocol final : public WireProtocol {
     return has_started_;
   }
 
+  // Handles Query, Parse, Bind, Sync and FunctionCall. Returns whether the message ends a request.
   bool read_from_client(Message message) {
     switch (message.type) {
       case 'Q': request_.text = take_string(message.body); return true;
@@ -93,7 +95,8 @@ class PostgresProtocol final : public WireProtocol {
     statement = take_string(body).substr(0, statement_bytes_max);
   }
 
-  // A batch binds one statement many times.
+  // Adds the bound statement and its parameters to the request. A batch binds one statement many
+  // times, but its text is added only once.
   void read_bind(std::string_view body) {
     take_string(body);
     const auto statement = statements_.find(take_string(body));
@@ -106,6 +109,8 @@ class PostgresProtocol final : public WireProtocol {
     request_.data += body;
   }
 
+  // Handles ErrorResponse, ReadyForQuery and CommandComplete. Returns whether the message ends a
+  // response.
   bool read_from_server(Message message) {
     if (message.type == 'E') return read_error(message.body);
     if (message.type == 'Z') response_.is_in_transaction = message.body != "I";
@@ -131,7 +136,7 @@ class PostgresProtocol final : public WireProtocol {
 
   MessageBuffer from_client_;
   MessageBuffer from_server_;
-  // The key is the name under which it was prepared.
+  // The prepared statements, by name.
   std::map<std::string, std::string> statements_;
   WireRequest request_;
   WireResponse response_;

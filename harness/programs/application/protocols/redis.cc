@@ -36,6 +36,7 @@ class RedisProtocol final : public WireProtocol {
       const bool is_error = type == '-' || type == '!';
       const std::string text(words->empty() ? "" : words->front());
       const bool is_queued = type == '+' && text == "QUEUED";
+      // A push message ('>') is not a response to any request.
       if (type != '>')
         responses.push_back({text, is_error, !is_error && !words->empty(), is_queued});
     }
@@ -44,12 +45,12 @@ class RedisProtocol final : public WireProtocol {
 
  private:
   static const RequestKind* kind_of(const std::string& command) {
-    static const RE2 of_session(
+    static const RE2 session_commands(
         "AUTH|HELLO|SELECT|PING|CLIENT|COMMAND|CONFIG|INFO|MULTI|(UN)?WATCH|QUIT");
     static const RE2 reads(
         "H?M?GET|HGETALL|H?EXISTS|SM?ISMEMBER|SMEMBERS|.*RANGE|.*LEN|.CARD|ZSCORE|.?SCAN|H?KEYS|P?"
         "TTL|TYPE");
-    if (RE2::FullMatch(command, of_session)) return nullptr;
+    if (RE2::FullMatch(command, session_commands)) return nullptr;
     return RE2::FullMatch(command, reads) ? &request_kinds::redis_read
                                           : &request_kinds::redis_write;
   }
@@ -72,6 +73,8 @@ class RedisProtocol final : public WireProtocol {
       const auto is_one_of = [&](std::string_view types) {
         return types.find(type) != std::string_view::npos;
       };
+      // Aggregates (*~>%) announce more values, and bulk types ($=!) announce a byte count. All
+      // other values fit on their line.
       if (is_one_of("*~>%")) {
         missing += type == '%' ? 2 * size : size;
       } else if (!is_one_of("$=!")) {

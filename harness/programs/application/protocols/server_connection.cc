@@ -50,7 +50,7 @@ class ServerConnection final : public ForwardingStream {
   static constexpr std::size_t text_bytes_max = 120;
 
   struct Awaited {
-    ServerCall* call = nullptr;  // A request at which no fault aims has none.
+    ServerCall* call = nullptr;  // This is null if faults cannot target the request.
     Reached before{};
   };
 
@@ -63,6 +63,8 @@ class ServerConnection final : public ForwardingStream {
     });
   }
 
+  // Records the request and pauses it at its "before" probe. Returns nullptr if the request is not
+  // recorded.
   Result<ServerCall*> hold_request(const WireRequest& request) {
     if (request.kind == nullptr || seen_.calls.size() >= output_records_max)
       return awaited_.emplace_back().call;
@@ -111,6 +113,8 @@ class ServerConnection final : public ForwardingStream {
     return one_line(seen_.identity.secrets().masked(response.text), text_bytes_max);
   }
 
+  // Records the call's outcome, pauses at its "after" probe, and applies any pending response
+  // fault.
   Result<> hold_response(ServerCall& call, const Reached& before, const WireResponse& response) {
     // PostgreSQL responds with ROLLBACK to the commit of a failed transaction.
     const bool is_commit = call.kind == &request_kinds::sql_commit;
@@ -124,7 +128,7 @@ class ServerConnection final : public ForwardingStream {
     }
 
     const Reached after = TRY(interceptor_.reach(call.kind->after, server_.id));
-    // Startup requests and polls that find nothing are not worth a run.
+    // Startup requests and empty polls are not worth targeting with a fault.
     const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
     if (is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) {
       seen_.add_moment(call.kind->before, call.server, before);
@@ -165,7 +169,7 @@ class ServerConnection final : public ForwardingStream {
 
   // Volatile.
   std::deque<Awaited> awaited_;
-  std::set<std::size_t> uncommitted_;  // The open transaction has the ids of these inputs.
+  std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;
   // If this is set, the program reads only these bytes and then the end of the stream.
   std::optional<std::string> injected_;

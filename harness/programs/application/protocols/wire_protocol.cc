@@ -7,7 +7,8 @@
 namespace faultline::harness {
 namespace {
 
-/// A new request begins whenever the client sends data after the server has sent data.
+/// The fallback for unknown protocols. A request begins whenever the client resumes sending after
+/// the server's turn.
 class BurstProtocol final : public WireProtocol {
  public:
   std::vector<WireRequest> read_requests(std::string_view bytes) override {

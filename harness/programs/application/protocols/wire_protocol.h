@@ -17,7 +17,7 @@ namespace faultline::harness {
 inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
 
 struct WireRequest {
-  const RequestKind* kind = nullptr;  // No fault aims at a request without a kind, such as a login.
+  const RequestKind* kind = nullptr;  // Null if faults cannot target the request, as for a login.
   std::string text{};  // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
   std::string data{};  // The request's parameters or body.
 };
@@ -29,8 +29,8 @@ struct WireResponse {
   bool is_in_transaction = false;  // The request's changes still need a commit.
 };
 
-/// Both functions take the next bytes of their direction, and return the messages that end in them.
-/// Each request has one response, and the responses keep the order of the requests.
+/// Each function parses the next bytes in its direction, and returns the messages that they
+/// complete. Each request has one response, and responses arrive in request order.
 class WireProtocol {
  public:
   virtual ~WireProtocol() = default;
@@ -43,8 +43,8 @@ std::unique_ptr<WireProtocol> make_postgres_protocol();
 std::unique_ptr<WireProtocol> make_mysql_protocol();
 std::unique_ptr<WireProtocol> make_redis_protocol();
 
-/// Returns: the kind of the most important statement; nullptr for BEGIN, SET and similar
-/// statements.
+/// Classifies SQL text. If it has several statements, a commit outranks a write, and a write
+/// outranks a read. Returns nullptr for BEGIN, SET and similar statements.
 const RequestKind* kind_of_sql(std::string_view statements);
 
 /// Buffers the bytes of one direction until they form a whole message.

@@ -10,10 +10,12 @@
 namespace faultline::harness {
 namespace {
 
-// A record with fewer ids may be a join, whose other content should be compared too.
+// A record with this many input ids counts as a batch. A record with fewer may be a join, so its
+// other content is compared too.
 constexpr std::size_t batch_ids_min = 3;
 
-/// Maps the pointer of each plain member to its value. The record's key is the member "key".
+/// Maps the JSON pointer of each scalar member to its value. The record's key is stored under
+/// "key".
 using FlatRecord = std::map<std::string, std::string>;
 using FlatRecords = std::vector<FlatRecord>;
 
@@ -36,6 +38,7 @@ std::map<std::string, std::multiset<std::string>> columns_of(const FlatRecords& 
   return columns;
 }
 
+/// Returns whether the values are two or more consecutive integers without repeats.
 bool is_sequence(const std::multiset<std::string>& values) {
   std::set<std::uint64_t> numbers;
   for (const std::string& value : values) {
@@ -114,6 +117,7 @@ class ComparisonChooser {
     return ids.size();
   }
 
+  // Returns whether both runs agree under `comparison`, and it still distinguishes their records.
   bool fits(const Comparison& comparison) {
     if (is_last_value_ && comparison.unit != Unit::record) return false;
     const std::vector<checkers::OutputRecord> first = identified(first_, comparison);
@@ -146,8 +150,8 @@ class ComparisonChooser {
     });
   }
 
-  /// A database sequence skips numbers after a rollback, so its values can change even if both
-  /// fault-free runs agree.
+  /// Returns the members that seem to come from a database sequence. A sequence skips numbers after
+  /// a rollback, so its values can change under faults even if both fault-free runs agree.
   std::set<std::string> sequences() const {
     static const RE2 name_of_key("(?i).*(id|key|seq|sequence|position|no|number)");
     std::set<std::string> members;
@@ -161,6 +165,7 @@ class ComparisonChooser {
     return members;
   }
 
+  // Returns the members that hold an update time and are null in every record.
   std::set<std::string> unset_times() const {
     std::set<std::string> members;
     for (const auto& [member, values] : columns_of(flattened(second_))) {
@@ -170,18 +175,19 @@ class ComparisonChooser {
     return members;
   }
 
+  // Returns the members to ignore because their values can differ between runs.
   std::set<std::string> changing_members() const {
-    auto of_first = columns_of(flattened(first_));
+    auto first_columns = columns_of(flattened(first_));
     std::set<std::string> members;
     for (const auto& [member, values] : columns_of(flattened(second_))) {
       // The test must compare the value of an aggregate, so only its times and UUIDs may be
       // ignored.
       const bool is_serial = member == "/id" && may_have_sequences_;
-      const bool may_go =
+      const bool may_ignore =
           !is_last_value_ || is_serial || std::ranges::all_of(values, is_time_or_uuid);
-      if (!may_go) continue;
+      if (!may_ignore) continue;
       const bool is_serial_of_aggregate = is_last_value_ && is_serial;
-      if (values != of_first[member] || is_sequence(values) || is_serial_of_aggregate)
+      if (values != first_columns[member] || is_sequence(values) || is_serial_of_aggregate)
         members.insert(member);
     }
 
@@ -196,8 +202,9 @@ class ComparisonChooser {
       std::ranges::sort(flat);
       return flat;
     };
+
     const std::set<std::string> generated = sequences();
-    for (const auto& [member, values] : of_first) {
+    for (const auto& [member, values] : first_columns) {
       if (!is_sequence(values) || rest_of(first_, member) != rest_of(second_, member)) continue;
       const FlatRecords rest = rest_of(second_, "");
       const bool is_needed = std::ranges::adjacent_find(rest) != rest.end();

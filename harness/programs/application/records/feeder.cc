@@ -18,7 +18,7 @@ constexpr Duration cue_poll_time = 50ms;
 constexpr Duration first_fetch_timeout = 60s;
 // This wait is shorter because the program may read only some of the partitions.
 constexpr Duration other_fetches_timeout = 10s;
-// A program that follows a database needs this long after its first request, to take its snapshot.
+// The time that a program needs after its first request to snapshot the database that it follows.
 constexpr Duration follower_start_time = 10s;
 
 Result<> await_fetches(Env& env, const std::vector<TopicPartition>& partitions,
@@ -91,6 +91,7 @@ class Feeder {
   }
 
  private:
+  // Waits until the programs are ready to read, so that they miss none of the input.
   Result<> await_readers() {
     for (const auto& [reader, seen] : hooks_.readers)
       TRY(await_fetches(env_, partitions_in(run_.scenario, reader->reads), *seen));
@@ -169,7 +170,7 @@ class Feeder {
   const Program& program_;
   const std::span<const InputRecord> input_;
   const FeederHooks& hooks_;
-  std::vector<client::ProducerRecord> records_;  // These have their timestamps.
+  std::vector<client::ProducerRecord> records_;  // The input records, with timestamps filled in.
   // Volatile.
   Observation& seen_;
   client::Producer producer_;

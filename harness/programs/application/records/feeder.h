@@ -14,7 +14,7 @@ struct FeederHooks {
   /// The input begins once all of these readers are fetching, so that a consumer which starts at
   /// the end of its topic misses nothing.
   std::vector<std::pair<const Program*, const Observation*>> readers;
-  /// Sends the input that is not for a topic. May suspend.
+  /// Sends an input record whose destination is not a topic. May suspend.
   std::function<Result<>(const InputRecord& input)> send_request;
   std::function<void(const std::string& channel, const FedRecord& record)> on_written;
 };

@@ -8,23 +8,26 @@
 namespace faultline::harness {
 namespace {
 
-constexpr std::size_t value_bytes_kept = 201;  // A page shows one less, and marks the cut.
+// A report page shows 200 bytes. The extra byte tells it that the value was truncated.
+constexpr std::size_t value_bytes_kept = 201;
 
 std::optional<JsonValue> member_at(const JsonValue& json, const std::string& pointer) {
   try {
     return std::optional<JsonValue>(std::in_place, json.at(JsonValue::json_pointer(pointer)));
-  } catch (const JsonValue::exception&) {  // The value is no JSON, or has no such member.
+  } catch (const JsonValue::exception&) {  // The value is not JSON, or has no such member.
     return std::nullopt;
   }
 }
 
+/// Replaces the members at the given JSON pointers with "*", so that comparisons ignore them.
 std::string without_members(const std::string& value, const std::set<std::string>& pointers) {
   if (pointers.empty()) return value;
   JsonValue json = parse_json(value);
   if (!json.is_structured()) return value;
 
   for (const std::string& pointer : pointers) {
-    // An unset time, such as a null `paid_at`, must not be mistaken for a time that is set.
+    // A null member, such as an unset `paid_at`, stays null, so that it still differs from a set
+    // value.
     const std::optional<JsonValue> member =
         pointer.starts_with('/') ? member_at(json, pointer) : std::nullopt;
     if (member && (!member->is_null() || is_time_of_update(pointer)))
@@ -115,7 +118,7 @@ std::vector<std::string> Identity::ids_of(const WrittenRecord& record,
     return names_of_inputs(input_ids_->distinct_in(record.value + " " + record.key));
   if (id_ == "key") return {record.key};
   if (!id_.empty()) {
-    // A call may have its id only in its URL.
+    // An HTTP call's id may appear only in its URL, which is part of the record's key.
     std::vector<std::string> ids = find_in(record.value, comparison.unit == Unit::each_id);
     return ids.empty() && !is_topic(record.output) && !is_last_value_ ? find_in(record.key, false)
                                                                       : ids;
@@ -149,7 +152,8 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
     if (inputs.empty() && ids.size() == 1)
       inputs = input_ids_->distinct_in(record.value + " " + record.key);
 
-    // A row or a call has no key of its own, so the order check uses the key of its input.
+    // A database row or an HTTP call has no key of its own, so the order check uses the key of its
+    // input.
     const bool takes_input_key =
         is_ordered_ && inputs.size() == 1 && !is_line && !is_topic(record.output);
     records.push_back({record.output,

@@ -1,5 +1,5 @@
-// Identity identifies the records of a program's output, using the keys `id` and `confirms` of its
-// [[program]].
+// `Identity` assigns ids to a program's output records. It is configured by the keys `id` and
+// `confirms` in the scenario's [[program]] table.
 //
 //   id = ""            the key and the value; with `confirms` or last-value, the value
 //   id = "key"         the key
@@ -25,15 +25,15 @@
 
 namespace faultline::harness {
 
-/// A record, a row, a line or a call, as the program wrote it.
+/// One unit of a program's output: a Kafka record, a database row, a printed line or an HTTP call.
 struct WrittenRecord {
-  std::string output;  // The record's item of `writes`. Empty for a printed line.
+  std::string output;  // The destination, as listed in `writes`. Empty for a printed line.
   std::string key;
   std::string value;
   Time at{};
 };
 
-/// Says how the records of one output are compared.
+/// Specifies how the records of one output are compared.
 struct Comparison {
   enum class Unit : std::uint8_t {
     record,
@@ -82,7 +82,8 @@ class Identity {
 
 /// Returns: the bytes with each time and each UUID replaced by a star.
 std::string without_times(std::string bytes);
-/// A member such as `updated_at` may be set only when a record is processed again.
+/// Returns whether `member` looks like a modification time, such as `updated_at`. Such a member
+/// might be set only when a record is reprocessed.
 bool is_time_of_update(const std::string& member);
 
 /// Returns: the bytes in quotes, for use in a sentence. Long input is shortened, and non-text bytes

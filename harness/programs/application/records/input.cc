@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t generated_keys = 8;
 constexpr std::int64_t default_records = 120;
-constexpr std::int64_t default_commands = 30;  // Each of them costs a process in each run.
+constexpr std::int64_t default_commands = 30;  // Each command starts a process in every run.
 constexpr std::size_t input_bytes_max = 16 << 20;
 constexpr std::size_t template_ids_max = 10'000;
 constexpr std::size_t first_numeric_id = 7'100'000;
@@ -92,8 +92,8 @@ class InputMaker {
     return Slice::copy_of(value);
   }
 
-  // An unquoted {{number}} is valid JSON only after it is filled in. add() fills in the
-  // placeholders that were hidden by base64.
+  // Placeholders are filled in before parsing, because an unquoted {{number}} is not valid JSON.
+  // Placeholders inside base64 appear only after decoding, so add() fills those in.
   Result<client::ProducerRecord> read_template(const Program& program, const std::string& item) {
     Result<client::ProducerRecord> record =
         parse_input_line(TRY(filled(program.input_template)), {item});
@@ -168,7 +168,8 @@ class InputMaker {
     return {};
   }
 
-  // An id has as many bytes as "{{id}}", so that the lengths inside a binary record stay right.
+  // Replaces the placeholders with the next input's ids. The replacement for "{{id}}" has the same
+  // length as the placeholder, so length prefixes in binary records stay valid.
   Result<std::string> filled(std::string text) {
     if (!has_placeholder(text)) return text;
     if (next_number_ >= template_ids_max)
@@ -189,7 +190,7 @@ class InputMaker {
   }
 
   const Scenario& scenario_;
-  // The harness supplies these items of the present application.
+  // The entries in the current application's `reads` that get their input from the harness.
   std::vector<std::string> channels_;
   std::size_t next_number_ = 0;
   ScenarioInput input_;

@@ -1,8 +1,8 @@
 // The input of a scenario's applications: generated records, or records from a file.
 // docs/applications/reference.md describes the formats.
 //
-// A record for HTTP or for a command has the same form as one for a topic. Its `topic` is its item
-// of `reads`.
+// Input for HTTP or for a command is also represented as a Kafka record. Its `topic` field then
+// holds the corresponding entry of `reads`.
 #pragma once
 
 #include <memory>
@@ -22,7 +22,8 @@ struct InputRecord {
 };
 
 struct ScenarioInput {
-  /// A topic that an earlier application reads or writes gets no further input.
+  /// The input records of each application. A topic gets no further input if an earlier application
+  /// reads or writes it.
   std::vector<std::vector<InputRecord>> of_application;
   std::shared_ptr<InputIds> ids = std::make_shared<InputIds>();
 };

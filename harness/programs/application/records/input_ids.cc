@@ -18,29 +18,31 @@ bool is_alphanumeric(unsigned char letter) { return std::isalnum(letter) != 0; }
 bool is_control(char byte) {
   return static_cast<unsigned char>(byte) < ' ' && byte != '\t' && byte != '\n' && byte != '\r';
 }
-bool is_of_id(unsigned char letter) {
+bool is_id_character(unsigned char letter) {
   return is_alphanumeric(letter) || letter == '-' || letter == '_';
 }
 
-std::size_t beginning_of(std::string_view text) {
+std::size_t first_two_bytes(std::string_view text) {
   return std::size_t{static_cast<std::uint8_t>(text[0])} << 8 | static_cast<std::uint8_t>(text[1]);
 }
 
 bool looks_like_id(std::string_view word) {
   if (word.size() < id_bytes_min || word.size() > id_bytes_max ||
-      !std::ranges::all_of(word, is_of_id))
+      !std::ranges::all_of(word, is_id_character))
     return false;
   return std::ranges::all_of(word, is_decimal) ? word.size() >= numeric_id_bytes_min
                                                : std::ranges::any_of(word, is_decimal);
 }
 
-/// Protobuf writes the length before a short string, and Avro twice the length.
+/// Returns whether the byte before `at` is a length prefix for `length` bytes. For a short string,
+/// Protobuf writes the length and Avro writes twice the length.
 bool has_length_before(std::string_view bytes, std::size_t at, std::size_t length) {
   const std::size_t before = at > 0 ? static_cast<std::uint8_t>(bytes[at - 1]) : 0;
   return before == length || before == 2 * length;
 }
 
-/// For example, "order-1" is not a whole word inside "order-12".
+/// Returns whether the range is delimited by word boundaries or by a length prefix. For example,
+/// "order-1" is not a whole word inside "order-12".
 bool is_whole_word(std::string_view bytes, std::size_t at, std::size_t length) {
   const auto is_boundary = [&](std::size_t index) {
     return index >= bytes.size() || !is_alphanumeric(static_cast<unsigned char>(bytes[index]));
@@ -62,7 +64,7 @@ std::set<std::string_view> words_like_ids(std::string_view bytes) {
         words.insert(bytes.substr(at + 1, length));
     }
 
-    if (is_of_id(byte)) continue;
+    if (is_id_character(byte)) continue;
     if (looks_like_id(bytes.substr(begin, at - begin)))
       words.insert(bytes.substr(begin, at - begin));
     begin = at + 1;
@@ -77,7 +79,7 @@ void InputIds::add(std::string_view text, Id id) {
   ids_.emplace(lower, id);
   names_.emplace(id.input, text);
   lengths_.insert(lower.size());
-  beginnings_.set(beginning_of(lower));
+  beginnings_.set(first_two_bytes(lower));
 }
 
 void InputIds::add_generated(std::size_t input, std::string_view id) {
@@ -105,9 +107,9 @@ std::vector<std::size_t> InputIds::all_in(std::string_view bytes) const {
   const std::string lower = in_lower_case(bytes);
   for (std::size_t at = 0; at + id_bytes_min <= lower.size(); ++at) {
     const std::string_view rest = std::string_view(lower).substr(at);
-    if (!beginnings_[beginning_of(rest)]) continue;
+    if (!beginnings_[first_two_bytes(rest)]) continue;
 
-    // The longest matching id wins, unless a non-text byte gives the length.
+    // The longest matching id wins, unless a binary length prefix selects a shorter id.
     auto best = ids_.end();
     for (const std::size_t length : lengths_) {
       const auto found = length <= rest.size() ? ids_.find(rest.substr(0, length)) : ids_.end();

@@ -1,5 +1,5 @@
-// InputIds: finds out which inputs some bytes were made from, by searching for a text that only one
-// input has. Pure.
+// `InputIds` traces output bytes back to the inputs that produced them. It searches for ids, which
+// are strings that occur in only one input. The class is pure.
 //
 // JSON, SQL, Avro and Protobuf all keep the bytes of a string, so the search needs no schema. It
 // ignores the case of letters.
@@ -19,8 +19,8 @@ class InputIds {
   /// Adds an id that the harness generated. The id has a fixed width, so it matches regardless of
   /// what follows it.
   void add_generated(std::size_t input, std::string_view id);
-  /// Adds the words of each content that look like ids and occur in no other content. The first
-  /// content belongs to input number `first`.
+  /// Adds as ids the id-like words that occur in exactly one element of `contents`. `contents[i]`
+  /// is the text of input number `first + i`.
   void add_unique_words(std::size_t first, std::span<const std::string> contents);
 
   /// Returns the input number for each occurrence of an id in `bytes`.

@@ -9,7 +9,7 @@
 namespace faultline::harness {
 namespace {
 
-constexpr std::size_t line_bytes_max = 900'000;  // A broker takes batches of a mebibyte.
+constexpr std::size_t line_bytes_max = 900'000;  // A broker accepts batches of up to 1 MiB.
 
 std::optional<Slice> bytes_of(const JsonValue& value) {
   if (value.is_null()) return std::nullopt;
@@ -27,7 +27,8 @@ Result<std::optional<Slice>> decoded_bytes_of(const JsonValue& value, std::strin
   return std::optional(Slice::copy_of(*bytes));
 }
 
-/// The user's own data may also have a member "value".
+/// Returns whether `json` describes a whole record instead of just its value. All members must be
+/// known, because the user's own data may also have a "value" member.
 bool is_whole_record(const JsonValue& json) {
   if (!json.is_object() || !(json.contains("value") || json.contains("value_base64"))) return false;
 
@@ -85,6 +86,7 @@ std::string with_bytes_as_characters(std::string_view line) {
   return text;
 }
 
+/// Returns the original bytes of a value, undoing with_bytes_as_characters().
 std::optional<Slice> bytes_in_dump(const JsonValue& value) {
   if (value.is_null()) return std::nullopt;
 
@@ -98,8 +100,8 @@ std::optional<Slice> bytes_in_dump(const JsonValue& value) {
   return Slice::copy_of(bytes);
 }
 
-// A dump comes from another cluster. Its partitions and times would not fit here, and its topic may
-// have another name.
+// Reads a record printed by `kcat -J`. It comes from another cluster, so its partition and
+// timestamp are ignored. Its topic is used only if it is in `channels`.
 void read_dump(JsonValue json, const std::vector<std::string>& channels,
                client::ProducerRecord& record) {
   record.value = bytes_in_dump(json["payload"]);

@@ -14,7 +14,8 @@
 
 namespace faultline::harness {
 
-/// `channels` are the items of `reads` that can get the record. Errors: invalid_argument.
+/// `channels` lists the record's possible destinations, from `reads`. The first is the default.
+/// Errors: invalid_argument.
 Result<client::ProducerRecord> parse_input_line(std::string_view line,
                                                 const std::vector<std::string>& channels);
 

@@ -25,7 +25,8 @@ constexpr Duration period_max = 60s;
 constexpr Duration period_without_timer = 1s;
 constexpr Duration commit_lead_min = 2ms;
 
-/// At least one record is left for the time after the faults, unless the input has only one record.
+/// Converts `shares` to a number of records, rounding up. At least one record is left for after the
+/// faults, unless the input has only one record.
 std::size_t records_in(std::size_t shares, std::size_t records) {
   const std::size_t rounded_up = (records * shares + all_shares - 1) / all_shares;
   return records > 1 ? std::min(rounded_up, records - 1) : records;
@@ -74,7 +75,7 @@ Duration commit_interval_of(const Observation& seen) {
   return gaps[gaps.size() / 2];
 }
 
-/// Returns the time that the program took to write the backlog's share of its output.
+/// Estimates how long the program took to process the initial backlog.
 Duration backlog_time_of(const Observation& seen) {
   const std::size_t last =
       std::max<std::size_t>(seen.output_times.size() * backlog_shares / all_shares, 1) - 1;

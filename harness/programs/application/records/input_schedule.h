@@ -9,7 +9,7 @@
 //   during the faults   an even flow until the scenario's duration is over
 //   after the faults    an even flow for a second
 //
-// Runs with different durations are the same run until the second part begins.
+// Runs that differ only in duration are identical until the second part begins.
 #pragma once
 
 #include <cstddef>

@@ -106,7 +106,7 @@ Result<std::string> RequestSender::send_http(const InputRecord& input, ServerCal
   }
   has_served_ = true;
 
-  // A form responds with a redirection to its result.
+  // A successful form submission may redirect to its result page.
   if (response->is_success() || response->status == 302 || response->status == 303)
     return std::string();
 

@@ -1,5 +1,5 @@
-// RequestSender delivers the input that does not go to a topic, as an HTTP request, a statement or
-// a command.
+// `RequestSender` delivers the input that does not go to a topic: HTTP requests, database
+// statements and commands.
 //
 // It sends one request at a time, and never repeats a request that may have arrived. It waits
 // longer after each failure, so that some input is left when the application has recovered.
@@ -35,7 +35,7 @@ class RequestSender {
   Observation& seen_;
   std::size_t turn_ = 0;
   Duration pause_{};
-  /// The program has given a response that does not say it is still starting.
+  /// Whether the program has sent any response other than a 503 during startup.
   bool has_served_ = false;
 };
 

@@ -37,8 +37,8 @@ std::string row_as_json(const std::vector<std::string>& names,
   return plain_text_of(row);
 }
 
-/// Returns: the serial number of each row by its second column, or nothing if the rows have another
-/// shape.
+/// Returns a map from each row's second column to its serial number. The map is empty unless every
+/// row of `output` has a numeric key, a unique second column and at least one more column.
 std::map<std::string, std::string> serial_numbers_in(std::span<const WrittenRecord> rows,
                                                      std::string_view output) {
   // With two columns, the number is the only key that the row has.
@@ -69,7 +69,7 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
   for (const std::string& line : lines.subspan(has_header ? 1 : 0)) {
     if (line.empty()) continue;
 
-    // A row of one column, such as a total, is the value of the empty key.
+    // A single-column row, such as a total, gets an empty key.
     WrittenRecord& row = rows.emplace_back(WrittenRecord{"", "", line});
     const std::size_t key_end = line.find(separator_in(line, has_header ? "" : "\t|, "));
     if (program.guarantee == checkers::Guarantee::last_value && key_end != std::string::npos)

@@ -1,5 +1,5 @@
-// Output that is read repeatedly and in full: the rows of a query, the lines of a command, the
-// calls of a peer.
+// Handles output that the harness rereads in full each time: the rows of a query, the lines printed
+// by a command, and the calls received by an HTTP stub.
 #pragma once
 
 #include <span>
@@ -7,18 +7,19 @@
 
 namespace faultline::harness {
 
-/// Turns printed lines into records. Columns between tabs or bars become a JSON object, unless `id`
-/// is a pattern. With last-value the first column is the key. Pure.
+/// Turns printed lines into records. Columns separated by tabs or `|` become a JSON object, unless
+/// `id` is a pattern. Under the last-value guarantee, the first column is the key. Pure.
 std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_header,
                                    const Program& program);
 
-/// A database numbers rows differently after a rollback. If `baseline` has a serial number and then
-/// a unique column in each row of `output`, gives each of `rows` the number that the baseline has
-/// for its second column. Pure.
+/// Replaces the serial numbers in `rows` with those in `baseline`, because a database numbers rows
+/// differently after a rollback. Rows are matched by their second column. Does nothing unless each
+/// baseline row of `output` starts with a serial number and a unique column. Pure.
 void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline,
                           std::string_view output);
 
-/// Joins rows with the same key, because rows have no order and so none is the last for its key.
+/// Merges rows that have the same key. Rows are unordered, so none of them can be chosen as the
+/// key's last value.
 /// Returns: a key that had several rows. Pure.
 std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows);
 
@@ -29,9 +30,9 @@ Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundi
                                              const ProgramNode& instance,
                                              const std::string& output);
 
-/// A query does not say when a row was written, so the time is estimated from the program's calls,
-/// or else from its input. A row that was absent at `previous_read` was written after that time.
-/// Pure.
+/// Estimates when each row was written, which a query does not reveal. The estimate uses the times
+/// of the program's write calls, or else of its input. A row that was absent at `previous_read` was
+/// written after that time. Pure.
 void estimate_times(std::span<WrittenRecord> rows, const Observation& seen, Time previous_read);
 
 }  // namespace faultline::harness

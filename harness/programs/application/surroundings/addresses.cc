@@ -14,6 +14,8 @@ namespace {
 constexpr const char* usual_broker_hosts[] = {"localhost", "kafka", "broker", "redpanda"};
 constexpr std::uint16_t usual_broker_ports[] = {9092, 9093, 9094, 19092, 29092};
 
+/// Guesses the kind of server from `address`, and returns the command-line option that would
+/// provide it.
 std::string option_that_provides(const std::string& address) {
   const auto is_like = [&](const char* pattern) { return RE2::PartialMatch(address, pattern); };
   const bool has_port = is_like(":");
@@ -29,7 +31,8 @@ std::string option_that_provides(const std::string& address) {
       has_port ? address : address + ":PORT");
 }
 
-/// The supervisor hands such a stream to the socket that listens on the loopback.
+/// A stream that reports a loopback address as its local end, so that the supervisor passes it to
+/// the socket listening there.
 class StreamToLoopback final : public ForwardingStream {
  public:
   StreamToLoopback(std::unique_ptr<Stream> inner, Endpoint local)

@@ -44,8 +44,8 @@ class RoutedNetwork : public Network {
       : inner_(inner), addresses_(addresses), localhost_(std::move(localhost)) {}
 
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
-  /// Other nodes also reach a program that listens only on the loopback, because they may know it
-  /// as localhost.
+  /// A listener on the loopback address also accepts connections from other nodes, because their
+  /// settings may refer to this program as localhost.
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
   Result<> send_datagram(const Datagram& datagram) override {
     return inner_.send_datagram(datagram);

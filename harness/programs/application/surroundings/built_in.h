@@ -1,5 +1,5 @@
-// The servers that are part of Faultline. Each looks like the machine of a program, so ProgramNode
-// runs them like any other program.
+// The servers that are built into Faultline. Each is wrapped in a `Machine`, so `ProgramNode` runs
+// it like any other program.
 #pragma once
 
 #include <functional>

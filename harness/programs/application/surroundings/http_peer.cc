@@ -32,7 +32,8 @@ HttpMessage HttpPeer::respond(const HttpMessage& request, Time now) {
       key == request.headers.end() || idempotency_keys_.emplace(key->second, request.target).second;
   if (!is_new) return response;
 
-  // These methods are idempotent by themselves (RFC 9110, section 9.2.2).
+  // PUT and DELETE are idempotent even without a key (RFC 9110, section 9.2.2). Such a call is not
+  // recorded if it repeats the last write to its target.
   const bool is_idempotent = request.method == "PUT" || request.method == "DELETE";
   const auto last = std::find_if(
       is_idempotent ? calls_.rbegin() : calls_.rend(), calls_.rend(), [&](const auto& call) {

@@ -19,6 +19,7 @@ HttpMessage registry_error(unsigned code, const std::string& message) {
                            code < 1000 ? code : code / 100);
 }
 
+/// Splits a URL path into its non-empty segments and percent-decodes them.
 std::vector<std::string> segments_of(const std::string& path) {
   std::vector<std::string> segments;
   for (std::string_view rest : list_items(path, "/")) {

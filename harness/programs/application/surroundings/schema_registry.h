@@ -1,8 +1,8 @@
-// SchemaRegistry: the part of the REST API of Confluent's Schema Registry that serializers use.
-// Pure.
+// SchemaRegistry implements the subset of Confluent's Schema Registry REST API that serializers
+// use. It does no I/O.
 //
-// It stores schemas of any type, and numbers them from 1. It checks no compatibility, and says so
-// at /config.
+// It stores schemas of any type and numbers them from 1. It does not check compatibility, so
+// /config reports the level NONE.
 #pragma once
 
 #include <optional>

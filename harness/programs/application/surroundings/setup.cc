@@ -85,7 +85,7 @@ class SetupDeployment final : public Deployment {
   Run& run_;
   Surroundings surroundings_;
   Result<ServerData>& result_;
-  // The key is the application.
+  // The machines, keyed by application name.
   std::map<std::string, std::unique_ptr<sim::process::Machine>> machines_;
   std::optional<Result<>> done_;
 };
@@ -134,7 +134,8 @@ Result<SetupStep> parse_setup_step(const std::string& item, std::span<const Prog
 }
 
 const Result<ServerData>& data_after_setup(const Scenario& sampled) {
-  // The form of the input changes from run to run, and the set-up does not depend on it.
+  // Leave the input settings out of the cache key. They vary between runs but do not affect the
+  // set-up.
   std::vector<Program> programs = spec_of(sampled).programs;
   for (Program& program : programs) {
     program.input_time.reset();

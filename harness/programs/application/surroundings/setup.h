@@ -25,9 +25,10 @@ struct SetupStep {
 /// Errors: invalid_argument, if there is no server for the step.
 Result<SetupStep> parse_setup_step(const std::string& item, std::span<const Program> programs);
 
-/// The result is cached in this process and its forks. Requires: the scenario was sampled.
-/// Errors, each with the message of the server or the command: invalid_argument; unreachable; those
-/// of Machine.
+/// Runs the set-up and returns the servers' data. The result is cached in this process and its
+/// forks. Requires: the scenario was sampled.
+/// Errors: invalid_argument, unreachable, or any error of Machine. Each includes the message of the
+/// server or command.
 const Result<ServerData>& data_after_setup(const Scenario& sampled);
 
 }  // namespace faultline::harness

@@ -18,8 +18,8 @@ constexpr std::uint64_t failed_starts_max = 3;
 constexpr Duration command_timeout = 5min;
 constexpr std::size_t error_lines_kept = 12;
 
-// A run is too short to benefit from the JVM's second compiler. These options come first, so that
-// the user's options override them.
+// A run is too short to benefit from the JVM's optimizing compiler. These options come first, so
+// that the user's options override them.
 constexpr const char* jvm_options = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData";
 
 void add_jvm_options(std::vector<std::string>& variables) {

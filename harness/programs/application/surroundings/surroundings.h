@@ -24,14 +24,14 @@ struct CommandOutput {
 
 class Surroundings {
  public:
-  /// Adds the servers to the run, with this data.
+  /// Adds the servers to the run, initialized with `data`.
   Surroundings(Run& run, const ServerData& data);
 
   const Addresses& addresses() const { return addresses_; }
   /// Returns: nullptr if no application has asked for TLS.
   const TestCertificates* certificates() const { return certificates_ ? &*certificates_ : nullptr; }
-  /// Returns: the machine of one instance, with the variables of brokers and servers. Errors: as
-  /// PassedEnvironment::of().
+  /// Returns the machine options for one application instance, including the environment variables
+  /// that locate brokers and servers. Errors: as PassedEnvironment::of().
   Result<sim::process::MachineOptions> machine_for(const Program& application,
                                                    const std::string& node) const;
 

@@ -128,6 +128,7 @@ class Candidates {
     add(consumer, "enable.auto.commit", "false", "and commit each poll after processing it");
     if (!setup_.librdkafka.contains(consumer)) lower(consumer, "request.timeout.ms", 10'000);
     if (setup_.librdkafka.contains(consumer)) lower(consumer, "socket.timeout.ms", 10'000);
+
     if (fault_.allows_failover()) return;
     restore(producer, "acks", "all");
     for_clean_elections();
@@ -149,17 +150,18 @@ class Candidates {
     restore(broker, "controlled.shutdown.enable", "true");
   }
 
-  void for_short_timeouts(bool of_reads) {
+  void for_short_timeouts(bool includes_reads) {
     for (const Scope client : {producer, consumer}) {
-      if (client == consumer && !of_reads) continue;
+      if (client == consumer && !includes_reads) continue;
       lower(client, setup_.librdkafka.contains(client) ? "socket.timeout.ms" : "request.timeout.ms",
             5000);
       // An isolated leader keeps responding, so its clients get no error that would make them
       // refresh their metadata.
       if (fault_.has_step(FaultKind::partition)) lower(client, "metadata.max.age.ms", 5000);
     }
+
     const bool is_classic = setup_.text(consumer, "group.protocol") != "consumer";
-    if (of_reads)
+    if (includes_reads)
       lower(is_classic ? consumer : broker,
             is_classic ? "session.timeout.ms" : "group.consumer.session.timeout.ms", 10'000);
     lower(broker, "broker.session.timeout.ms", 5000);

@@ -94,12 +94,14 @@ Result<Producer> producer_of(const Setup& setup) {
   writer.acks = Acks::none;
   if (acks == "all") writer.acks = Acks::all;
   if (acks == "1") writer.acks = Acks::leader;
+
   writer.retries = setup.number(producer, "retries").value_or(writer.retries);
   writer.codecs = {*named<Codec>(setup.text(producer, "compression.type").value_or("none"))};
   writer.linger = time_in(setup, producer, "linger.ms");
   writer.request_timeout = request_timeout_of(setup, producer);
   writer.metadata_max_age = time_in(setup, producer, "metadata.max.age.ms");
   writer.delivery_timeout = time_in(setup, producer, "delivery.timeout.ms");
+
   if (is_librdkafka) {
     // For librdkafka, 0 means no timeout. librdkafka also ends a request when the request's records
     // expire.
@@ -120,12 +122,14 @@ Result<Producer> producer_of(const Setup& setup) {
     return contradiction(
         "enable.idempotence=true needs acks=all, retries above 0, and at most 5 requests in "
         "flight");
+
   const bool only_in_flight_forbids =
       !may_be_idempotent && writer.acks == Acks::all && writer.retries > 0;
   if (!idempotence && only_in_flight_forbids && !is_librdkafka && setup.like != Like::kafka_3)
     return contradiction(
         "with more than 5 requests in flight, the producer of Kafka 4 needs "
         "enable.idempotence=false");
+
   writer.idempotent = idempotence ? idempotence == "true" : may_be_idempotent && !is_librdkafka;
   const std::int64_t usual_in_flight =
       is_librdkafka && !writer.idempotent ? librdkafka_in_flight : writer.requests_in_flight;
@@ -169,8 +173,8 @@ Group group_of(const Setup& setup) {
   return group;
 }
 
-// Faultline's profile has shortened timeouts. A real cluster has the broker's defaults, and its
-// clients have Java's.
+// Replaces the shortened timeouts of Faultline's simulation profile with realistic ones: the
+// broker's defaults for the cluster, and Java's defaults for the clients.
 void state_real_timeouts(Scenario& model) {
   Scenario java = model;
   spec_of(java).like = Like::kafka_4;
@@ -208,6 +212,7 @@ Result<> check_times(const Setup& setup, const Scenario& model) {
   if (writer.delivery_timeout && sending.delivery < sending.request + sending.linger &&
       !setup.librdkafka.contains(producer))
     return contradiction("delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
+
   const ClientTimes reading = times_of(model, spec_of(model).groups.front());
   if (reading.heartbeat >= reading.session)
     return contradiction("heartbeat.interval.ms must be less than session.timeout.ms");
@@ -215,6 +220,7 @@ Result<> check_times(const Setup& setup, const Scenario& model) {
     return contradiction(
         "--work is longer than max.poll.interval.ms: each consumer leaves its group before it can "
         "commit");
+
   const Duration shortest = time_in(setup, broker, "group.min.session.timeout.ms").value_or(6s);
   const Duration longest = time_in(setup, broker, "group.max.session.timeout.ms").value_or(30min);
   if (spec_of(model).groups.front().protocols.front() == GroupProtocol::consumer) return {};
@@ -247,6 +253,7 @@ Result<Scenario> model_of(const Setup& setup) {
   spec.producers.push_back(TRY(producer_of(setup)));
   spec.groups.push_back(group_of(setup));
   if (setup.like == Like::faultline) state_real_timeouts(model);
+
   TRY(check_times(setup, model));
   const std::vector<Problem> problems = problems_of(model);
   if (!problems.empty()) return contradiction(problems.front().message);

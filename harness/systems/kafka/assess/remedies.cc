@@ -11,8 +11,8 @@
 namespace faultline::harness::assess {
 namespace {
 
-// The search tries a new remedy, a remedy that has helped another cell, and the recommendation with
-// this many seeds each.
+// The number of seeds used to verify a new remedy, a remedy reused from another cell, and the final
+// recommendation.
 constexpr std::size_t seeds_of_new_remedy = 6;
 constexpr std::size_t seeds_of_known_remedy = 2;
 constexpr std::uint64_t seeds_of_recommendation = 4;
@@ -133,6 +133,8 @@ Result<std::vector<Change>> RemedySearch::search(const Cell& cell) {
   return changes;
 }
 
+/// Returns whether the run fixes the cell without making a previously good column bad. New outages
+/// and redeliveries are tolerated.
 bool RemedySearch::is_good(const Cell& cell, const Measured& run) const {
   const auto is_fine = [&](Column other) {
     const bool counts_new_impact =
@@ -143,7 +145,7 @@ bool RemedySearch::is_good(const Cell& cell, const Measured& run) const {
   return run.failure_reason.empty() && std::ranges::all_of(all_columns, is_fine);
 }
 
-// The first run of each remedy is made now, so that all workers have something to do.
+// Executes the first run of every remedy in one batch, to keep all workers busy.
 Result<> RemedySearch::prefetch(const Cell& cell, std::span<const std::vector<Change>> remedies) {
   std::vector<PlannedRun> planned;
   for (const std::vector<Change>& changes : remedies) {
@@ -154,7 +156,8 @@ Result<> RemedySearch::prefetch(const Cell& cell, std::span<const std::vector<Ch
   return {};
 }
 
-// Most attempts fail with the worst seeds, so those run before the others.
+// Returns whether `changes` fix the cell. The worst seed runs first, because it rules out most
+// candidates.
 Result<bool> RemedySearch::holds(const Cell& cell, std::span<const Change> changes,
                                  std::size_t seeds) {
   if (!is_accepted(setup_, changes)) return false;

@@ -1,10 +1,10 @@
-// Remedies are changes of settings that fix the bad cells of a table. They are found and verified
-// by running again.
+// A remedy is a set of configuration changes that fixes a bad cell in the assessment table.
+// Remedies are found and verified by rerunning the simulation.
 //
-// For each bad cell, the search first tries the remedies that it already has, and then each
-// candidate alone. After that it applies all candidates and removes them one by one. A remedy must
-// make the cell good in its worst runs, and must not turn bad any record count that was zero
-// before. All remedies together form the recommendation, with which the whole table runs again.
+// For each bad cell, the search first tries the known remedies, and then each candidate change
+// alone. If none works, it applies all candidates and removes them one by one. A remedy must fix
+// the cell's worst runs without introducing lost, duplicated, reordered or failed records.
+// Together, the remedies form the recommendation, which is verified by rerunning the whole table.
 #pragma once
 
 #include <string>
@@ -43,7 +43,7 @@ class RemedySearch {
 
 struct Recommendation {
   std::vector<Change> changes;  // The changes, ordered by role.
-  /// The table with the changes applied, including what a hunt then finds.
+  /// The table after the changes, including any rows that a new hunt adds.
   std::vector<FaultRow> rows{};
   /// The longer outages and slower sends that the changes cause. The greatest cost comes first.
   std::vector<std::string> costs{};

@@ -16,7 +16,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, latency_us, rules, fa
 
 namespace {
 
-// A safety violation does not count as a problem here, because the metrics measure its impact.
+// Returns why the run gave no usable measurement, or an empty string. A safety violation is not
+// such a reason, because the metrics measure its impact.
 std::string failure_reason_of(const RunResult& result) {
   for (const checkers::Finding& finding : result.findings) {
     if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety)
@@ -36,12 +37,14 @@ std::string failure_reason_of(const RunResult& result) {
 Measured measured_in(const RunResult& result) {
   Measured measured{.seed = result.seed, .failure_reason = failure_reason_of(result)};
   for (const checkers::AnomalyCount& count : result.counts) measured.rules.push_back(count.anomaly);
+
   std::uint64_t failed = 0;
   for (const checkers::LogOperation& operation : result.history.operations) {
     const bool is_of_workload = operation.invoked < Time(result.sampled.duration);
     if (is_of_workload && operation.told() != checkers::Outcome::ok)
       failed += result.history.sent_by(operation).size();
   }
+
   const checkers::Impact& impact = result.log.impact;
   const checkers::Service service = result.service.value_or(checkers::Service());
   const auto count = [](std::uint64_t records) { return static_cast<std::int64_t>(records); };

@@ -1,4 +1,4 @@
-// The runs of an assessment, and what is measured in each: the columns of its table.
+// Executes the runs of an assessment. Each run yields one value per column of the assessment table.
 #pragma once
 
 #include <array>
@@ -44,7 +44,7 @@ struct Measured {
   std::int64_t operator[](Column column) const { return values[static_cast<std::size_t>(column)]; }
 };
 
-/// One run: a fault under a seed, with some settings.
+/// One run, defined by its settings, fault and seed.
 struct PlannedRun {
   Setup setup;
   const StandardFault* fault;

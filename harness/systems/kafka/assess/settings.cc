@@ -149,8 +149,8 @@ const Setting* first_setting(Scope scope, Matches matches) {
   return nullptr;
 }
 
-// Many real settings resemble each other. So a typo has at most two wrong letters, or one in a
-// short name.
+// Returns whether `written` is a typo of `name`. Many real settings resemble each other, so only
+// two wrong letters are tolerated, or one in a short name.
 bool is_mistyped(std::string_view written, std::string_view name) {
   constexpr std::size_t short_name_max = 7;
   const bool has_swapped_letters = std::ranges::is_permutation(written, name);
@@ -159,6 +159,7 @@ bool is_mistyped(std::string_view written, std::string_view name) {
          edit_distance(written, name) <= mistakes_max;
 }
 
+/// Reduces a free-text value to one of a few fixed words. `capitals` is the value in upper case.
 std::string plain_value(std::string_view name, const std::string& capitals) {
   const auto has = [&](std::string_view word) { return capitals.find(word) != std::string::npos; };
   if (name == "process.roles")
@@ -167,7 +168,8 @@ std::string plain_value(std::string_view name, const std::string& capitals) {
   if (name == "log.dirs") return capitals.starts_with("/TMP/") || has(",/TMP/") ? "(in /tmp)" : "";
   if (name.ends_with("cleanup.policy")) return has("COMPACT") ? "compact" : "delete";
 
-  // A group rebalances cooperatively only if all of its strategies are cooperative.
+  // The remaining setting is partition.assignment.strategy. A group rebalances cooperatively only
+  // if all of its strategies are cooperative.
   const auto strategies = list_items(capitals);
   const auto is_cooperative = [](std::string_view one) {
     return one.find("COOPERATIVE") != std::string_view::npos;
@@ -243,13 +245,13 @@ bool is_kafka_name(Scope scope, std::string_view name) {
   if (find_setting(scope, name) != nullptr) return true;
   if (scope == topic) return is_among(name, common_topic_names);
   if (scope == broker) {
-    const bool is_of_zookeeper = name.starts_with("zookeeper.");
-    return is_of_zookeeper || broker_config_table().find(usual_key(name)) ||
+    const bool is_zookeeper_setting = name.starts_with("zookeeper.");
+    return is_zookeeper_setting || broker_config_table().find(usual_key(name)) ||
            std::ranges::count(other_kafka_keys(), name) > 0;
   }
 
-  const bool is_of_security = name.starts_with("ssl.") || name.starts_with("sasl.");
-  return is_of_security || is_among(name, common_client_names) ||
+  const bool is_security_setting = name.starts_with("ssl.") || name.starts_with("sasl.");
+  return is_security_setting || is_among(name, common_client_names) ||
          is_among(name, signs_of_librdkafka) ||
          is_among(name, scope == producer ? common_producer_names : common_consumer_names);
 }
@@ -269,6 +271,8 @@ Result<std::string> checked_value(const Setting& setting, std::string_view value
   std::string expected;
   for (const std::string_view word : list_items(setting.words, " ")) {
     const std::size_t equals = word.find('=');
+    // letters_of() drops hyphens, so the sign is compared separately. If the word has no '=',
+    // `equals + 1` wraps to 0 and the whole word is returned.
     if (letters_of(word.substr(0, equals)) == letters_of(value) &&
         word.starts_with('-') == value.starts_with('-'))
       return std::string(word.substr(equals + 1));

@@ -17,7 +17,7 @@ namespace faultline::harness::assess {
 enum class Scope : std::uint8_t { broker, topic, producer, consumer };
 std::string_view to_string(Scope scope);
 
-/// A client setting uses the Java client's name for it, if there is one.
+/// Identifies a setting. Client settings use the Java client's name, if there is one.
 struct Key {
   Scope scope;
   std::string name;
@@ -39,7 +39,7 @@ struct Setting {
   Key key() const { return {scope, std::string(name)}; }
 };
 
-/// The runs use the simulated settings. Only risks.h looks at the warned settings.
+/// Simulated settings affect the runs. Warned settings are used only for the warnings in risks.h.
 std::span<const Setting> simulated_settings();
 std::span<const Setting> warned_settings();
 
@@ -54,8 +54,7 @@ std::vector<Scope> scopes_with(std::string_view name);
 /// Finds a setting by name, ignoring dots, hyphens, underscores and case. Returns nullptr if there
 /// is none.
 const Setting* find_setting_loosely(Scope scope, std::string_view name);
-/// The setting that was probably meant by a name that Kafka does not have; nullptr if there is
-/// none.
+/// Returns the setting that the user probably meant by an unknown `name`, or nullptr.
 const Setting* find_near_miss(Scope scope, std::string_view name);
 
 /// Whether Kafka or librdkafka has a setting of this name for the role. For clients, only the
@@ -64,9 +63,9 @@ bool is_kafka_name(Scope scope, std::string_view name);
 /// Returns whether only a client built on librdkafka accepts this name and value.
 bool shows_librdkafka(Scope scope, std::string_view name, std::string_view value);
 
-/// Returns the value as a number or one of a few known words, so that it cannot be a secret. An
-/// empty value stands for the default.
-/// Errors: invalid_argument, with what was expected but without the value.
+/// Validates the value and normalizes it to a number or a known word, so that the result cannot
+/// contain a secret. An empty result selects the default.
+/// Errors: invalid_argument. The message lists the accepted values and never includes `value`.
 Result<std::string> checked_value(const Setting& setting, std::string_view value);
 
 /// Returns `name` in lower case, without dots, hyphens and underscores.

@@ -10,15 +10,16 @@ namespace {
 // Returns whether a setting has no effect, given the other settings.
 bool is_without_effect(const Setup& setup, const Key& key, const std::string& value) {
   const bool is_librdkafka = setup.librdkafka.contains(key.scope);
-  // librdkafka only passes request.timeout.ms on to the broker. It waits for socket.timeout.ms.
+  // librdkafka only forwards request.timeout.ms to the broker. Its own timeout is
+  // socket.timeout.ms.
   if (key.name == "request.timeout.ms") return is_librdkafka;
   if (key.name == "socket.timeout.ms" || key.name == "enable.auto.offset.store")
     return !is_librdkafka;
   if (key.name == "auto.offset.reset") return value == "none";
-  const bool is_of_classic = key.name == "session.timeout.ms" ||
-                             key.name == "heartbeat.interval.ms" ||
-                             key.name == "partition.assignment.strategy";
-  return is_of_classic && setup.text(Scope::consumer, "group.protocol") == "consumer";
+  const bool is_classic_only = key.name == "session.timeout.ms" ||
+                               key.name == "heartbeat.interval.ms" ||
+                               key.name == "partition.assignment.strategy";
+  return is_classic_only && setup.text(Scope::consumer, "group.protocol") == "consumer";
 }
 
 }  // namespace

@@ -26,7 +26,8 @@ struct Setup {
   std::int64_t racks = 0;  // The count is 0 if the brokers have no broker.rack.
   /// The number of voters in the quorum. 0 means unknown, and then up to three are used.
   std::int64_t controllers = 0;
-  /// A file or a cluster has stated the broker settings, so omitted settings have Kafka's defaults.
+  /// Whether broker settings were read from a file or a cluster. If so, omitted settings have
+  /// Kafka's defaults.
   bool has_broker_settings = false;
   bool has_ephemeral_storage = false;  // A broker's data is lost when its container ends.
   /// Whether a consumer without auto-commit commits records before it processes them.

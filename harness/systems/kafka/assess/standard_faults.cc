@@ -75,11 +75,12 @@ struct Victim {
   std::string_view when{};
 };
 
-struct Blow {
+struct FaultChoice {
   FaultKind kind;
   std::string_view words;
 };
 
+/// Builds a random sequence of two or three faults, seeded by `number`.
 StandardFault sample_combination(std::uint64_t number) {
   const std::array victims{Victim{leader, "leader"},
                            Victim{leader, "leader"},
@@ -90,9 +91,9 @@ StandardFault sample_combination(std::uint64_t number) {
                            Victim{"actor", "new leader", probes::leader_begins.name},
                            Victim{"actor", "committing consumer", probes::member_commits.name}};
   // The last two faults destroy unsynced data.
-  constexpr std::array blows{Blow{kill, "killed"}, Blow{pause, "paused"},
-                             Blow{partition, "isolated"}, Blow{power_loss, "loses power"},
-                             Blow{wipe, "loses its disk"}};
+  constexpr std::array fault_choices{
+      FaultChoice{kill, "killed"}, FaultChoice{pause, "paused"}, FaultChoice{partition, "isolated"},
+      FaultChoice{power_loss, "loses power"}, FaultChoice{wipe, "loses its disk"}};
 
   RandomStream random = RandomSource(number).stream("combination");
   StandardFault fault{fmt::format("hunt-{}", number), "", sequence};
@@ -104,17 +105,20 @@ StandardFault sample_combination(std::uint64_t number) {
     const Victim& victim =
         victims[random.below(fault.steps.empty() ? victims.size() - 2 : victims.size())];
     const bool is_consumer = victim.when == probes::member_commits.name;
+
     const bool may_take_data =
         !fault.has_step(power_loss) && !fault.has_step(wipe) && victim.node != followers;
-    std::size_t choices =
-        may_take_data && victim.node != controller ? blows.size() : blows.size() - 2;
-    // No setting keeps Kafka from electing its last leader with an empty disk, after all other
-    // replicas have crashed.
-    if (choices == blows.size() && std::ranges::count(fault.steps, followers, &FaultStep::node) > 0)
+    std::size_t choices = may_take_data && victim.node != controller ? fault_choices.size()
+                                                                     : fault_choices.size() - 2;
+
+    // Exclude disk loss after a fault on all followers. Kafka would then elect the last leader
+    // despite its empty disk, and no setting prevents that.
+    if (choices == fault_choices.size() &&
+        std::ranges::count(fault.steps, followers, &FaultStep::node) > 0)
       --choices;
     if (is_consumer) choices = 2;
 
-    const Blow& blow = blows[random.below(choices)];
+    const FaultChoice& blow = fault_choices[random.below(choices)];
     fault.steps.push_back(
         {blow.kind, victim.node, after, std::chrono::seconds(5 + random.below(30)), victim.when});
     fault.title += fmt::format("{}{} {}", fault.title.empty() ? "" : ", ", victim.word, blow.words);

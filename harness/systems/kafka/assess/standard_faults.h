@@ -25,8 +25,8 @@ inline constexpr Duration restart_time = 5s;
 /// One of the faults that make up a row.
 struct FaultStep {
   FaultKind kind;
-  /// The target, named as in a scenario. The seed chooses the partition for a role that ends in
-  /// "orders-".
+  /// The target, in scenario syntax. If it ends in "orders-", the seed selects a partition number
+  /// to append.
   std::string_view node;
   Duration after{};  // The delay after the first step.
   Duration lasts = fault_time;
@@ -54,9 +54,9 @@ struct StandardFault {
 
 std::span<const StandardFault> standard_faults();
 
-/// Returns the combinations that the hunt tries: two or three overlapping faults, in any order. At
-/// most one fault in each destroys unsynced data, because Kafka promises nothing beyond that. The
-/// combinations are named "hunt-1", "hunt-2" and so on, and are the same in each call.
+/// Returns the faults for hunt_combinations(). Each combines two or three overlapping faults, in
+/// any order. At most one of them destroys unsynced data, because Kafka promises nothing beyond
+/// that. The combinations are named "hunt-1", "hunt-2" and so on, and are the same in each call.
 std::span<const StandardFault> fault_combinations();
 
 /// Returns `model` with the fault added at a moment that depends on the seed. Returns nothing if

@@ -11,7 +11,8 @@ namespace {
 
 namespace anomaly = checkers::anomaly;
 
-// An outage may begin a moment after its fault, when the next record is sent.
+// An outage this long counts as lasting for the whole fault. It is slightly shorter than the fault,
+// because an outage begins only when the next record is sent.
 constexpr Duration whole_fault = fault_time - 2s;
 constexpr Duration whole_restart = restart_time - 500ms;
 
@@ -69,6 +70,7 @@ Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup,
     for (std::uint64_t i = 0; i < seeds.size(); ++i)
       planned.push_back({setup, fault, seeds.first + i});
   }
+
   const std::vector<Measured> results = TRY(runs.measure(planned));
   std::vector<FaultRow> rows;
   for (std::size_t i = 0; i < planned.size(); ++i) {

@@ -1,4 +1,5 @@
-// The table of an assessment: a row for each standard fault, and which of its cells are bad.
+// The result table of an assessment. It has one row per standard fault, and `Standard` decides
+// which cells are bad.
 #pragma once
 
 #include <optional>
@@ -24,10 +25,9 @@ struct FaultRow {
 
 /// Defines which values are bad. In a column that counts records, any value above zero is bad.
 struct Standard {
-  /// A longer outage is bad. Without this bound, an outage is bad if it lasts for the whole
-  /// `fault_time`.
-  /// An outage as long as a restart is always bad, because a real restart takes longer than the
-  /// simulated one.
+  /// The longest acceptable outage. If unset, an outage is bad only if it lasts for the whole
+  /// `fault_time`. In a rolling restart, an outage as long as one restart is always bad, because
+  /// real restarts take longer than simulated ones.
   std::optional<Duration> outage_max{};
 
   /// The highest value that is not bad.
@@ -54,8 +54,8 @@ struct Hunt {
 Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const FaultRow> table,
                                std::uint64_t seed);
 
-/// Returns the worst run of a bad cell, in a scenario that treats what the column counts as a
-/// failure. investigate() can shrink it.
+/// Returns the worst run of a bad cell as a `Failure` that investigate() can shrink. The scenario
+/// is modified so that the column's impact counts as a violation.
 Failure failure_of(const Setup& setup, const FaultRow& row, Column column,
                    const Standard& standard);
 

@@ -158,12 +158,12 @@ Result<> BrokerHost::mount_second_disk(Env& env) {
   TRY(create_directories(env.disk, second_root(), after(env.clock.now(), timeout)));
   if (second_disks_lost_ == 0) return {};
   SecondDisk disk(env.disk, second_root(), second_failed_);
-  Env on_it{env.clock, env.network, disk,        env.random,
-            env.tasks, env.trace,   env.buggify, env.secrets};
+  Env second_env{env.clock, env.network, disk,        env.random,
+                 env.tasks, env.trace,   env.buggify, env.secrets};
   StorageFormat format = *server_.format;
   format.directory_id = Uuid::of(second_disks_lost_, incarnation_);
   format.holds_metadata = false;
-  const Result<> done = format_storage(on_it, format, timeout);
+  const Result<> done = format_storage(second_env, format, timeout);
   return !done && done.error() == Errc::already_exists ? Result<>() : done;
 }
 
@@ -182,10 +182,9 @@ void BrokerHost::check_producers() {
   if (broker() != nullptr && look_ != nullptr && broker()->config().has_broker_role()) look_->set();
 }
 
-// Replaces the disk of a voter whose persistent Raft state is damaged, and which therefore must not
-// vote any more (docs/broker/operating.md). With an empty disk, the node has a new directory id,
-// and an admin makes it a voter again. A controller keeps nothing else on its disk. The disk is
-// wiped just before the next scheduled start.
+// Wipes the disk just before the next scheduled start. A voter with damaged Raft state must not
+// vote again (docs/broker/operating.md), and a dedicated controller stores nothing else. The node
+// returns with a new directory id, and an admin makes it a voter again.
 void BrokerHost::replace_disk() {
   state_.world.schedule(after(state_.now(), restart_after_), [this] {
     if (state_.world.is_running(node_)) return;
@@ -194,9 +193,9 @@ void BrokerHost::replace_disk() {
   });
 }
 
-// A broker may exit because of a disk fault. Its error must then either be marked as injected, or
-// report corruption that a fault or a planted bug in this run can have caused. Any other error is
-// unexpected.
+// Reports the broker's exit as unexpected unless a fault explains it. An error is explained if it
+// was injected, or if it reports corruption and the run has a fault or planted bug that can corrupt
+// data.
 void BrokerHost::check_end(const Error& error) {
   const Scenario& scenario = state_.scenario;
   const auto endangers = [&](const FaultSpec& fault) {

@@ -115,7 +115,7 @@ class BrokerHost {
   bool opened_ = false;       // Whether the current or most recent process has opened its disk.
   bool ready_ = false;
   Event* stop_ = nullptr;  // The stop event of the current process.
-  /// Belongs to the current broker. The event is set while a check is in progress.
+  /// The event that triggers a check of the current broker. It stays set until the check ends.
   Event* look_ = nullptr;
   Duration restart_after_{};
   /// How long a log may stay offline before the broker is restarted.

@@ -46,11 +46,11 @@ class Plan {
     if (is_broker(name)) config.rack = rack_of(scenario_, name);
     config.own = own_features(spec_of(scenario_).like);
 
-    // A clock that a fault has set back by days stays wrong, and its broker would refuse every
-    // record for the rest of the run.
+    // Accept any future timestamp. A fault can permanently set a clock back by days, and that
+    // broker would otherwise refuse every record for the rest of the run.
     config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
-    // An unlimited disk has a limit while `disk_full` lasts. A node that starts during the fault
-    // would size its reserve by that limit.
+    // Disable the reserve on unlimited disks. A `disk_full` fault gives such a disk a temporary
+    // limit, and a node that starts during the fault would size its reserve by that limit.
     if (scenario_.disk.capacity_bytes == 0) config.disk_reserve_bytes = 0;
 
     fit_coordinators(config);
@@ -77,6 +77,7 @@ class Plan {
     config.transaction_state_log_min_isr = std::min<std::int16_t>(replicas, 2);
   }
 
+  // Configures the server's roles, quorum addresses and storage format for a multi-node cluster.
   void join(Server& server) const {
     BrokerConfig& config = server.config;
     const char* broker_roles = is_voter(server.name) ? "broker,controller" : "broker";
@@ -86,10 +87,12 @@ class Plan {
                       config.cluster_key.emplace().secret.begin());
     if (is_voter(server.name))
       config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
+
     StorageFormat& format = server.format.emplace();
     format.node_id = config.node_id;
     format.cluster_id = config.cluster_id;
     format.directory_id = sample_id(ids_, server.name);
+
     std::vector<raft::Voter> voters;
     for (const std::string& voter : voters_) {
       std::string& all = config.controller_quorum_bootstrap_servers;

@@ -1,5 +1,4 @@
-// The processes of a scenario's cluster: who they are, how each is configured, and what its disk is
-// formatted with.
+// Plans the servers of a scenario's cluster: their names, configurations and storage formats.
 #pragma once
 
 #include <optional>
@@ -30,7 +29,7 @@ bool is_broker(const std::string& name);
 /// Returns a server's node id, which is the N in broker-N or controller-N.
 std::int32_t server_id(const std::string& name);
 
-/// The name under which a server of a scenario with a [[program]] is advertised.
+/// Returns the host name that a server advertises when the scenario has a [[program]].
 std::string address_for_program(const Scenario& scenario, const std::string& server);
 
 /// Whether there is more than one process.

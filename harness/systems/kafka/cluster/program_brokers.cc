@@ -87,7 +87,8 @@ class ProgramBrokers final : public KafkaDeployment {
   }
 
  private:
-  // An isolated broker reports stale leaders, so the highest leader epoch wins.
+  // Polls the metadata to track each partition's leader. The highest leader epoch wins, because an
+  // isolated broker reports stale leaders.
   void follow_leaders(Env& env) {
     client::Cluster cluster(env, state_.cluster_config("observer", role_refresh_interval),
                             "observer");

@@ -1,6 +1,6 @@
-// A cluster whose brokers are an unmodified program, such as Apache Kafka itself:
-// `[cluster.program]`. The clients and the checkers of their history are ours. Nothing looks inside
-// the brokers, so a client finds out who has a role.
+// Implements `[cluster.program]`, where the brokers are an unmodified program such as Apache Kafka.
+// Faultline supplies the clients and checks their history. It cannot inspect these brokers, so an
+// extra client polls the metadata to find leaders and followers.
 #pragma once
 
 #include <memory>

@@ -5,6 +5,8 @@
 namespace faultline::harness {
 namespace {
 
+/// Runs `operation`, but returns io_error if the disk fails before or during it. `failed` is a
+/// reference because it can change while the operation is suspended.
 template <class Operation>
 auto unless_failed(const bool& failed, const Operation& operation) -> decltype(operation()) {
   if (!failed) {

@@ -12,8 +12,8 @@
 
 namespace faultline::harness {
 
-/// The directory's name on the node's disk is this prefix, followed by the number of disks that it
-/// has replaced.
+/// The prefix of the directory's name. The suffix counts how often the second disk has been
+/// replaced.
 inline constexpr std::string_view second_disk_prefix = "disk~";
 
 class SecondDisk final : public Disk {

@@ -127,12 +127,14 @@ SimulatedUser& SecureCluster::add_user() {
   SimulatedUser& user = users_.emplace_back();
   user.name = name;
   user.trusted = {"the certificate of " + name, {world_.now(), world_.now()}};
-  // Servers take seconds to read a new trust store. So most users have the cluster's authority, and
-  // can begin at once.
+
+  // Servers take seconds to read a new trust store. So the cluster's authority signs the
+  // certificates of most users, who can then connect at once.
   if (users_.size() % 3 != 0) {
     user.identity = issue(authority_, name);
     return user;
   }
+
   const tls::Identity authority =
       tls::make_authority(secrets_, lasting_certificate("the authority of " + name)).value();
   user.authority = authority.certificate;

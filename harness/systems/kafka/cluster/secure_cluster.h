@@ -35,7 +35,7 @@ struct SimulatedUser {
     checkers::Right right;
   };
 
-  /// The user's name, which is also the name of the nonexistent topic in the user's ACLs.
+  /// The user's name. The user's ACLs refer to a topic with the same name, which does not exist.
   std::string name;
   /// The user's own certificate authority as PEM. If this is empty, the user has the cluster's
   /// authority.

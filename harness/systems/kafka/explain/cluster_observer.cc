@@ -86,11 +86,13 @@ std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_
 void ClusterObserver::check_one(sim::NodeId node) {
   if (lag_.rows.empty() || now() - lag_.rows.back().at >= run_.simulated / lag_samples)
     sample_lag();
+
   Broker* broker = broker_on_(node);
   if (broker == nullptr) return;
   const std::string& name = world_->name_of(node);
   if (broker->image().applied() > applied_) check_metadata(broker->image());
   check_quorum(name, broker->quorum().core());
+
   if (!partition_ || !broker->config().has_broker_role()) return;
   for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
     if (partition->topic_partition() != *partition_) continue;
@@ -117,6 +119,7 @@ void ClusterObserver::check_quorum(const std::string& node, const raft::Core& co
   if (log_.quorum) log_.leaders.push_back({now(), node, term, {node}, {}});
 }
 
+/// Records a change of a partition's leader, ISR or replicas, and adds a mark to the diagram.
 void ClusterObserver::note_decision(const std::string& partition,
                                     const metadata::PartitionRecord& record) {
   const reports::Leadership is{now(), record.leader < 0 ? "" : broker_called(record.leader),
@@ -125,6 +128,7 @@ void ClusterObserver::note_decision(const std::string& partition,
   const reports::Leadership was = std::exchange(decided_[partition], is);
   const bool elected = is.leader != was.leader || is.epoch != was.epoch;
   if (!elected && is.isr == was.isr && is.replicas == was.replicas) return;
+
   if (partition == log_.name) log_.leaders.push_back(is);
   const std::string isr = fmt::format("ISR [{}]", fmt::join(record.isr, ", "));
   if (is.leader.empty()) {
@@ -140,11 +144,14 @@ void ClusterObserver::note_decision(const std::string& partition,
   }
 }
 
+/// Records a replica's state if it has changed. If the log became shorter, also marks the lost
+/// offsets.
 void ClusterObserver::note_state(const std::string& node, ReplicaState state) {
   ReplicaState& known = states_[node];
   state.node = node;
   state.at = known.at;
   if (state == known) return;
+
   if (state.end < known.end) {
     const std::string_view how =
         known.role == ReplicaState::Role::down ? "is back without" : "truncates";
@@ -154,6 +161,7 @@ void ClusterObserver::note_state(const std::string& node, ReplicaState state) {
     marks_.push_back(
         {now(), node, reports::Mark::Kind::loss, fmt::format("{} {}", how, what), log_.name});
   }
+
   state.at = now();
   known = state;
   log_.states.push_back(std::move(state));
@@ -167,7 +175,8 @@ void ClusterObserver::note_down(const std::string& node) {
   note_state(node, std::move(state));
 }
 
-// A replica that is down keeps its last known end offset.
+// Adds the largest replication lag to the plot, for in-sync replicas and for all replicas. A
+// replica that is down keeps its last known end offset.
 void ClusterObserver::sample_lag() {
   for (std::size_t i = 0; i < world_->node_count(); ++i) {
     const sim::NodeId node(static_cast<sim::NodeId::rep>(i));
@@ -177,6 +186,7 @@ void ClusterObserver::sample_lag() {
       ends_[{to_string(partition->topic_partition()), world_->name_of(node)}] =
           partition->log_end_offset();
   }
+
   const auto worst = [&](std::vector<std::string> reports::Leadership::* replicas) {
     std::int64_t lag = 0;
     for (const auto& [partition, decision] : decided_) {

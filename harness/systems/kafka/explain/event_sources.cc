@@ -1,9 +1,9 @@
 // Produces the events from inside a cluster, which show how faults changed the replicas, the
 // metadata and the quorum.
 //
-// The state of a server after each of its turns is compared with the state before, and trace events
-// are put into words. Neither changes the run. This code knows about logs and leaders, but not
-// about the known bugs.
+// Events come from two sources: changes in a server's state between its turns, and trace events.
+// Observing them does not change the run. This code knows about logs and leaders, but not about the
+// known bugs.
 #include <memory>
 #include <optional>
 #include <utility>
@@ -81,6 +81,7 @@ class EventSources {
     const auto kind = static_cast<sim::FaultKind>(traced.number);
     if (kind != sim::FaultKind::crash && kind != sim::FaultKind::kill) return;
 
+    // A power loss after the workload belongs to the final audit.
     const bool checks = kind == sim::FaultKind::crash && began_ && traced.at >= *began_ + duration_;
     partitions_.ended(node, !checks);
     quorum_.ended(node);
@@ -99,6 +100,7 @@ class EventSources {
       const sim::FaultEvent& event = events[faults_seen_];
       const std::string impact(disk_impact_of(event.kind));
       if (impact.empty()) continue;
+
       const std::string& node = world_->name_of(event.node);
       const std::string kind = "disk." + std::string(sim::to_string(event.kind));
       const std::string directory = event.detail.substr(0, event.detail.find('/'));
@@ -106,6 +108,7 @@ class EventSources {
         tell_({kind, node, impact + event.detail, {about::quorum()}});
         continue;
       }
+
       const bool of_segment = event.detail.find(".log") != std::string::npos;
       tell_({of_segment ? kind + ".segment" : kind, node,
              impact + (of_segment ? "the log of " + directory : event.detail),

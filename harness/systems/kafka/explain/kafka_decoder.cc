@@ -32,10 +32,12 @@ std::vector<std::pair<std::string_view, std::string_view>> printed_fields(std::s
   return fields;
 }
 
+/// Summarises a printed message by extracting its partitions, offsets and first error from `text`.
 Content kafka_content(std::string_view api, std::string text, const TopicNames& topics) {
   Content content{
       .kind = std::string(api),
       .routine = is_any(api, {"Fetch", "BrokerHeartbeat", "Heartbeat", "ApiVersions", "Metadata"})};
+
   std::string_view topic;
   std::vector<std::string> gists;
   for (const auto& [key, value] : printed_fields(text)) {
@@ -114,6 +116,7 @@ class KafkaDecoder {
     if (frame.size() < sizeof(std::int32_t)) return Error(Errc::truncated);
     const auto asked = requests_.extract(load_be<std::int32_t>(frame.data()));
     if (asked.empty()) return Error(Errc::malformed, "a response without a request");
+
     const protocol::RequestHeader& header = asked.mapped();
     codec::Reader reader(frame);
     TRY(protocol::decode_response_header(reader, header.api_key, header.api_version));

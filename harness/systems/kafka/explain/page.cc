@@ -63,8 +63,8 @@ void add_coordination(reports::Diagram& diagram, const checkers::LogHistory& his
       reports::transaction_timeline(std::move(diagram.transactions), history, finding, found_at);
 }
 
-// Where a group or a transaction has failed, the replicas matter only if one of them has lost
-// records.
+// Returns whether the page should show the replicas. For a finding about a group or a transaction,
+// they matter only if a replica has lost records.
 bool replicas_matter(const reports::Diagram& diagram, Time found_at) {
   if (diagram.subject.empty()) return false;
   if (diagram.group.name.empty() && diagram.transactions.partition.empty()) return true;
@@ -74,7 +74,8 @@ bool replicas_matter(const reports::Diagram& diagram, Time found_at) {
   return std::ranges::any_of(diagram.marks, is_loss);
 }
 
-// The leaders and the plot of the replication lag may still explain a stall.
+// Removes the replica states from the diagram. Unless the finding is a safety violation, the
+// leaders and the lag plot remain, because they may explain a stall.
 void leave_out_replicas(reports::Diagram& diagram, const checkers::Finding& finding) {
   diagram.log.states.clear();
   if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety) return;

@@ -117,6 +117,7 @@ void PartitionEvents::check_metadata(const metadata::ClusterImage& image) {
              {about::registration(broker_called(id))},
              routine});
   }
+
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
       Timeline& timeline = timelines_[{id, record.partition}];
@@ -127,6 +128,7 @@ void PartitionEvents::check_metadata(const metadata::ClusterImage& image) {
   }
 }
 
+/// Emits events for an unclean election, the loss of the leader, or a change of the ISR.
 void PartitionEvents::check_decision(Timeline& timeline, const metadata::PartitionRecord& record,
                                      const metadata::ClusterImage& image) const {
   const metadata::PartitionRecord& before = timeline.decided;
@@ -163,6 +165,7 @@ void PartitionEvents::check_decision(Timeline& timeline, const metadata::Partiti
   }
 }
 
+/// Emits an event that compares a restarted replica's log with its state before the restart.
 void PartitionEvents::check_return(const Timeline& timeline, const std::string& node,
                                    const Copy& before, const Copy& copy) const {
   if (copy.end < before.end) {
@@ -190,6 +193,7 @@ void PartitionEvents::check_return(const Timeline& timeline, const std::string& 
   }
 }
 
+/// Emits an event if the replica ignored a failed sync or truncated its log.
 void PartitionEvents::check_log(Timeline& timeline, const std::string& node, const Copy& before,
                                 const Copy& copy) const {
   if (copy.durable > before.durable && std::exchange(timeline.replicas[node].sync_failed, false)) {
@@ -197,6 +201,7 @@ void PartitionEvents::check_log(Timeline& timeline, const std::string& node, con
         fmt::format("went on after the failed sync, and counted {} as durable up to offset {}",
                     timeline.name, copy.durable));
   }
+
   if (copy.end >= before.end || copy.leads || before.start == before.end) return;
   // Below the high watermark, a replica may still hold a deposed leader's records, unless the
   // replica is eligible for election.
@@ -205,6 +210,7 @@ void PartitionEvents::check_log(Timeline& timeline, const std::string& node, con
                       std::ranges::any_of(timeline.decided.elr, is_this);
   const std::int64_t committed =
       std::min(before.end, counts ? timeline.committed : before.watermark) - copy.end;
+
   say("replica.truncated", committed > 0 ? alarming : notable, timeline, node,
       fmt::format("cut {} off its log of {}, back to offset {}{}{}",
                   counted(before.end - copy.end, "record"), timeline.name, copy.end,
@@ -216,6 +222,7 @@ void PartitionEvents::check_leader(Timeline& timeline, const std::string& node, 
                                    const Copy& copy) const {
   const bool replicated = timeline.decided.replicas.size() > 1;
   if (copy.epoch < timeline.led_epoch) return;
+
   if (!before.leads || before.epoch != copy.epoch) {
     const bool again = std::exchange(timeline.led_epoch, copy.epoch) == copy.epoch;
     const std::string oddity =
@@ -226,6 +233,7 @@ void PartitionEvents::check_leader(Timeline& timeline, const std::string& node, 
                       copy.epoch, oddity));
     timeline.committed = std::min(timeline.committed, copy.end);
   }
+
   if (copy.watermark <= timeline.committed) return;
   const std::int32_t epoch = timeline.decided.partition_epoch;
   if (replicated && timeline.decided.isr.size() == 1 &&
@@ -246,6 +254,8 @@ void PartitionEvents::check_appends(Timeline& timeline, const std::string& node,
   }
 }
 
+/// Emits an event if the follower enters a new epoch, is stuck, or stays out of the ISR after
+/// catching up.
 void PartitionEvents::check_follower(Timeline& timeline, std::int32_t broker, const Copy& before,
                                      Time now) const {
   const auto leader = timeline.replicas.find(broker_called(timeline.decided.leader));

@@ -26,6 +26,7 @@ class PartitionEvents {
   void sync_failed(const std::string& node, const std::string& partition);
 
  private:
+  /// A snapshot of one replica's log and role.
   struct Copy {
     std::int64_t end = 0;
     std::int64_t durable = 0;
@@ -54,7 +55,7 @@ class PartitionEvents {
     metadata::PartitionRecord decided;
     std::int64_t committed = 0;
     std::int32_t led_epoch = -1;  // The newest epoch that had a leader.
-    /// The partition epoch for which an event already reported that the leader commits alone.
+    /// The last partition epoch in which "leader.committed_alone" was emitted.
     std::int32_t alone_epoch = -1;
     std::map<std::string, Replica> replicas;
     TransactionEvents transactions;

@@ -21,6 +21,7 @@ reports::Plot property_plot(const harness::Property& property,
   Duration width = 1ms;
   for (const harness::MeasureSample& sample : samples)
     width = std::max(width, (sample.until - zero) / steps);
+
   std::map<std::int64_t, std::int64_t> worst;
   for (const harness::MeasureSample& sample : samples) {
     if (sample.value == harness::MeasureSample::endless) continue;
@@ -28,6 +29,7 @@ reports::Plot property_plot(const harness::Property& property,
         worst.try_emplace((sample.until - zero) / width, sample.value).first->second;
     if (bounds.excess(sample.value) > bounds.excess(value)) value = sample.value;
   }
+
   for (const auto& [step, value] : worst) {
     plot.rows.push_back({Time(width * step)});
     const auto add = [&](std::int64_t one) {

@@ -49,6 +49,7 @@ void QuorumEvents::check(const std::string& node, const raft::Core& core) {
            "stopped leading the quorum",
            {about::quorum()},
            Weight::routine});
+
   if (core.commit_index() <= committed_.index) return;
   if (const auto term = core.log().term_at(core.commit_index()))
     committed_ = {*term, core.commit_index()};
@@ -61,6 +62,7 @@ void QuorumEvents::check_losses(const std::string& node, const raft::Core& core,
         fmt::format("came back in term {}, and had forgotten term {} and any vote in it",
                     core.term().value(), before.term.value()));
   }
+
   if (before.restarted || !lacks_entry(core, before.last)) return;
   const bool committed = core.log().last().index < before.commit || before.last == committed_;
   say("quorum.truncated", committed, node,

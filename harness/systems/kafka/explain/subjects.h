@@ -18,7 +18,7 @@ namespace about {
 
 inline Subject partition(std::string name = {}) { return {"partition", std::move(name)}; }
 inline Subject group(std::string name = {}) { return {"group", std::move(name)}; }
-/// Named by the transactional id, which in a run is the name of the client.
+/// The subject's name is the transactional id. In a run, that id is the client's name.
 inline Subject transaction(std::string id = {}) { return {"transaction", std::move(id)}; }
 inline Subject registration(std::string broker = {}) { return {"registration", std::move(broker)}; }
 inline Subject quorum() { return {"quorum", std::string()}; }

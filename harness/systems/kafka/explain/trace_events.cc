@@ -78,8 +78,8 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
   return std::nullopt;
 }
 
-// "{key}" is replaced by the field with that name. An event has an empty phrase if it only repeats
-// another event.
+// The event text for each trace point. "{key}" is replaced by the field with that name. An empty
+// text suppresses a trace point that only repeats another event.
 constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"log.fenced", "gave up its log of {log} ({cause}), synced up to offset {durable_end}"},
     {"log.no_space",
@@ -143,6 +143,8 @@ std::string text_field(const sim::TraceEvent& traced,
   return found == traced.fields.end() ? std::string() : std::string(found->text);
 }
 
+/// Converts a trace event by using `phrases`. Unlisted trace points get a generic text if they are
+/// warnings, errors or coordinator events, and are otherwise dropped.
 std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   const std::string_view name = traced.point->name;
   const std::string_view component = name.substr(0, name.find('.'));

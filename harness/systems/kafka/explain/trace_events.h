@@ -1,5 +1,5 @@
-// Turns trace events into run events. They cover what a server reports about itself and its state
-// does not show.
+// Turns trace events into run events. These cover a server's actions that cannot be inferred from
+// its state.
 //
 // Typed events have their own sentences. Any other warning, error or coordinator decision is
 // reported under its name, so that new code appears in causal chains without being listed here. The

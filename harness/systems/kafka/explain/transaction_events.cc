@@ -11,6 +11,8 @@ namespace {
 constexpr std::string_view abort_marker_written = "marker.abort";
 constexpr std::string_view commit_marker_written = "marker.commit";
 
+/// Returns the offsets of the producer's open transaction that are at or after `from`. Requires: a
+/// transaction is open.
 std::vector<std::int64_t> offsets_since(const replication::ProducerEntry& entry,
                                         std::int64_t from) {
   std::vector<std::int64_t> offsets;
@@ -63,7 +65,7 @@ std::vector<RunEvent> TransactionEvents::appended(const std::string& partition,
   for (const auto& [id, entry] : producers.entries()) {
     if (entry.last_offset < from) continue;
     std::vector<std::int64_t>& open = open_[id];
-    // These offsets came from an earlier leader.
+    // Any known offsets at or after `from` came from an earlier leader, and have been overwritten.
     std::erase_if(open, [&](std::int64_t offset) { return offset >= from; });
     if (!open.empty() && entry.transaction_start.value_or(INT64_MAX) > open.back()) {
       const bool aborted = producers.transactions().aborted_at(id, open.back()) != nullptr;

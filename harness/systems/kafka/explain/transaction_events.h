@@ -17,8 +17,8 @@ namespace faultline::harness {
 /// The event kind for an append of transactional records.
 inline constexpr std::string_view transactional_append = "leader.appended_in_transaction";
 
-/// The partition of the oldest transaction that has no marker in `events` by the time `at`; empty
-/// if there is none.
+/// Returns the partition of the oldest transaction that is still open at time `at`, or an empty
+/// string if there is none.
 std::string partition_of_open_transaction(std::span<const RunEvent> events, Time at);
 
 class TransactionEvents {

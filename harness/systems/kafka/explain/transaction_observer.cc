@@ -19,6 +19,8 @@ reports::LogBatch::Kind kind_of_batch(const protocol::BatchView& batch) {
 
 void TransactionObserver::check(const Partition& replica, Time now) {
   if (!replica.leads() || replica.leader_epoch() < leader_epoch_) return;
+
+  // After a leader change, the recorded batches are valid only up to the start of the new epoch.
   std::int64_t common_end = replica.log_end_offset();
   if (std::exchange(leader_epoch_, replica.leader_epoch()) != leader_epoch_) {
     timeline_.partition = to_string(replica.topic_partition());
@@ -26,6 +28,7 @@ void TransactionObserver::check(const Partition& replica, Time now) {
     if (!epochs.empty() && epochs.back().epoch == leader_epoch_)
       common_end = epochs.back().start_offset;
   }
+
   if (common_end < end_) remove_from(common_end, now);
   note_appends(replica.log().tail(), now);
   end_ = replica.log_end_offset();

@@ -1,5 +1,5 @@
-// The parts of the explainer that make a finding about a cluster into a violation, and say which
-// events may explain it.
+// The part of KafkaExplainer that converts a finding to a Violation, and selects the events that
+// may explain it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -60,6 +60,8 @@ std::string action_of(const checkers::LogHistory& history, const LogOperation& o
   }
 }
 
+/// Finds the same process's last successful operation of `kind` before `index`, and adds it to
+/// `told`.
 void add_last_before(const checkers::LogHistory& history, std::uint32_t index, OperationKind kind,
                      std::set<std::uint32_t>& told) {
   const std::int32_t process = history.operations[index].process;
@@ -88,6 +90,7 @@ std::vector<RunEvent> witness_events(const checkers::Finding& finding,
     if (has_values(operation.kind))
       add_last_before(history, index, OperationKind::offset_fetch, told);
   }
+
   std::vector<RunEvent> events;
   for (const std::uint32_t index : told) {
     const LogOperation& operation = history.operations[index];
@@ -101,7 +104,8 @@ std::vector<RunEvent> witness_events(const checkers::Finding& finding,
   return events;
 }
 
-// Returns: whether the witness has a transaction.
+// Adds the time spans of the witness's operations to `violation`. Returns whether any of them is a
+// transaction.
 bool add_spans(Violation& violation, const checkers::Finding& finding,
                const checkers::LogHistory& history) {
   bool has_transaction = false;
@@ -144,6 +148,7 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
     for (const std::uint32_t index : finding.witness)
       times.push_back(reports::end_of(result.history.operations[index]));
   }
+
   const Time end(result.simulated - result.set_up_time);
   Violation violation = plain_violation(finding, result.history.names, std::move(times), end);
   // A missing record is detected only at the end of the run.
@@ -151,6 +156,7 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
   if (finding.anomaly == write_stall)
     violation.text =
         finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
+
   // The other loss rules keep their own sentences, which explain why the record had to be retained.
   const bool plain_loss = finding.anomaly == lost_write || finding.anomaly == lost_acks_1 ||
                           finding.anomaly == lost_acks_0;
@@ -161,6 +167,7 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
   return violation;
 }
 
+/// Chooses the subjects whose events may appear in the explanation of `finding`.
 void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& finding,
                                  const RunResult& result, std::span<const RunEvent> events) const {
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
@@ -169,28 +176,31 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   const auto in_transaction = [&](const RunEvent& event) {
     return event.kind == transactional_append && event.is_about(*partition);
   };
-  const bool of_safety = rule.severity == checkers::Severity::safety;
+
+  const bool is_safety_rule = rule.severity == checkers::Severity::safety;
   const bool of_quorum =
       finding.subject.empty() && (rule.checker == "quorum" || rule.checker == "metadata");
-  const bool of_all_groups = finding.anomaly == checkers::anomaly::coordinator_differs;
-  const bool of_coordinator = group || of_all_groups ||
-                              finding.anomaly == checkers::anomaly::transaction_overdue ||
-                              (partition && std::ranges::any_of(events, in_transaction));
+  const bool concerns_all_groups = finding.anomaly == checkers::anomaly::coordinator_differs;
+  const bool concerns_coordinator = group || concerns_all_groups ||
+                                    finding.anomaly == checkers::anomaly::transaction_overdue ||
+                                    (partition && std::ranges::any_of(events, in_transaction));
+
   const bool has_transaction = add_spans(violation, finding, result.history);
-  if (of_coordinator || is_about_removal(finding.anomaly))
+  if (concerns_coordinator || is_about_removal(finding.anomaly))
     violation.witness = witness_events(finding, result.history);
 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
     if (wanted) violation.interests.push_back({subject, least});
   };
-  want(partition || (!of_quorum && !of_coordinator), partition.value_or(about::partition()));
+  want(partition || (!of_quorum && !concerns_coordinator), partition.value_or(about::partition()));
   want(!of_quorum, about::registration());
-  want(!partition && !of_coordinator, about::quorum());
-  want(!of_safety, about::quorum(), Weight::alarming);
-  want(of_coordinator, about::coordinator_log(), Weight::alarming);
-  want(of_coordinator || !of_safety, about::coordinator());
-  want(!has_transaction && (of_coordinator || !of_safety), about::transaction());
-  want(group || of_all_groups || (!of_coordinator && !of_safety), group.value_or(about::group()));
+  want(!partition && !concerns_coordinator, about::quorum());
+  want(!is_safety_rule, about::quorum(), Weight::alarming);
+  want(concerns_coordinator, about::coordinator_log(), Weight::alarming);
+  want(concerns_coordinator || !is_safety_rule, about::coordinator());
+  want(!has_transaction && (concerns_coordinator || !is_safety_rule), about::transaction());
+  want(group || concerns_all_groups || (!concerns_coordinator && !is_safety_rule),
+       group.value_or(about::group()));
 }
 
 }  // namespace faultline::harness

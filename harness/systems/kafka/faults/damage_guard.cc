@@ -56,6 +56,7 @@ bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
   Broker* const broker = host.broker();
   if (broker == nullptr || !broker->config().has_broker_role() || !is_cluster(state_.scenario))
     return false;
+
   LogDirectories& directories = broker->log_directories();
   std::vector<TopicPartition> lost;
   for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
@@ -63,18 +64,20 @@ bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
     if (!has_other_copy(host, partition->topic_partition())) return false;
     lost.push_back(partition->topic_partition());
   }
+
   // The contents of logs that are not open are unknown.
   if (directories.all().size() == 1 || directories.noted_logs().size() != lost.size()) return false;
   for (const TopicPartition& partition : lost) state_.damage.logs[partition].insert(host.node_id());
   return true;
 }
 
+/// Allows damage to only one file of a redundant pair. The first call decides which file that is.
 bool DamageGuard::keeps_twin(const BrokerHost& host, std::string_view pair, bool first) {
   return twins_.try_emplace({host.node_id(), pair}, first).first->second == first;
 }
 
-// A new disk has no persistent Raft state until its first startup has finished, and a failed write
-// may tear that state.
+// Returns whether the host certainly has intact persistent Raft state. A new disk has none until
+// its first startup has finished, and a failed write may tear that state.
 bool DamageGuard::has_promises(const BrokerHost& host) const {
   const bool may_be_new =
       host.broker() == nullptr && state_.world.faults().count_of(sim::FaultKind::wipe) > 0;
@@ -82,8 +85,9 @@ bool DamageGuard::has_promises(const BrokerHost& host) const {
          std::ranges::count(state_.scenario.faults, FaultKind::write_error, &FaultSpec::kind) == 0;
 }
 
-// A voter that lacks entries may be needed for a bare majority, and a changing voter set may shrink
-// to just that voter.
+// Returns whether the quorum tolerates damage to this host's quorum files. It does not if the
+// scenario requires progress from a bare majority, or if the voter set may shrink to the damaged
+// voter.
 bool DamageGuard::quorum_survives(const BrokerHost& host) const {
   const Scenario& scenario = state_.scenario;
   if (!is_cluster(scenario) || any_admin_does(scenario, AdminAction::change_voters)) return false;
@@ -106,17 +110,20 @@ bool DamageGuard::commits_on_two(const std::string& topic) const {
          (!minimum_changes || metadata::is_internal_topic(topic));
 }
 
+/// Returns whether another replica has every record that the host's replica could commit.
 bool DamageGuard::has_other_copy(const BrokerHost& host, const TopicPartition& partition) const {
   const auto victims = state_.damage.logs.find(partition);
   if (victims != state_.damage.logs.end() && !victims->second.contains(host.node_id()))
     return false;
   if (!state_.syncs(partition.topic) || state_.allows_unclean_election(partition.topic))
     return false;
+
   const metadata::ClusterImage* image = newest_image(running_servers(hosts_));
   const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(partition.topic);
   const metadata::PartitionRecord* record =
       topic == nullptr ? nullptr : image->partition(topic->id, partition.partition);
   if (record == nullptr || record->replicas.size() - record->adding.size() < 2) return false;
+
   const bool on_two = commits_on_two(partition.topic);
   if (on_two && state_.world.faults().count_of(sim::FaultKind::wipe) == 0) return true;
 

@@ -3,11 +3,11 @@
 // With `disk.spare_last_copy` it lets through only damage that a correct cluster survives without
 // an operator (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
 //
-//   a partition's files   on one replica, the same for the whole run, while another replica has all
-//                         that it can come to commit
-//   the quorum's files    on observers and on one of at least three voters; never the promises
-//                         together with another file
-//   a node's identity     in one of its two copies
+// - A partition's files may be damaged on only one replica per run. Another replica must have every
+//   record that the damaged replica could commit.
+// - The quorum's files may be damaged on observers, and on one of at least three voters. A node's
+//   `promises` file is never damaged together with another quorum file.
+// - A node's identity may be damaged in one of its two copies.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +27,8 @@ class DamageGuard {
 
   /// Returns whether the file may be damaged now. If so, records the damage in the ledger.
   bool allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind);
-  /// Whether other brokers have all that is in the second data directory. If so, its logs count as
-  /// damaged from now on.
+  /// Returns whether other brokers have copies of everything in the host's second data directory.
+  /// If so, records its logs as damaged.
   bool allows_directory_loss(const BrokerHost& host);
 
  private:

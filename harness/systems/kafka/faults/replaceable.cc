@@ -13,7 +13,7 @@ class Copies {
       : image_(image), servers_(servers), damage_(damage) {}
 
   bool can_spare(const RunningServer& server) const {
-    if (!is_let_in(server) || votes(server)) return false;
+    if (!is_active_broker(server) || votes(server)) return false;
     // The contents of offline logs are unknown.
     if (!server.broker->replicas().offline().empty()) return false;
     return std::ranges::all_of(server.broker->replicas().partitions(),
@@ -23,7 +23,7 @@ class Copies {
   }
 
  private:
-  bool is_let_in(const RunningServer& server) const {
+  bool is_active_broker(const RunningServer& server) const {
     const metadata::BrokerRecord* known = image_.broker(server.broker->node_id());
     return known != nullptr && known->active() &&
            known->broker_epoch == server.broker->lifecycle().epoch();
@@ -45,11 +45,12 @@ class Copies {
     const metadata::PartitionRecord* record =
         image_.partition(partition.topic_id(), partition.id().partition);
     if (record == nullptr) return true;  // The partition was deleted.
-    // A higher epoch means that a server that is down has newer metadata.
+    // The replica has a newer epoch than the image, so the newest metadata must be on a stopped
+    // server.
     if (partition.leader_epoch() > record->leader_epoch) return false;
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
       if (damage_.affected_log(partition.topic_partition(), other.broker->node_id())) return false;
-      return other.broker != server.broker && is_let_in(other) && has_all(other, *record) &&
+      return other.broker != server.broker && is_active_broker(other) && has_all(other, *record) &&
              leader_counts(other, *record);
     });
   }
@@ -66,8 +67,8 @@ class Copies {
            replication::contains(record.isr, server.broker->node_id());
   }
 
-  // The leader may have learned an in-sync set from the controller that no server's metadata have
-  // yet.
+  // Returns whether the leader also considers `member` in sync. The controller may have sent the
+  // leader a newer ISR than any server's metadata contain.
   bool leader_counts(const RunningServer& member, const metadata::PartitionRecord& record) const {
     const auto leader = std::ranges::find_if(
         servers_, [&](const RunningServer& one) { return one.broker->node_id() == record.leader; });

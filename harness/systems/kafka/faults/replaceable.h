@@ -1,10 +1,10 @@
 // Finds the brokers that can lose their disk now without any data loss. They are the target
 // "replaceable broker".
 //
-// Such a broker is not a voter, and each partition in which it has a log position has another valid
-// copy. A valid copy is undamaged, is on a running, unfenced broker, and is in sync according to
-// both the newest metadata and the leader. A log that deletion has emptied (start = end > 0) still
-// has a position. Without it the partition would restart at 0, and reuse offsets that clients have
+// Such a broker is not a voter, and each of its logs with a non-zero end offset has a valid copy
+// elsewhere. A valid copy is undamaged, is on a running, unfenced broker, and is in sync according
+// to both the newest metadata and the leader. Even a log that deletion has emptied (start = end >
+// 0) needs a copy. Otherwise the partition would restart at 0, and reuse offsets that clients have
 // seen.
 #pragma once
 

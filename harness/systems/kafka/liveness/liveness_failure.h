@@ -1,5 +1,5 @@
-// A LivenessFailure is a liveness failure: a healed cluster has not made the expected progress. It
-// becomes a finding of the rule "no-progress".
+// A LivenessFailure describes the progress that a healed cluster has failed to make. It becomes a
+// finding of the rule "no-progress".
 #pragma once
 
 #include <string>

@@ -1,7 +1,6 @@
-// Proves that a core of servers stays live without the other servers. The core is sampled and
-// healed, and the other servers are frozen in their current state. The harness then waits for the
-// promised progress until the deadline. core.h defines which servers are in the core and what
-// progress is expected.
+// Checks that a majority of the servers, called the core, makes progress without the others. The
+// core is sampled and healed, and the other servers are frozen. The harness then waits for progress
+// until a deadline. surviving_majority.h defines the core and the expected progress.
 #pragma once
 
 #include <memory>
@@ -41,7 +40,8 @@ class CoreProof {
 
   /// Empty unless run() has failed.
   const LivenessFailure& failure() const { return failure_; }
-  /// Records in `result` how much the majority had to prove.
+  /// Records in `result` the number of frozen servers and of required partitions, and the
+  /// exemptions.
   void add_to(RunResult& result) const;
 
  private:

@@ -28,6 +28,7 @@ Core any_core(const Scenario& scenario, RandomStream random) {
   std::vector<std::string> brokers = broker_names(scenario);
   random.shuffle(std::span(voters));
   random.shuffle(std::span(brokers));
+
   Core core;
   core.servers.assign(voters.begin(),
                       voters.begin() + static_cast<std::ptrdiff_t>(majority_of(voters.size())));
@@ -36,6 +37,7 @@ Core any_core(const Scenario& scenario, RandomStream random) {
     if (core.brokers() < wanted && !core.has(broker) && !contains(voters, broker))
       core.servers.push_back(broker);
   }
+
   for (const std::string& server : server_names(scenario)) {
     if (!core.has(server)) core.rest.push_back(server);
   }
@@ -54,12 +56,14 @@ std::string excuse_of(const RunState& state, const Core& core, const std::string
   if (!any_in_core(record.isr) && !any_in_core(record.elr) &&
       !(unclean && any_in_core(controller::replicas_before_move(record))))
     return "all replicas that certainly have every committed record (ISR, ELR) are frozen";
+
   const auto is_damaged = [&](std::int32_t id) {
     return in_core(id) && state.damage.affected_log({topic, record.partition}, id);
   };
   if (std::ranges::any_of(record.replicas, is_damaged) &&
       !std::ranges::all_of(record.replicas, in_core))
     return "a replica of the majority is damaged, and the good copy may be frozen";
+
   const auto there = static_cast<std::size_t>(
       std::count_if(record.replicas.begin(), record.replicas.end(), in_core));
   const std::size_t needed =

@@ -1,5 +1,5 @@
-// The core of a cluster is the set of servers that must make progress without the others after the
-// faults.
+// Defines the *core* of a cluster: a majority of the servers that must make progress on its own
+// after the faults end.
 //
 // A fully healed cluster proves little about liveness: a broker that needlessly waits for another
 // broker still gets its response. So a scenario can ask for more. When the faults end, a random
@@ -52,7 +52,7 @@ Freeze sample_freeze(std::uint64_t seed, const std::string& server);
 /// metadata.
 std::vector<TopicPartition> demanded(const RunState& state, const Core& core,
                                      const metadata::ClusterImage& image);
-/// Returns why each other partition is exempt: "orders-0: ...".
+/// Returns the partitions that demanded() omits, each with the reason.
 std::vector<Exemption> excuses(const RunState& state, const Core& core,
                                const metadata::ClusterImage& image);
 

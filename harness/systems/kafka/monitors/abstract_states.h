@@ -1,7 +1,8 @@
 // Converts a snapshot of a cluster to the forms that a hunt and `run --live` use.
 //
-// A state leaves out names and numbers, and keeps relations: which replica is ahead of its leader,
-// which voter is in an older term. Otherwise every run would be new to the hunt.
+// An abstract state omits names and numbers, and keeps only relations, such as whether a replica is
+// ahead of its leader or a voter is in an older term. Otherwise every run would seem to reach new
+// states.
 #pragma once
 
 #include <cstdint>

@@ -8,12 +8,13 @@ namespace {
 
 constexpr Duration lag_interval = 100ms;
 
+/// The times at which one record was sent, acknowledged and read.
 struct Journey {
   checkers::Subject partition;
   Time sent;
   Time responded;
   bool acknowledged;
-  Time read = no_deadline;  // first
+  Time read = no_deadline;  // The time of the first read.
 };
 
 // The result is keyed by record value. A send with acks=0 or acks=1 is indefinite in the history,
@@ -83,6 +84,7 @@ std::vector<MeasureSample> lag_samples(const Journeys& journeys, const MeasuredS
     ++changes[journey.partition][journey.responded];
     --changes[journey.partition][std::max(journey.read, journey.responded)];
   }
+
   std::vector<MeasureSample> samples;
   for (const auto& [partition, steps] : changes) {
     std::int64_t lag = 0;

@@ -41,6 +41,7 @@ checkers::QuorumSnapshot snapshot_of(const RunningServer& server) {
   snapshot.term = core.term().value();
   snapshot.leader = core.leads();
   snapshot.commit_index = core.commit_index().value();
+
   const std::int64_t last = core.log().last().index.value();
   snapshot.first_index = std::max(core.log().base().index.value(), last - entries_compared) + 1;
   for (std::int64_t index = snapshot.first_index; index <= last; ++index) {
@@ -50,7 +51,8 @@ checkers::QuorumSnapshot snapshot_of(const RunningServer& server) {
   return snapshot;
 }
 
-// While none of these numbers changes, the snapshots of the quorum stay the same.
+// Returns a fingerprint of the quorum's state. While it is unchanged, the quorum need not be
+// checked again.
 std::vector<std::int64_t> positions_of(std::span<const RunningServer> servers) {
   std::vector<std::int64_t> positions;
   positions.reserve(servers.size() * 9);
@@ -122,6 +124,7 @@ void ClusterMonitor::check_one(const TopicPartition& partition,
   if (applied_ != before) check_decisions(servers);
   const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(partition.topic);
   if (topic == nullptr) return;
+
   std::vector<CommitMonitor::RunningReplica> running;
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
@@ -182,9 +185,9 @@ void ClusterMonitor::check_broker(const RunningServer& server) {
                                                             broker.lifecycle().epoch()));
 
   const auto known = decided_.broker_epochs.find(broker.node_id());
-  const bool decided_of_it =
+  const bool is_current_registration =
       known != decided_.broker_epochs.end() && known->second == broker.lifecycle().epoch();
-  if (decided_of_it && !decided_.fenced.contains(broker.node_id()))
+  if (is_current_registration && !decided_.fenced.contains(broker.node_id()))
     state_.report(
         rule_sets::unfenced_brokers,
         checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
@@ -203,6 +206,7 @@ void ClusterMonitor::check_broker(const RunningServer& server) {
   }
 }
 
+/// Checks that the broker's replicas have the leaders and settings that its metadata specifies.
 void ClusterMonitor::check_roles(Broker& broker) {
   const metadata::ClusterImage& image = broker.image();
   if (broker.replicas().applied() != image.applied()) return;
@@ -276,6 +280,7 @@ void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
   std::vector<std::int64_t> positions = positions_of(servers);
   if (positions == quorum_positions_) return;
   quorum_positions_ = std::move(positions);
+
   std::vector<checkers::QuorumSnapshot> nodes;
   for (const RunningServer& server : servers) {
     nodes.push_back(snapshot_of(server));
@@ -309,8 +314,9 @@ void ClusterMonitor::before_power_loss(std::span<const RunningServer> servers) {
   }
 }
 
-// Followers learn the high watermark later than producers do, and a new leader may not know the
-// latest value yet.
+// Returns whether this replica's high watermark covers all acknowledged records. That is certain
+// only for an established leader: followers learn of commits later than producers do, and a new
+// leader may not know the latest watermark yet.
 bool ClusterMonitor::knows_what_is_committed(const TopicIdPartition& key, std::int32_t node,
                                              const Partition& partition) const {
   const auto view = decided_.partitions.find(key);
@@ -336,10 +342,12 @@ void ClusterMonitor::check_partition(const TopicIdPartition& key,
   for (const auto& [node, log] : logs->second) {
     const auto watermark = watermarks_.at(key).find(node);
     if (watermark == watermarks_.at(key).end()) continue;
-    // The last start has found latent damage, and the replica is about to get the records back.
+    // Skip a replica that found latent damage at its last start. It is about to fetch the lost
+    // records again.
     if (log.log_end < watermark->second &&
         state_.damage.affected_log(*view->second.partition.partition, node))
       continue;
+
     checkers::ReplicaSnapshot& replica = replicas.emplace_back();
     replica.node = node;
     replica.log_start = log.log_start;
@@ -383,6 +391,7 @@ void ClusterMonitor::verify_compacted(const TopicIdPartition& key,
       leave_out_removed(any.durable, *compacted);
     }
   }
+
   if (state_.allows_unclean_election(view.partition.partition->topic)) return;
   state_.report(checkers::check_compacted(view.partition, in_sync, committed_end));
 }
@@ -441,6 +450,7 @@ LivenessFailure not_converged(std::span<const TopicPartition> partitions,
     if (topic == nullptr) return {"no-topic", "there is no topic " + partition.topic};
     const metadata::PartitionRecord& record =
         topic->partitions.at(static_cast<std::size_t>(partition.partition));
+
     if (record.leader < 0)
       return {"leaderless", to_string(partition) + " has no leader", partition};
     const auto wanted = std::count_if(record.replicas.begin(), record.replicas.end(), counts);

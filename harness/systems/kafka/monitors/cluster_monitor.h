@@ -100,14 +100,14 @@ const metadata::ClusterImage* newest_image(std::span<const RunningServer> server
 std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers,
                                  const DamageLedger& damage);
 
-/// Returns a sentence that says why the replicas selected by `counts` are not all in sync yet. The
-/// result is empty if they are in sync.
+/// Returns a failure unless every partition has a leader and all its replicas are in sync. Only
+/// brokers for which `counts` returns true are considered.
 LivenessFailure not_converged(std::span<const TopicPartition> partitions,
                               std::span<const RunningServer> servers,
                               const std::function<bool(std::int32_t broker)>& counts);
 
-/// Returns a sentence if a converged partition is not yet in the requested state. In that state it
-/// has all of its replicas, and the first replica is the leader.
+/// Returns a failure unless every partition has the requested replication factor and, where
+/// expected, its preferred leader. Requires: the partitions have converged.
 LivenessFailure not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
                              std::span<const RunningServer> servers);
 

@@ -31,17 +31,20 @@ checkers::ReplicaMarks marks_of(const Partition& partition, bool with_producers)
   marks.high_watermark = partition.high_watermark();
   marks.safe_end = log.durable_end();
   marks.log_end = log.log_end();
+
   marks.epochs.reserve(log.epoch_starts().size());
   for (const EpochStart& start : log.epoch_starts())
     marks.epochs.push_back({start.epoch, start.start_offset});
   if (!with_producers) return marks;
+
   marks.producers.reserve(log.producers().entries().size());
   for (const auto& [id, entry] : log.producers().entries())
     marks.producers.push_back(mark_of(id, entry));
   return marks;
 }
 
-// A leader may have learned a decision from the controller that no process has applied yet.
+// Updates `view` if this replica leads and has newer state. The controller may have sent it a
+// decision that no process has applied yet.
 void learn(checkers::PartitionView& view, const Partition& partition) {
   if (!partition.leads()) return;
   const replication::PartitionState& committed = partition.leading()->isr().committed();
@@ -53,7 +56,8 @@ void learn(checkers::PartitionView& view, const Partition& partition) {
   view.elr.clear();
 }
 
-// Considers only the data-destroying fault kinds from `mildest` upwards.
+// Returns whether no fault of the scenario endangers data. Fault kinds before `mildest` are
+// ignored, and a wipe counts only for a single broker.
 bool none_breaks_promises(const Scenario& scenario, FaultKind mildest) {
   return std::none_of(scenario.faults.begin(), scenario.faults.end(), [&](const FaultSpec& fault) {
     const bool counts =
@@ -87,6 +91,7 @@ std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServe
   if (!checkers_) return findings;
   ++checks_;
   for (const checkers::Subject& partition : decided.elected_uncleanly) watch_.give_up(partition);
+
   const std::map<TopicIdPartition, std::vector<RunningReplica>> running = replicas_of(servers);
   const bool with_producers = checks_ % checks_per_producers == 0;
   for (const auto& [key, view] : decided.partitions) {
@@ -112,8 +117,8 @@ std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& 
   return check_view(view->second, running, decided.broker_epochs, false);
 }
 
-// Returns only the replicas whose topics their brokers know. Any other replica is about to be
-// deleted.
+// Returns the running replicas of each partition. A replica is skipped if it is being truncated, or
+// if its broker no longer knows the topic and is about to delete it.
 std::map<TopicIdPartition, std::vector<CommitMonitor::RunningReplica>> CommitMonitor::replicas_of(
     std::span<const RunningServer> servers) {
   std::map<TopicIdPartition, std::vector<RunningReplica>> replicas;

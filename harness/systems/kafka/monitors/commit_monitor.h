@@ -1,9 +1,9 @@
 // Checks during the workload that running replicas have the committed records
 // (checkers/invariants/commit_watch.h).
 //
-// The replicas' watermarks and the responses to producers show which records are committed. The
-// newest metadata that any process has applied, and any later state that leaders have learned, show
-// which replicas must have those records.
+// The replicas' watermarks and the responses to producers determine which records are committed.
+// The newest known partition state determines which replicas must have them. That state comes from
+// the applied metadata or, if newer, from the partition's leader.
 #pragma once
 
 #include <cstdint>
@@ -73,6 +73,7 @@ class CommitMonitor {
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 
   const RunState& state_;
+  /// Whether the checks apply to this scenario.
   const bool checkers_;
   const bool minimum_is_fixed_;  // This is true if no administrator changes min.insync.replicas.
   checkers::CommitWatch watch_;

@@ -52,6 +52,7 @@ std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningSer
     if (furthest == nullptr || core.commit_index() > furthest->commit_index()) furthest = &core;
   }
   if (furthest == nullptr) return {};
+
   if (furthest->commit_index() > last_) follow_to(*furthest, servers);
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
@@ -76,6 +77,7 @@ void DecisionMonitor::start_over(std::span<const RunningServer> servers) {
       newest = &metadata;
   }
   if (newest == nullptr || newest->position().index <= last_) return;
+
   image_ = newest->image();
   last_ = newest->position().index;
   brokers_.clear();
@@ -89,6 +91,7 @@ void DecisionMonitor::follow(const raft::Entry& entry) {
   if (command == nullptr) return;
   const Result<std::vector<metadata::Record>> records = metadata::decode(command->data);
   if (!records) return;  // The servers that read this entry report the error.
+
   brokers_before_ = brokers_;
   registered_.clear();
   for (const metadata::Record& record : *records) take(record);
@@ -154,6 +157,7 @@ void DecisionMonitor::check_registration(const metadata::BrokerRecord& record) {
       registered.partitions[{id, partition.partition}] = partitions.back();
     }
   }
+
   const auto before = brokers_before_.find(record.broker_id);
   state_.run.count(rule_sets::registrations);
   add(watch_.registered(before == brokers_before_.end() ? nullptr : &before->second,
@@ -167,9 +171,10 @@ void DecisionMonitor::check_damage(const RunningServer& server) {
   if (asked == to_be_asked_.end() ||
       server.broker->lifecycle().epoch() != asked->second.broker_epoch)
     return;
-  // A fenced broker may be registering again, with damage that it has found after it got this
+  // A fenced broker may be registering again, to report damage that it found after receiving this
   // epoch.
   if (server.broker->lifecycle().fenced()) return;
+
   for (const TopicIdPartition& name : server.broker->replicas().damaged()) {
     const auto partition = asked->second.partitions.find({name.topic_id, name.partition});
     if (partition == asked->second.partitions.end()) continue;
@@ -180,6 +185,7 @@ void DecisionMonitor::check_damage(const RunningServer& server) {
   to_be_asked_.erase(asked);
 }
 
+/// Checks each partition leader's view of the committed state against the controller's decisions.
 void DecisionMonitor::check_beliefs(const RunningServer& server) {
   for (const std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
     if (!partition->leads()) continue;
@@ -188,6 +194,7 @@ void DecisionMonitor::check_beliefs(const RunningServer& server) {
     std::int32_t& checked =
         believed_.try_emplace({server.broker->node_id(), key}, -1).first->second;
     if (std::exchange(checked, committed.partition_epoch) == committed.partition_epoch) continue;
+
     checkers::PartitionView belief;
     belief.partition = subject_with_id(partition->topic_partition(), partition->topic_id());
     belief.leader = committed.leader;

@@ -34,7 +34,7 @@ class DecisionMonitor {
 
   /// Does not suspend.
   std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
-  /// Partitions that were elected uncleanly at some time.
+  /// Returns the partitions that have ever had an unclean leader election.
   const std::set<checkers::Subject>& elected_uncleanly() const { return elected_uncleanly_; }
 
  private:
@@ -49,6 +49,7 @@ class DecisionMonitor {
   void add(std::vector<checkers::Finding> findings);
 
   RunState& state_;
+  /// Whether the checks apply to this scenario.
   const bool checkers_;
   metadata::ClusterImage image_;
   raft::Index last_;  // The last entry that was applied to `image_`.
@@ -58,14 +59,14 @@ class DecisionMonitor {
   /// The state of the brokers before the current entry.
   checkers::DecisionWatch::Brokers brokers_before_;
   std::vector<std::int32_t> registered_;  // The brokers that registered in the current entry.
-  // The state at the time when a broker registered. A broker that may not know its own epoch yet is
-  // asked later for what it had reported.
+  // The state of a broker's partitions when it registered. It is kept until the broker has learned
+  // its epoch, and is then checked against the broker's damaged logs.
   struct Registered {
     std::int64_t broker_epoch = -1;
     std::map<TopicIdPartition, checkers::PartitionView> partitions;
   };
   std::map<std::int32_t, Registered> to_be_asked_;
-  /// leaders' partition epochs already checked
+  /// The last partition epoch that was checked, for each leader and partition.
   std::map<std::pair<std::int32_t, TopicIdPartition>, std::int32_t> believed_;
   std::set<checkers::Subject> elected_uncleanly_;
   std::vector<checkers::Finding> findings_;

@@ -19,7 +19,8 @@ struct Leftover {
   std::string what;
 };
 
-// After a failed removal a file may stay until the next start.
+// Returns whether the fault can make a file removal fail. The file may then remain until the next
+// start.
 bool can_fail_removals(const FaultSpec& fault) {
   return fault.kind >= FaultKind::sync_error && fault.kind < FaultKind::partition;
 }
@@ -44,7 +45,9 @@ Result<> list_leftovers_of_quorum(Disk& disk, const raft::Log& log,
   if (std::ranges::count_if(TRY(disk.list("quorum", no_deadline)), is_snapshot) >
       snapshots_kept_max)
     leftovers.push_back({"snapshot", "old snapshots of the metadata"});
-  // The file is cut between two records, and a record can have many entries.
+
+  // The size limit is generous, because the file is trimmed only at record boundaries and a record
+  // can hold many entries.
   constexpr std::uint64_t entry_overhead_max = 200;
   std::uint64_t bytes_max = 16 << 10;
   for (std::int64_t index = log.base().index.value() + 1; index <= log.last().index.value();
@@ -52,6 +55,7 @@ Result<> list_leftovers_of_quorum(Disk& disk, const raft::Log& log,
     const auto* const command = std::get_if<raft::Command>(&log.at(raft::Index(index)).body);
     bytes_max += 2 * (entry_overhead_max + (command != nullptr ? command->data.size() : 0));
   }
+
   const std::unique_ptr<File> file = TRY(disk.open("quorum/log", OpenMode::read, no_deadline));
   if (TRY(file->size()) > bytes_max)
     leftovers.push_back({"quorum-log", "entries of the metadata log that a snapshot covers"});
@@ -66,10 +70,11 @@ Result<std::vector<Leftover>> leftovers_of(Disk& disk, Broker& broker) {
     in_use.insert(partition->log().directory());
     TRY(list_leftover_segments(disk, partition->log(), leftovers));
   }
+
   for (const DirectoryEntry& entry : TRY(disk.list("", no_deadline))) {
-    const bool is_of_log =
+    const bool is_log_directory =
         entry.is_directory && entry.name.find_first_of("-~") != std::string::npos;
-    if (is_of_log && !in_use.contains(entry.name))
+    if (is_log_directory && !in_use.contains(entry.name))
       leftovers.push_back({"directory", "the directory " + entry.name});
   }
   TRY(list_leftovers_of_quorum(disk, broker.quorum().core().log(), leftovers));
@@ -82,6 +87,8 @@ void check_files(RunState& state, Env& env, Broker& broker) {
   if (state.spec.cluster.directories.high > 1 ||
       std::ranges::any_of(state.scenario.faults, can_fail_removals))
     return;
+
+  // A leftover is reported only if it persists for all of `removal_time_max`.
   const Time give_up = after(state.now(), removal_time_max);
   Result<std::vector<Leftover>> leftovers = leftovers_of(env.disk, broker);
   while (leftovers && !leftovers->empty() && state.now() < give_up &&
@@ -93,6 +100,7 @@ void check_files(RunState& state, Env& env, Broker& broker) {
         return std::ranges::count(before, one.what, &Leftover::what) == 0;
       });
   }
+
   if (!leftovers) return;
   state.run.count(rule_sets::disks);
   if (leftovers->empty() || state.now() < give_up) return;

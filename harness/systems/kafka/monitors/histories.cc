@@ -7,9 +7,9 @@
 namespace faultline::harness {
 namespace {
 
-// The first observed fetch time is from before the leader and the follower diverged. A fetch that
-// was waiting at that point may advance the time twice more, because a leader records an idle
-// follower's fetches lazily, and records the fetch again when its wait ends.
+// The number of distinct fetch times that are tolerated after a leader and a follower diverge. The
+// first is from before the divergence. A fetch that was waiting then may add two more: the leader
+// records an idle follower's fetches lazily, and records the fetch again when its wait ends.
 constexpr int fetches_from_before = 3;
 
 std::vector<std::shared_ptr<Partition>> partitions_led_by(Broker& broker) {
@@ -35,8 +35,7 @@ std::vector<HistoryMonitor::Server> quorum_servers(
   for (const auto& host : hosts) {
     Broker* const broker = host->broker();
     if (broker == nullptr) continue;
-    // The check whether a server still serves is needed only if the server has seen a different
-    // history.
+    // Whether a server still leads partitions matters only once it has seen a different history.
     const bool has_met_other = !broker->quorum().nodes_of_other_histories().empty();
     servers.push_back(
         {host->name(), &broker->quorum(), !has_met_other || !partitions_led_by(*broker).empty()});

@@ -28,7 +28,8 @@ checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnatio
 }
 
 // Returns the finding for an inconsistency that a log reports about itself.
-checkers::Finding at_odds(const checkers::PartitionSnapshot& now, const std::string& broken) {
+checkers::Finding inconsistency_finding(const checkers::PartitionSnapshot& now,
+                                        const std::string& broken) {
   return {.anomaly = std::string(checkers::anomaly::log_at_odds),
           .subject = now.partition,
           .sentence = checkers::say("{} on {}: {}", now.partition.name,
@@ -61,7 +62,8 @@ void for_each_partition(Broker& broker, Use&& use) {
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) use(partition);
 }
 
-// Adds the numbers of a batch's records to `records`. Returns false if the batch cannot be read.
+// Appends the offset and the payload number of each record in the batch to `records`. Returns false
+// if the batch cannot be read.
 bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordAt>& records) {
   if (batch.is_control()) return true;
   Result<protocol::RecordIterator> iterator = protocol::RecordIterator::open(batch);
@@ -92,9 +94,10 @@ void LogMonitor::check_one(std::int32_t node, std::uint64_t incarnation,
   checkers::PartitionSnapshot now = marks_of(node, incarnation, *partition);
   state_.report(rule_sets::logs, checkers::check_snapshot(now));
   if (const std::optional<std::string> broken = partition->log().check_invariants())
-    state_.report({at_odds(now, *broken)});
+    state_.report({inconsistency_finding(now, *broken)});
+
   Marks& before = last_marks_[{node, now.partition}];
-  // A follower of a compacted log may have to give up committed records, and copy them anew.
+  // A follower of a compacted log may have to discard committed records and fetch them again.
   const std::uint64_t times_started_over = partition->log().times_started_over();
   const bool copies_anew =
       partition->log().config().compaction && before.times_started_over != times_started_over;
@@ -172,6 +175,7 @@ void LogMonitor::check_refusal(Broker& broker, const BatchOutOfOrder& batch) {
   refused.epoch = batch.producer_epoch;
   refused.first_sequence = batch.first_sequence;
   refused.last_sequence = batch.last_sequence;
+
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& partition) {
     if (partition->name() != batch.partition) return;
     state_.run.count(rule_sets::refusals);
@@ -197,6 +201,7 @@ void LogMonitor::verify_acknowledged(const Partition& partition,
   if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
   // An older incarnation of the topic is about to be deleted.
   if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;
+
   std::vector<checkers::RecordAt> acknowledged =
       state_.acknowledged_in(partition.topic_partition());
   if (log.compacted) leave_out_removed(acknowledged, *log.compacted);

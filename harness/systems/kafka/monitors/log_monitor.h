@@ -38,11 +38,12 @@ class LogMonitor {
   void check_one(std::int32_t node, std::uint64_t incarnation,
                  const std::shared_ptr<Partition>& partition);
   /// Runs the full check. Suspends: reads all logs.
-  /// Requires: called on a fiber of the broker's node, before it serves: nothing is appended
-  /// meanwhile.
+  /// Requires: the call runs on a fiber of the broker's node before the broker starts serving, so
+  /// that nothing is appended meanwhile.
   void check_all(std::uint64_t incarnation, Broker& broker);
 
-  /// Forgets the logs of a node that has lost its disk. They say nothing about its future logs.
+  /// Forgets the logs of a node that has lost its disk, so that its new logs are not compared with
+  /// them.
   void forget(std::int32_t node) {
     std::erase_if(last_whole_, [&](const auto& entry) { return entry.first.first == node; });
     restarts_.wiped(node);

@@ -9,7 +9,7 @@ namespace {
 
 // Each check inspects only this many images. A hundred processes may receive every change, and not
 // all need to be checked each time.
-constexpr std::size_t images_per_look = 8;
+constexpr std::size_t images_per_check = 8;
 
 // Queries the image item by item instead of using its snapshot, because the snapshot itself may
 // omit something.
@@ -62,7 +62,7 @@ std::vector<checkers::Finding> MetadataMonitor::check(Run& run,
                                                       std::span<const RunningServer> servers) {
   std::vector<checkers::Finding> findings;
   std::size_t looked = 0;
-  for (std::size_t i = 0; i < servers.size() && looked < images_per_look; ++i) {
+  for (std::size_t i = 0; i < servers.size() && looked < images_per_check; ++i) {
     const RunningServer& server = servers[(first_ + i) % servers.size()];
     const metadata::ClusterImage& image = server.broker->image();
     const std::pair now{server.incarnation, image.applied()};

@@ -11,12 +11,12 @@ namespace {
 
 constexpr Duration sample_interval = 10ms;
 
-bool is_seen_inside(Measure measure) {
+bool is_sampled_in_cluster(Measure measure) {
   return measure == Measure::replica_lag || measure == Measure::time_without_leader;
 }
 
-// Returns the largest lag of any running replica. Returns nullopt if the leader that the metadata
-// name is not running or does not lead.
+// Returns the largest lag of any running replica. Returns nullopt if the partition's designated
+// leader is not running or not acting as leader.
 std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition,
                                               std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
@@ -24,6 +24,7 @@ std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition,
   const metadata::PartitionRecord* record =
       topic == nullptr ? nullptr : image->partition(topic->id, partition.partition);
   if (record == nullptr) return std::nullopt;
+
   std::optional<std::int64_t> leader_end;
   std::int64_t least_end = MeasureSample::endless;
   for (const RunningServer& server : servers) {
@@ -48,7 +49,7 @@ void PropertyMonitor::start() {
         {&property, {began + property.from, began + until, began + duration, property.topics}});
   }
   for (Watch& watch : watches_) {
-    if (is_seen_inside(watch.property->measure))
+    if (is_sampled_in_cluster(watch.property->measure))
       state_.world.schedule(watch.span.from, [this, &watch] { sample(watch); });
   }
 }
@@ -73,7 +74,7 @@ void PropertyMonitor::sample(Watch& watch) {
 void PropertyMonitor::check(const OnSamples& on_samples) {
   for (Watch& watch : watches_) {
     const Measure measure = watch.property->measure;
-    if (!is_seen_inside(measure))
+    if (!is_sampled_in_cluster(measure))
       watch.samples = client_samples(measure, state_.recorder.history(), watch.span);
     if (on_samples) on_samples(*watch.property, watch.samples);
     state_.run.count(rule_sets::properties, watch.samples.size());

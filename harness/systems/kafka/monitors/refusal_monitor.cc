@@ -11,7 +11,8 @@ namespace {
 // After this time, the client may have abandoned the refused batch.
 constexpr Duration in_flight_together = 1s;
 
-// A late copy of a batch that is too old to be remembered is out of order, whatever came before it.
+// Returns whether the log has already passed the batch's sequence number. A duplicate that is too
+// old to be remembered is rightly rejected as out of order, regardless of earlier refusals.
 bool is_late_copy(Broker& broker, const BatchOutOfOrder& batch) {
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     if (partition->name() != batch.partition) continue;

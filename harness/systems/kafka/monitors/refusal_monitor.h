@@ -1,9 +1,9 @@
-// RefusalMonitor: checks that a batch that follows a refused batch does not get
-// OUT_OF_ORDER_SEQUENCE_NUMBER.
+// After a broker refuses a batch with a retriable error, the producer's next batch must not get
+// OUT_OF_ORDER_SEQUENCE_NUMBER. `RefusalMonitor` checks this.
 //
-// Our own client survives that error, so its history shows nothing. librdkafka raises its epoch,
-// and may then write records twice. The monitor reads only what the brokers respond, so it works
-// with any client.
+// Faultline's own client recovers from that error, so its history contains no anomaly. But
+// librdkafka bumps its producer epoch, and may then write records twice. The monitor reads only the
+// brokers' responses, so it works with any client.
 #pragma once
 
 #include <cstdint>

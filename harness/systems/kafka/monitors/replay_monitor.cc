@@ -29,15 +29,18 @@ std::string gist_of(const std::string& line, std::size_t differs_at) {
 void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) {
   const auto replayed = shard.replayed();
   if (!replayed) return;  // The shard has stopped, or its disk is failing.
+
   const std::vector<std::string> held = sorted_state(shard.machine<coordinator::StateMachine>());
   const std::vector<std::string> logged = sorted_state(**replayed);
   state.run.count(rule_sets::coordinators);
   if (held == logged) return;
+
   const auto [in_memory, in_log] = std::ranges::mismatch(held, logged);
   const std::string one = in_memory == held.end() ? "" : *in_memory;
   const std::string other = in_log == logged.end() ? "" : *in_log;
   const auto differs_at =
       static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
+
   checkers::Finding finding = checkers::finding_about(
       checkers::anomaly::coordinator_differs, {},
       "{} coordinates {} with \"{}\", where a replay of that log gives \"{}\"",

@@ -7,7 +7,7 @@
 
 namespace faultline::harness {
 
-/// Looks at the shards that the broker serves. Runs on the broker's node, and suspends.
+/// Checks every shard that the broker serves. Runs on the broker's node, and suspends.
 void check_coordinators(RunState& state, Broker& broker);
 
 }  // namespace faultline::harness

@@ -1,5 +1,5 @@
-// Records what the logs of a process had made durable when a fault ended the process, and checks
-// that the next start recovers it (checkers/invariants/restart_watch.h).
+// Records the durable state of a broker's logs when a fault ends its process. Then checks that the
+// next start recovers that state (checkers/invariants/restart_watch.h).
 #pragma once
 
 #include <map>

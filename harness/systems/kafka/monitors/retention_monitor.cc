@@ -47,8 +47,8 @@ void RetentionMonitor::check(const LogName& log, Broker* broker, const Retention
   step.retention_bytes = std::stoll(std::string(
       state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
 
-  // The monitor does not know the ages of records. So retention by time may leave any size, and the
-  // other rules still hold.
+  // The monitor does not know the ages of records, so it skips the size check if the topic has
+  // retention by time. The other rules still apply.
   const auto made = state_.made_topics.find(name.topic);
   if (made != state_.made_topics.end() && made->second.contains("retention.ms"))
     step.retention_bytes = 0;
@@ -58,13 +58,15 @@ void RetentionMonitor::check(const LogName& log, Broker* broker, const Retention
   const bool allowed = found.empty();
   state_.report(rule_sets::deletions, std::move(found));
 
-  const bool of_scenario = std::ranges::any_of(
+  const bool is_scenario_topic = std::ranges::any_of(
       state_.spec.topics, [&](const Topic& topic) { return topic.name == name.topic; });
-  if (!allowed || !of_scenario) return;
+  if (!allowed || !is_scenario_topic) return;
   std::int64_t& deleted_below = state_.deleted_below[name];
   deleted_below = std::max(deleted_below, step.log_start);
 }
 
+/// Counts a raised log start as a deletion if retention announced it, or else as a follower that
+/// started over.
 void RetentionMonitor::count(const LogName& log, std::int64_t log_start,
                              const Partition* partition) {
   const auto announced = announced_.find(log);

@@ -1,9 +1,9 @@
-// Checks what retention does to the logs of all brokers against the policy
+// Checks the deletions in all brokers' logs against the retention policy
 // (checkers/invariants/retention_invariants.h).
 //
-// Records that were correctly deleted are no longer expected. The checker of the clients' history
-// is told about those deletions only. The monitor also counts deletions, since a scenario about
-// retention proves nothing if nothing was deleted.
+// Only correct deletions are passed to the checker of the clients' history, which then stops
+// expecting those records. The monitor also counts deletions, since a scenario about retention
+// proves nothing if nothing was deleted.
 #pragma once
 
 #include <cstdint>

@@ -21,11 +21,11 @@ struct Snapshot {
     bool leads = false;  // Whether the server believes that it is the leader.
     std::int64_t term = 0;
     std::int64_t last_term = 0;    // The last term in the server's log.
-    std::int64_t uncommitted = 0;  // entries
+    std::int64_t uncommitted = 0;  // The number of uncommitted entries in the server's log.
   };
   enum class Standing : std::uint8_t { in_sync, eligible, outside };
   enum class Role : std::uint8_t { down, idle, follower, leader };
-  /// The standing is what the controller has decided; the rest is what the replica itself holds.
+  /// `standing` comes from the controller's metadata. The other fields are the replica's own state.
   struct Replica {
     std::int32_t broker = 0;
     Standing standing = Standing::outside;

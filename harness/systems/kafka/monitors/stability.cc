@@ -7,7 +7,8 @@
 namespace faultline::harness {
 namespace {
 
-// A partition that is being moved counts as stable, because a script may have throttled the move to
+// Returns whether all replicas are in sync and the preferred replica leads. A partition under
+// reassignment also counts as at rest, because a script may have throttled the reassignment to
 // inspect it.
 bool is_at_rest(const metadata::PartitionRecord& partition) {
   return !partition.adding.empty() || (partition.isr.size() == partition.replicas.size() &&
@@ -20,10 +21,12 @@ Stability stability_of(const RunState& state, std::span<const RunningServer> ser
   Stability stability{.disturbances = state.run.faults_begun()};
   if (servers.size() < state.run.topology.servers.size() || !state.run.faults_in_force().empty())
     return stability;
+
   const metadata::ClusterImage& newest = *newest_image(servers);
   stability.is_healthy = std::ranges::all_of(
       newest.brokers(), [&](const auto& broker) { return newest.active(broker.first); });
   stability.is_settled = stability.is_healthy;
+
   const raft::Core& first = servers.front().broker->quorum().core();
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
@@ -33,6 +36,7 @@ Stability stability_of(const RunState& state, std::span<const RunningServer> ser
     stability.is_settled =
         stability.is_settled && agrees && core.commit_index() == core.log().last().index;
   }
+
   for (const auto& [id, topic] : newest.topics())
     stability.is_settled =
         stability.is_settled && std::ranges::all_of(topic.partitions, is_at_rest);

@@ -1,5 +1,5 @@
-// Determines whether a cluster is stable. Only in a stable cluster does a response have a single
-// correct value that a conformance script can state.
+// Determines whether a cluster is stable. Conformance scripts need a stable cluster, because only
+// then does each request have a single correct response.
 #pragma once
 
 #include <cstdint>

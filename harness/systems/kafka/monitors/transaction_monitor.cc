@@ -8,7 +8,9 @@
 namespace faultline::harness {
 namespace {
 
-struct TransactionSight {
+/// The unfinished transactions at one moment, as the coordinators and the partition leaders see
+/// them.
+struct TransactionSnapshot {
   std::vector<checkers::CoordinatedTransaction> coordinated;
   std::vector<checkers::OpenTransaction> open;
   std::size_t shards = 0;
@@ -47,7 +49,8 @@ struct TransactionSight {
   }
 };
 
-// A log that may lose acknowledged records may lose a marker.
+// Returns whether the topic cannot lose acknowledged records. Otherwise it may also lose
+// transaction markers.
 bool keeps_markers(const RunState& state, const std::string& topic) {
   return disks_keep_promises(state.scenario) && state.syncs(topic) &&
          !state.allows_unclean_election(topic);
@@ -63,12 +66,14 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
   if (coordinating == nullptr || image->applied() < applied_)
     return watch_.observe_failure_reason();
   applied_ = image->applied();
-  TransactionSight sight;
+
+  TransactionSnapshot sight;
   for (const auto& [id, topic] : image->topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions)
       sight.add_partition(servers, topic, record);
   }
   if (sight.shards < coordinating->partitions.size()) return watch_.observe_failure_reason();
+
   std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) {
     return !keeps_markers(state, open.partition.topic);
   });
@@ -76,6 +81,7 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
     state.report(rule_sets::open_transactions,
                  checkers::check_open_transactions(sight.open, sight.coordinated),
                  sight.open.size());
+
   if (!is_stable || !sight.whole) return watch_.observe_failure_reason();
   state.report(rule_sets::stable_transactions,
                watch_.observe_stability(state.now(), sight.coordinated), sight.coordinated.size());

@@ -1,5 +1,5 @@
-// Shows the transactions of all coordinators and all leaders to
-// checkers/invariants/transaction_watch.h, ten times a second.
+// Collects the transactions of all coordinators and partition leaders ten times a second, and
+// checks them with checkers/invariants/transaction_watch.h.
 #pragma once
 
 #include <cstdint>

@@ -10,8 +10,9 @@ class CheckedCluster final : public harness::KafkaSystem {
  public:
   explicit CheckedCluster(const ClusterPredicate& predicate) : predicate_(predicate) {}
 
-  // Most predicates are false for a run in which no client achieved anything. This is a different
-  // failure, which the shrinker recognizes because the first finding is "vacuous".
+  // Replaces the run's findings with the predicate's result. Most predicates also fail if no client
+  // achieved anything. So a "vacuous" finding stays first, and lets the shrinker recognize this as
+  // a different failure.
   harness::RunResult run(const harness::SampledScenario& sampled,
                          const harness::RunOptions& options) const override {
     harness::RunResult result = KafkaSystem::run(sampled, options);
@@ -19,6 +20,7 @@ class CheckedCluster final : public harness::KafkaSystem {
     std::erase_if(result.findings, [&](const auto& other) {
       return !finding || other.anomaly != checkers::anomaly::vacuous;
     });
+
     result.counts.clear();
     result.outcome =
         finding ? harness::RunResult::Outcome::safety : harness::RunResult::Outcome::valid;

@@ -12,7 +12,7 @@ namespace faultline::property {
 
 using ClusterPredicate = std::function<PredicateResult(const harness::RunResult& run)>;
 
-/// Only the predicate decides: a broken rule is no failure by itself.
+/// Only the predicate decides the result. A broken rule is not a failure by itself.
 CheckResult check_property(const Given& given, harness::SeedRange seeds,
                            const ClusterPredicate& predicate, const CheckOptions& options = {});
 

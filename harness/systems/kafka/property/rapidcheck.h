@@ -5,7 +5,7 @@
 //   1).log.count("lost-write") ==
 // 0u); });
 //
-// Header only: the library does not depend on RapidCheck, a test that includes this does.
+// This file is header-only, so only the tests that include it depend on RapidCheck.
 #pragma once
 
 #include <rapidcheck.h>
@@ -37,8 +37,8 @@ inline rc::Gen<harness::Scenario> scenarios_of(std::string_view text) {
         harness::sample(family.scenario, random.next()).scenario,
         [](const harness::Scenario& scenario) {
           std::vector<harness::Scenario> smaller = harness::one_step_smaller(scenario);
-          // Without its last producer a run proves nothing, which
-          // breaks most properties for another reason.
+          // Keep at least one producer. Without one, most properties would fail merely because
+          // nothing happens.
           std::erase_if(smaller, [&](const harness::Scenario& one) {
             return spec_of(one).producers.empty() && !spec_of(scenario).producers.empty();
           });

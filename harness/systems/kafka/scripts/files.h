@@ -1,4 +1,4 @@
-// The conformance scripts of this folder, which are part of the program.
+// The conformance scripts of this folder, which are compiled into the program.
 #pragma once
 
 #include "harness/script/script.h"

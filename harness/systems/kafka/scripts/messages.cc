@@ -28,7 +28,8 @@ Result<const codec::Field*> field_named(const WireType& type, std::string_view n
   return &*found;
 }
 
-// Each letter of `keys` is a record.
+// Builds a batch with one record for each character of the field `keys`. The character '_' gives a
+// record without a key.
 Result<Slice> scripted_batch(const Value& batch, std::int64_t now_ms) {
   const std::vector<Value> times =
       batch.find("times") != nullptr ? batch.find("times")->as_list() : std::vector<Value>();
@@ -42,6 +43,7 @@ Result<Slice> scripted_batch(const Value& batch, std::int64_t now_ms) {
     record.timestamp_ms =
         index < times.size() ? integer_value<std::int64_t>(times[index].text).value_or(-1) : now_ms;
   }
+
   const client::BatchNumber number{batch.number_of("producer_id", protocol::no_producer_id),
                                    static_cast<std::int16_t>(batch.number_of("epoch", -1)),
                                    static_cast<std::int32_t>(batch.number_of("sequence", -1))};
@@ -97,6 +99,7 @@ Result<> fill_in(void* object, const WireType& type, const Value& value, std::in
   return {};
 }
 
+/// Concatenates the keys of all records, with '|' for each control batch.
 std::string keys_in(const codec::Records& records) {
   std::string keys;
   protocol::BatchIterator batches(records.joined());
@@ -109,6 +112,7 @@ std::string keys_in(const codec::Records& records) {
   return keys;
 }
 
+/// Converts a decoded field to a script value, and adds the error codes in it to `errors`.
 Value value_at(const void* object, const WireType& type, protocol::Version version,
                std::set<std::string>& errors) {
   Value value{Value::Kind::text};

@@ -17,7 +17,8 @@ struct VersionRange {
 Result<> narrow_versions(VersionRange& range, const script::Value& value,
                          const codec::WireType& type);
 
-/// `records` are one batch: {keys=abc producer_id=1 ...}. `now_ms` is its default timestamp.
+/// Builds a request from a script value. A `records` field describes one batch, such as {keys=abc
+/// producer_id=1 ...}, and its timestamps default to `now_ms`.
 /// Requires: narrow_versions() has accepted `request`. Errors: malformed.
 Result<protocol::AnyMessage::Object> message_of(const protocol::AnyMessage& kind,
                                                 const script::Value& request, std::int64_t now_ms);

@@ -35,7 +35,7 @@ constexpr std::string_view for_leader =
     "WriteTxnMarkers DescribeLogDirs ";
 // A stable cluster returns these errors while it is still carrying out an earlier step. The request
 // has had no effect.
-constexpr std::string_view errors_of_delay =
+constexpr std::string_view transient_errors =
     " COORDINATOR_LOAD_IN_PROGRESS COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR "
     "CONCURRENT_TRANSACTIONS NOT_LEADER_OR_FOLLOWER"
     " OFFSET_NOT_AVAILABLE LEADER_NOT_AVAILABLE REBALANCE_IN_PROGRESS ";
@@ -44,7 +44,7 @@ bool is_listed(std::string_view list, const std::string& word) {
   return list.find(" " + word + " ") != std::string_view::npos;
 }
 
-// Removes an option of the player from a request.
+// Removes a field that is an option for the player and not part of the request. Returns its text.
 std::string take_option(Value& request, std::string_view option) {
   std::string text = request.text_of(option);
   std::erase_if(request.items, [&](const Value& field) { return field.name == option; });
@@ -104,6 +104,7 @@ class Player {
     return {};
   }
 
+  // Returns whether the cluster meets one condition of a `requires` step.
   bool has(const Value& condition) const {
     if (condition.text == "secure") return state_.security != nullptr;
     if (condition.name == "brokers") return condition.text == std::to_string(brokers_.size());
@@ -115,19 +116,24 @@ class Player {
 
   // --- rights ---
 
+  // Performs the next step as a user with the rights that `prefix` lists. For `needs`, first checks
+  // that the step is denied if one right is withheld.
   ClientResult<> perform_as_user(const Step& prefix) {
     const Step step = TRY(script_.next()).value();
     if (state_.security == nullptr)
       return prefix.verb == "needs" ? perform(step) : ClientResult<>();
+
     std::vector<ScriptedRight> rights;
     for (const Value& right : prefix.request.items)
       rights.push_back(TRY(ScriptedRight::parse(right.text, test_.name)));
+
     sender_ = Sender::own_user;
     if (prefix.verb == "needs") {
       const ScriptedRight& withheld = rights[test_.random.below(rights.size())];
       TRY(grant(sample_acls(rights, &withheld, test_.name, test_.random)));
       TRY(exchange(step, TRY(script::parse_fields("errors=" + std::string(withheld.denial())))));
     }
+
     TRY(grant(prefix.verb == "needs" ? sample_acls(rights, nullptr, test_.name, test_.random)
                                      : exact_acls(rights, test_.name)));
     TRY(exchange(step));
@@ -148,6 +154,7 @@ class Player {
       own_user_->mechanism = mechanism;
       own_user_->salted = {};
     }
+
     TRY(test_.admin.delete_acls({{.principal = "User:" + test_.name}}, deadline()));
     if (!bindings.empty()) TRY(test_.admin.create_acls(bindings, deadline()));
     // After a disturbance, a request may have been sent twice.
@@ -170,14 +177,16 @@ class Player {
     return !stability.is_healthy || stability.disturbances != before.disturbances;
   }
 
-  // A stable cluster needs only a few round trips and syncs. It does not wait for any timer.
+  // Returns the time within which a stable cluster must respond. It needs only a few round trips
+  // and syncs, and waits for no timer.
   Duration prompt_time() const {
     const Scenario& scenario = state_.scenario;
     return 50ms + 30 * (scenario.network.latency.high + scenario.disk.write_latency.high +
                         scenario.disk.sync_latency.high);
   }
 
-  /// If `instead` is set, it replaces the step's own pattern.
+  /// Sends the step's request, retries after transient errors, and reports a wrong or late
+  /// response. If `instead` is set, it replaces the step's expected pattern.
   ClientResult<> exchange(const Step& written, const std::optional<Value>& instead = std::nullopt) {
     Step step = written;
     const auto api = std::ranges::find(protocol::apis, step.verb, &protocol::ApiInfo::name);
@@ -211,14 +220,14 @@ class Player {
         break;
       }
 
-      const auto is_delay = [](const Value& error) {
-        return is_listed(errors_of_delay, error.text);
+      const auto is_transient = [](const Value& error) {
+        return is_listed(transient_errors, error.text);
       };
       const bool was_not_sent =
           !response && response.error().definite && response.error().retriable();
       if (was_disturbed(before)) return Error(Errc::cancelled);
       if (!step.is_awaited && !was_not_sent &&
-          !(response && std::ranges::any_of(response->find("errors")->items, is_delay)))
+          !(response && std::ranges::any_of(response->find("errors")->items, is_transient)))
         break;
       TRY(sleep_until(after(env_.clock.now(), step_repeated_after)));
     }
@@ -244,14 +253,15 @@ class Player {
         test_.random.between(std::int64_t{range.low}, std::int64_t{range.high}));
   }
 
-  // If a step is expected to succeed, the monitors check the test's topic against the settings in
-  // that step.
+  // Records the topic settings of a step that is expected to succeed, so that the monitors use them
+  // for the test's topic.
   void note_settings(const Step& step) {
     const Value* const named =
         step.request.find(step.verb == "CreateTopics" ? "topics" : "resources");
     if (named == nullptr || step.pattern.find("errors")->kind != Value::Kind::list ||
         !step.pattern.find("errors")->items.empty())
       return;
+
     for (const Value& topic : named->as_list()) {
       if (topic.text_of("name", topic.text_of("resource_name")) != test_.name) continue;
       auto& settings = state_.made_topics[test_.name];
@@ -285,6 +295,7 @@ class Player {
   ClientResult<client::Connection*> connection_to(std::int32_t broker) {
     std::unique_ptr<client::Connection>& kept = connections_[{sender_, broker}];
     if (kept != nullptr && kept->usable()) return kept.get();
+
     client::ConnectionConfig config = config_;
     config.request_timeout = step_time_max;
     // Create the TLS context now, so that copies of the security settings share it.
@@ -295,6 +306,7 @@ class Player {
       tls_only->protocol = protocol::SecurityProtocol::ssl;
       config.security = tls_only;
     }
+
     kept = TRY(client::Connection::open(
         env_, tasks_, {"broker-" + std::to_string(broker), broker_port}, config, deadline()));
     return kept.get();
@@ -306,6 +318,7 @@ class Player {
         std::exchange(disturbances_, count) != count)
       connections_.clear();
     client::Connection* const connection = TRY(connection_to(TRY(broker_for(step.verb, at))));
+
     const protocol::AnyMessage& request = protocol::request_of(api);
     const protocol::AnyMessage::Object message = TRY(message_of(request, step.request, now_ms()));
     sent = env_.clock.now();

@@ -30,6 +30,7 @@ acl::Binding sample_pattern(acl::Binding binding, RandomStream& random) {
   return binding;
 }
 
+/// Randomly returns either `operation` or an operation that implies it.
 acl::Operation sample_stronger(acl::Operation operation, RandomStream& random) {
   using enum acl::Operation;
   if (random.chance({1, 2})) return operation;
@@ -73,6 +74,8 @@ std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights,
   std::vector<acl::Binding> bindings;
   for (const ScriptedRight& right : rights) {
     acl::Binding grant = sample_pattern(binding_for(right, user), random);
+    // Way 0 grants the right. The others withhold it: 1 uses another host, 2 uses another user, 3
+    // omits the ACL, and 4 adds a denial.
     const std::uint64_t way = &right == withheld ? 1 + random.below(4) : 0;
     if (way == 0) grant.operation = sample_stronger(right.operation, random);
     if (way == 1) grant.host = "192.0.2.0/24";

@@ -17,7 +17,8 @@ struct ScriptedRight {
   acl::ResourceType type = acl::ResourceType::topic;
   std::string name;
 
-  /// "Read:Group" is a right on `own_name`, and "Read:Group:other" on another. Errors: malformed.
+  /// Parses a right. "Read:Group" refers to the group `own_name`, and "Read:Group:other" to the
+  /// group "other". Errors: malformed.
   static Result<ScriptedRight> parse(std::string_view text, const std::string& own_name);
   /// Returns the name of the error for a request without this right.
   std::string_view denial() const;
@@ -28,7 +29,7 @@ std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights,
                                      const std::string& user);
 
 /// Returns ACLs that give `user` at least these rights, except for `withheld`. The withheld right
-/// is missing, denied, or granted to another host.
+/// is missing, denied, or granted to another host or user.
 std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights,
                                       const ScriptedRight* withheld, const std::string& user,
                                       RandomStream& random);

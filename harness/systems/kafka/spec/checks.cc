@@ -82,7 +82,8 @@ class SpecChecker {
     check("program", spec_.programs);
   }
 
-  // The last record of a key can be determined only if no record is appended twice or lost.
+  // Writers to a compacted topic need keys and idempotence. The checker can determine a key's last
+  // record only if no record is duplicated or lost.
   void check_compaction() {
     for (std::size_t i = 0; i < spec_.pipelines.size(); ++i) {
       const Pipeline& pipeline = spec_.pipelines[i];
@@ -90,6 +91,7 @@ class SpecChecker {
       problems_.add(item_path("pipeline", i),
                     pipeline.to + " is compacted: the pipeline needs keys");
     }
+
     for (std::size_t i = 0; i < spec_.producers.size(); ++i) {
       const Producer& producer = spec_.producers[i];
       const std::string path = item_path("producer", i);
@@ -116,11 +118,13 @@ class SpecChecker {
       };
       if (is_like_kafka(scenario_) && std::ranges::any_of(actions, is_test))
         problems_.add(path, "conformance tests need the short timeouts of like = \"faultline\"");
+
       if (std::ranges::count(actions, AdminAction::play_script) > 0 ||
           !spec_.admins[i].scripts.empty()) {
         const std::string problem = script::problem_with(kafka_scripts(), spec_.admins[i].scripts);
         if (!problem.empty()) problems_.add(item_path("admin", i) + ".scripts", problem);
       }
+
       if (std::ranges::count(actions, AdminAction::test_cleanup) == 0) continue;
       for (const std::string key : {"log.cleaner.backoff.ms", "log.retention.check.interval.ms"}) {
         const auto stated = spec_.cluster.config.find(key);
@@ -192,9 +196,9 @@ class SpecChecker {
         values = {ConfigText{std::to_string(knob.range->low)},
                   ConfigText{std::to_string(knob.range->high)}};
       for (const ConfigText& value : values) {
-        BrokerConfig turned = broker;
-        if (told(path, set_broker_config(turned, key, value.text)) && fits)
-          told(path, turned.validate());
+        BrokerConfig with_knob = broker;
+        if (told(path, set_broker_config(with_knob, key, value.text)) && fits)
+          told(path, with_knob.validate());
       }
     }
 
@@ -207,6 +211,7 @@ class SpecChecker {
     }
   }
 
+  // Reports a failed `result` as a problem at `path`. Returns whether it succeeded.
   bool told(const std::string& path, const Result<>& result) {
     if (!result) problems_.add(path, result.error().detail);
     return result.has_value();
@@ -239,6 +244,7 @@ class SpecChecker {
       if (std::ranges::count(scenario_.tolerate, name) > 0)
         problems_.add("checks.forbid", "'" + name + "' is also in 'tolerate'");
     }
+
     const std::string& expected = scenario_.expect.finding;
     const bool unpromised =
         expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0 ||
@@ -249,8 +255,8 @@ class SpecChecker {
                     "'" + expected + "' is a failure only if 'checks.forbid' lists it");
   }
 
-  // The harness can identify a majority only while the set of voters is fixed and each voter keeps
-  // all state that it has promised to keep.
+  // Validates `liveness.core`, the servers that must make progress. A majority core requires a
+  // fixed set of voters that never lose durable state.
   void check_liveness() {
     const Liveness& liveness = spec_.liveness;
     if (!problems_.was_read("liveness.core")) return;
@@ -259,6 +265,7 @@ class SpecChecker {
         problems_.add("liveness.min_demanded", "this applies to core = \"majority\" only");
       return;
     }
+
     if (liveness.write_stall.has_value()) {
       problems_.add("liveness.write_stall",
                     "frozen servers accept no writes: this works with core = \"all\" only");
@@ -267,8 +274,8 @@ class SpecChecker {
     for (const auto& [name, family] : scenario_.chaos.families) {
       if (const auto kind = family_kind(name, family)) check_against_core(*kind, family);
     }
-    // Where the seed chooses the kind of core, it chooses all servers if an admin changes the
-    // voters.
+
+    // With "either", sampling resolves any conflict with an admin that changes the voters.
     if (liveness.core == CoreKind::either) return;
     if (any_admin_does(scenario_, AdminAction::change_voters))
       problems_.add(
@@ -276,14 +283,15 @@ class SpecChecker {
           "'change_voters' makes the majority of the voters unknown: only \"all\" works with it");
   }
 
-  // To decide which topic an acknowledgement refers to, the harness counts the brokers that may
-  // still hold an older topic with the same name.
+  // Rejects settings that conflict with `recreate_topic`. To attribute an acknowledgement to the
+  // old or the new topic, the harness counts the brokers that may still hold the old topic.
   void check_recreation() {
     if (!any_admin_does(scenario_, AdminAction::recreate_topic)) {
       if (spec_.checks.min_recreated > 0)
         problems_.add("checks.min_recreated", "there is no [[admin]] that does 'recreate_topic'");
       return;
     }
+
     if (!groups_of(scenario_).empty()) {
       problems_.add("admin",
                     "'recreate_topic' does not work with groups and pipelines: a commit does not "
@@ -310,7 +318,7 @@ class SpecChecker {
   const Scenario& scenario_;
   const KafkaSpec& spec_;
   Problems& problems_;
-  const bool shape_is_known_;  // Whether the shape of the cluster is known.
+  const bool shape_is_known_;  // Whether the broker and voter settings were readable.
   const bool topics_are_known_;
 };
 

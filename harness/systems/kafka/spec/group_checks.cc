@@ -10,22 +10,25 @@ template <class Kind>
 void check_members(const std::string& path, const Scenario& scenario, const Kind& members,
                    Problems& problems) {
   if (members.protocols.empty()) return problems.add(path + ".protocols", "expected at least one");
+
   const Members standard;
-  const auto of_consumer = std::ranges::count(members.protocols, GroupProtocol::consumer);
-  if (of_consumer == 0) {
+  const auto consumer_protocols = std::ranges::count(members.protocols, GroupProtocol::consumer);
+  if (consumer_protocols == 0) {
     const std::string unused =
         "this setting is for the protocol \"consumer\", which 'protocols' does not name";
     if (members.regex) problems.add(path + ".regex", unused);
     if (members.assignor != standard.assignor) problems.add(path + ".assignor", unused);
   }
-  if (of_consumer == std::ssize(members.protocols)) {
+
+  if (consumer_protocols == std::ssize(members.protocols)) {
     const std::string instead =
         "under the protocol \"consumer\" the broker decides: set cluster.config.group.consumer.";
     if (members.session_timeout)
       problems.add(path + ".session_timeout", instead + "session.timeout.ms");
     if (members.heartbeat) problems.add(path + ".heartbeat", instead + "heartbeat.interval.ms");
   }
-  if (of_consumer > 0 && spec_of(scenario).like == Like::kafka_3)
+
+  if (consumer_protocols > 0 && spec_of(scenario).like == Like::kafka_3)
     problems.add(path + ".protocols", "Kafka 3 does not have the protocol \"consumer\"");
   const ClientTimes times = times_of(scenario, members);
   if (times.heartbeat >= times.session)
@@ -37,10 +40,12 @@ void check_pipeline(const std::string& path, const Scenario& scenario, const Pip
   check_members(path, scenario, pipeline, problems);
   if (spec_of(scenario).like == Like::kafka_3 && std::ranges::count(pipeline.versions, 2) > 0)
     problems.add(path + ".versions", "Kafka 3 has only version 1");
+
   std::vector<std::string_view> known;
   for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
   if (std::ranges::count(known, pipeline.to) == 0)
     problems.add(path + ".to", unknown_word("topic", pipeline.to, known));
+
   const std::vector<std::string> read = topics_read_by(scenario, pipeline);
   if (read.empty()) problems.add(path, "there is no other [[topic]] for it to read");
   if (std::ranges::count(read, pipeline.to) > 0)

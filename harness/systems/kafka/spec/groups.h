@@ -20,8 +20,8 @@ enum class GroupProtocol : std::uint8_t { classic, cooperative, consumer };
 enum class Assignor : std::uint8_t { uniform, range };
 enum class StartAt : std::uint8_t { earliest, latest };
 
-/// The client library that members imitate while their coordinator is unavailable, under a Kafka
-/// profile.
+/// The client library that group members imitate when their coordinator is unavailable. It matters
+/// only if `like` selects Apache Kafka.
 enum class ClientLibrary : std::uint8_t { java, librdkafka };
 
 /// Selects when a member commits the records of a poll.
@@ -35,13 +35,13 @@ enum class CommitMode : std::uint8_t {
   background,
 };
 
-/// `count` clients that are the members of the group `name`.
+/// The settings shared by the `count` members of the consumer group `name`.
 struct Members {
   std::string name;
   std::int64_t count = 1;
   std::vector<std::string> topics;  // If this is empty, topics_read_by() chooses the topics.
   bool subsets = false;  // Whether each member except the first subscribes to a subset of `topics`.
-  /// one is sampled each time that a member joins
+  /// A member picks one of these protocols at random each time it joins.
   std::vector<GroupProtocol> protocols{GroupProtocol::classic};
   bool is_static = false;
   Assignor assignor = Assignor::uniform;  // The assignor under the consumer protocol.
@@ -66,7 +66,7 @@ struct Members {
   bool operator==(const Members&) const = default;
 };
 
-/// Members that read and commit.
+/// A consumer group whose members read records and commit their offsets.
 struct Group : Members {
   std::optional<CommitMode> commit{};
   std::optional<Duration> commit_every{};
@@ -74,14 +74,16 @@ struct Group : Members {
   bool operator==(const Group&) const = default;
 };
 
-/// Members that write a record to the topic `to` for each one that they read, in transactions.
+/// A consumer group whose members transactionally write one record to the topic `to` for each
+/// record that they read.
 struct Pipeline : Members {
   std::string to;
   std::int64_t keys = 0;  // The number of distinct keys in the output, or 0 for no keys.
   /// Versions of the transaction protocol. One is sampled at each start. If empty, the newest is
   /// used.
   std::vector<std::int64_t> versions;
-  /// The members share this many ids, and fence each other. With 0, each member has its own.
+  /// The number of transactional ids. Members that share an id fence each other. With 0, each
+  /// member has its own id.
   std::int64_t transactional_ids = 0;
   Ratio abort{1, 10};  // The share of transactions that are aborted on purpose.
   std::optional<Duration> transaction_timeout{};

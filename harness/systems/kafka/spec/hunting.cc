@@ -1,4 +1,4 @@
-// Defines how a hunt may change a Kafka scenario.
+// Defines how a hunt (an automated search for failures) may change a Kafka scenario.
 #include <algorithm>
 
 #include "base/check.h"
@@ -16,8 +16,8 @@ bool needs_precautions(FaultKind kind) {
   return destroys_data(kind) || kind == FaultKind::clock_step;
 }
 
-// Returns the node with the same role in `scenario`. If there is no such node, the name stays
-// unchanged and the fault misses.
+// Adapts a fault's target role to the first topic, group or pipeline of `scenario`. A coordinator
+// role without a counterpart stays unchanged, so the fault has no target.
 std::string same_role_in(const Scenario& scenario, const std::string& node) {
   using Kind = Target::Kind;
   const std::optional<Target> target = parse_target(node);
@@ -41,8 +41,8 @@ bool KafkaSystem::promises_timing(const Scenario& scenario) const {
   return spec.liveness.write_stall || spec.checks.produce_p99 || !spec.properties.empty();
 }
 
-// Handshakes and logins take 90% of the run time of a secure cluster. System calls take the same
-// share when a program runs.
+// Events cost ten times as much in two cases. In a secure cluster, handshakes and logins take 90%
+// of the run time. With a program, system calls take the same share.
 std::uint64_t KafkaSystem::event_cost(const Scenario& scenario) const {
   return spec_of(scenario).cluster.secure || !spec_of(scenario).programs.empty() ? 10 : 1;
 }
@@ -53,6 +53,7 @@ void KafkaSystem::add_usual_faults(Scenario& scenario) const {
   const auto random = std::ranges::find(catalog().scenarios, "random.toml", &ScenarioFile::path);
   ENSURE(random != catalog().scenarios.end());
   const Chaos usual = read_scenario(*this, random->text, "random").scenario.chaos;
+
   scenario.chaos = {.from = std::min(usual.from, scenario.duration / 4)};
   const Topology topology = topology_of(scenario);
   for (auto [name, family] : usual.families) {
@@ -61,6 +62,7 @@ void KafkaSystem::add_usual_faults(Scenario& scenario) const {
     if (!needs_precautions(kind) && !miss_of(*this, topology, kind, family))
       scenario.chaos.families.emplace(name, family);
   }
+
   KafkaSpec& spec = spec_of(scenario);
   spec.liveness.write_stall.reset();
   spec.checks.produce_p99.reset();

@@ -158,7 +158,7 @@ static void describe(Fields& fields, Producer& producer) {
   fields.add("batch", producer.batch, {.min = 1, .max = 10'000});
   fields.add("keys", producer.keys);
   fields.add("tombstones", producer.tombstones);
-  // The value's number takes 8 bytes.
+  // Each value must hold its 8-byte number.
   fields.add("value_bytes", producer.value_bytes, {.min = 8, .max = 16 << 20});
   fields.add("acks", producer.acks);
   fields.add("idempotent", producer.idempotent);

@@ -16,8 +16,8 @@ namespace {
 
 using ServerDefault = std::pair<std::string_view, std::string_view>;
 
-// A run lasts only seconds, so steps for which Kafka allows half a minute must happen within a
-// second. A single broker needs only the first four settings.
+// A run lasts only seconds, so these timeouts are much shorter than Kafka's. A single broker uses
+// only the first four entries.
 constexpr std::size_t defaults_of_sole_broker = 4;
 constexpr auto quick_servers =
     std::to_array<ServerDefault>({{"group.initial.rebalance.delay.ms", "100"},
@@ -67,8 +67,8 @@ ClientTimes member_times(const Scenario& scenario, const Members& members) {
   return times;
 }
 
-// Returns the effective value of a setting in `kafka_servers`. Returns nothing if the profile has
-// no value or the scenario's value is not a number.
+// Returns a server setting as an integer, from the scenario or else from the profile's defaults.
+// Returns nothing if it is unset or not a number.
 std::optional<std::int64_t> server_value(const Scenario& scenario, std::string_view key) {
   std::string_view text;
   for (const auto& [name, value] : server_defaults(scenario)) {
@@ -80,7 +80,7 @@ std::optional<std::int64_t> server_value(const Scenario& scenario, std::string_v
   return number ? std::optional(*number) : std::nullopt;
 }
 
-// The timeouts of a scenario that are below Kafka's defaults, as "key=value".
+// Lists the scenario's timeouts that are shorter than Kafka's defaults, each as "key=value".
 class ShortenedTimeouts {
  public:
   explicit ShortenedTimeouts(const Scenario& scenario)
@@ -88,22 +88,23 @@ class ShortenedTimeouts {
 
   std::vector<std::string> list() && {
     for (const auto& [key, value] : kafka_servers)
-      add_of_server(key, std::stoll(std::string(value)));
-    for (const Producer& producer : spec_.producers) add_of_producer(times_of(scenario_, producer));
+      add_server_timeout(key, std::stoll(std::string(value)));
+    for (const Producer& producer : spec_.producers)
+      add_producer_timeouts(times_of(scenario_, producer));
     if (!spec_.consumers.empty())
       add("request.timeout.ms", client_defaults(scenario_).request, java_clients.request);
-    for (const Group& group : spec_.groups) add_of_member(times_of(scenario_, group));
+    for (const Group& group : spec_.groups) add_member_timeouts(times_of(scenario_, group));
     for (const Pipeline& pipeline : spec_.pipelines) {
       const ClientTimes times = times_of(scenario_, pipeline);
-      add_of_producer(times);
-      add_of_member(times);
+      add_producer_timeouts(times);
+      add_member_timeouts(times);
       add("transaction.timeout.ms", times.transaction, java_clients.transaction);
     }
     return std::move(found_);
   }
 
  private:
-  void add_of_server(std::string_view key, std::int64_t in_kafka) {
+  void add_server_timeout(std::string_view key, std::int64_t in_kafka) {
     const bool has_groups = !groups_of(scenario_).empty() || !spec_.programs.empty();
     if (key.starts_with("log.") || (key.starts_with("group.") && !has_groups)) return;
     if (const auto knob = spec_.knobs.find(key); knob != spec_.knobs.end())
@@ -112,12 +113,12 @@ class ShortenedTimeouts {
     if (value && *value < in_kafka) found_.push_back(fmt::format("{}={}", key, *value));
   }
 
-  void add_of_producer(const ClientTimes& times) {
+  void add_producer_timeouts(const ClientTimes& times) {
     add("request.timeout.ms", times.request, java_clients.request);
     add("delivery.timeout.ms", times.delivery, java_clients.delivery);
   }
 
-  void add_of_member(const ClientTimes& times) {
+  void add_member_timeouts(const ClientTimes& times) {
     add("request.timeout.ms", times.request, java_clients.request);
     add("session.timeout.ms", times.session, java_clients.session);
     add("heartbeat.interval.ms", times.heartbeat, java_clients.heartbeat);
@@ -215,10 +216,11 @@ bool may_skip(const Scenario& scenario, const Group& group) {
 Duration longest_timeouts(const Scenario& scenario) {
   if (!is_like_kafka(scenario)) return 0s;
   const KafkaSpec& spec = spec_of(scenario);
-  const auto of_server = [&](std::string_view key) {
+  const auto server_timeout = [&](std::string_view key) {
     return std::chrono::milliseconds(server_value(scenario, key).value_or(0));
   };
-  Duration longest = of_server("group.consumer.session.timeout.ms");
+
+  Duration longest = server_timeout("group.consumer.session.timeout.ms");
   const auto consider = [&](const auto& clients) {
     for (const auto& client : clients) {
       const ClientTimes times = times_of(scenario, client);
@@ -227,10 +229,11 @@ Duration longest_timeouts(const Scenario& scenario) {
           longest, times.request + std::max({times.session, times.transaction, times.rebalance}));
     }
   };
+
   consider(spec.producers);
   consider(spec.groups);
   consider(spec.pipelines);
-  return of_server("broker.session.timeout.ms") + longest;
+  return server_timeout("broker.session.timeout.ms") + longest;
 }
 
 std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) const {

@@ -1,5 +1,5 @@
-// The key `like` selects the behaviour that a scenario shows: Faultline's broker, or Apache Kafka
-// with its Java clients.
+// The scenario key `like` selects the profile to simulate: Faultline's broker, or Apache Kafka with
+// its Java clients.
 //
 // A profile is a set of defaults, which the scenario can override. Faultline's own profile has
 // short timeouts, so that a run of some seconds has many failovers. The Kafka profiles have Kafka's
@@ -24,12 +24,12 @@ inline bool is_like_kafka(const Scenario& scenario) {
 /// Returns a product name such as "Apache Kafka 4.4".
 std::string_view product_of(Like like);
 
-/// Settings of the servers, under the names of server.properties.
+/// Returns the profile's default server settings, keyed as in server.properties.
 std::span<const std::pair<std::string_view, std::string_view>> server_defaults(
     const Scenario& scenario);
 OwnFeatures own_features(Like like);
 
-/// The times of one client. Each kind of client uses some of them.
+/// A client's timeouts and intervals. Each kind of client uses only some of them.
 struct ClientTimes {
   Duration request;    // request.timeout.ms
   Duration delivery;   // delivery.timeout.ms
@@ -51,8 +51,8 @@ ClientTimes times_of(const Scenario& scenario, const Group& group);
 ClientTimes times_of(const Scenario& scenario, const Pipeline& pipeline);
 
 CommitMode commit_mode_of(const Scenario& scenario, const Group& group);
-/// Returns where a member continues if its position is not in the log, or its group has lost its
-/// offsets. Empty means that it never resets.
+/// Returns the effective auto.offset.reset, or nullopt if members never reset. It applies when a
+/// position is outside the log or the group has lost its offsets.
 std::optional<StartAt> reset_of(const Scenario& scenario, const Members& members);
 /// Returns the versions from which a process picks one at random.
 std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario,
@@ -64,8 +64,8 @@ bool may_reorder(const Scenario& scenario, const Producer& producer);
 /// Returns whether the group's settings allow it to skip records.
 bool may_skip(const Scenario& scenario, const Group& group);
 
-/// Returns the time that Kafka's timeouts add to the bounds of `[liveness]`, which start when the
-/// timeouts end. Returns 0 for Faultline's profile.
+/// Returns the extra time that the `[liveness]` bounds allow for Kafka's timeouts to expire. It is
+/// 0 for Faultline's profile.
 Duration longest_timeouts(const Scenario& scenario);
 /// Returns the time that the healed system may take to catch up.
 inline Duration catch_up_bound(const Scenario& scenario) {

@@ -92,6 +92,7 @@ std::optional<checkers::Finding> check_samples(const Property& property,
   const auto excess = [&](const MeasureSample& sample) { return bounds.excess(sample.value); };
   const auto beyond = static_cast<std::size_t>(
       std::ranges::count_if(samples, [&](const auto& sample) { return excess(sample) > 0; }));
+  // The property holds if at least `share` of the samples are within the bounds.
   if ((samples.size() - beyond) * property.share.denominator >=
       samples.size() * property.share.numerator)
     return std::nullopt;

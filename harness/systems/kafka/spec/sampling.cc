@@ -22,15 +22,15 @@ class SpecSampler {
     sample_shape();
     sample_core_kind();
     sample_knobs();
-    // The monitors know only the records of our own clients, and the rules of our own broker.
+    // Invariants are not checked here, because their monitors understand only Faultline's own
+    // clients and broker.
     if (!spec_.programs.empty() || is_like_kafka(sampled_.scenario))
       spec_.checks.invariants = false;
   }
 
  private:
-  // A run without acknowledgements tests nothing. So if all producers with guaranteed
-  // acknowledgements were switched off, the first of them stays on. If the scenario has no such
-  // producer, its first producer stays on.
+  // Switches clients off at random. A run without acknowledgements tests nothing, so at least one
+  // producer with acks=all stays on. If the scenario has none, its first producer stays on.
   void switch_clients() {
     if (std::ranges::count(sampled_.scenario.swarm, SwarmGroup::clients) == 0) return;
 
@@ -66,7 +66,7 @@ class SpecSampler {
     });
     switch_pipelines();
 
-    // A compacted topic is removed with the last client that names it.
+    // Remove the compacted topics that are no longer referenced.
     for (const std::string& name : written) {
       if (!compacts(sampled_.scenario, name) || is_named(name) || spec_.topics.size() == 1)
         continue;
@@ -74,8 +74,8 @@ class SpecSampler {
     }
   }
 
-  // A pipeline's output topic is removed with the pipeline, unless another part of the scenario
-  // names the topic.
+  // Switches pipelines off at random, and removes their output topics unless these are referenced
+  // elsewhere.
   void switch_pipelines() {
     const std::vector<Pipeline> all = spec_.pipelines;
     std::erase_if(spec_.pipelines, [&](const Pipeline& client) {
@@ -87,6 +87,7 @@ class SpecSampler {
     }
   }
 
+  // Returns whether any client or fault explicitly refers to `topic`.
   bool is_named(const std::string& topic) const {
     const auto used_by = [&](const auto& clients) {
       return std::ranges::any_of(clients, [&](const auto& client) {
@@ -110,6 +111,7 @@ class SpecSampler {
     sampled_.fix("racks", cluster.racks);
     sampled_.fix("directories", cluster.directories);
     for (Topic& topic : spec_.topics) sampled_.fix("partitions of " + topic.name, topic.partitions);
+
     if (cluster.dedicated_controllers.low == cluster.dedicated_controllers.high) return;
     // Renaming this stream would change the values that each seed samples.
     const bool dedicated =
@@ -125,6 +127,7 @@ class SpecSampler {
     core = sampled_.source.child("cluster").stream("core").chance({1, 2}) ? CoreKind::majority
                                                                           : CoreKind::all;
     sampled_.mask.push_back("core = " + std::string(name_of(core)));
+
     if (core != CoreKind::majority) return;
     // If the voters changed, the check could not tell which servers are a majority.
     std::erase_if(spec_.admins, [&](const Admin& admin) {

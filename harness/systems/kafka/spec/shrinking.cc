@@ -1,7 +1,7 @@
 // Shrinks a Kafka scenario by removing clients, partitions, servers and properties.
 //
-// Nodes and partitions are named by their number. So the remaining ones are renumbered from 0, and
-// faults are updated to the new names. A fault that targets a removed node makes the scenario
+// The names of nodes and partitions contain their index. After a removal, the rest are renumbered,
+// and faults are updated to the new names. A fault that targets a removed node makes the scenario
 // invalid.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -22,8 +22,8 @@ class Renumbering {
  public:
   explicit Renumbering(const std::vector<bool>& out) : out_(out) {}
 
-  /// Treats the next `count` parts as the members of `group`, numbered from `first`. Returns how
-  /// many of those members remain.
+  /// Consumes the next `count` removal flags, one for each member of `group`. The members are
+  /// numbered from `first`. Returns how many of them remain.
   std::int64_t staying(const std::string& group, std::int64_t count, std::int64_t first = 0) {
     std::int64_t stay = 0;
     for (std::int64_t i = 0; i < count; ++i) {
@@ -65,6 +65,7 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
     for (auto& group : groups) group.count = numbers.staying(group.name, group.count);
     std::erase_if(groups, [](const auto& group) { return group.count == 0; });
   };
+
   reduce(spec_of(scenario).producers);  // These calls follow the order of client_names().
   reduce(spec_of(scenario).consumers);
   reduce(spec_of(scenario).admins);
@@ -76,6 +77,7 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
   }
   std::erase_if(spec_of(scenario).programs,
                 [](const Program& program) { return program.count == 0; });
+
   numbers.rename_nodes(scenario);
   return scenario;
 }
@@ -94,6 +96,7 @@ Scenario without_partitions(Scenario scenario, const std::vector<bool>& out) {
   }
   std::erase_if(spec_of(scenario).topics,
                 [](const Topic& topic) { return topic.partitions.low == 0; });
+
   for (FaultSpec& fault : scenario.faults) {
     const std::optional<Target> target = parse_target(fault.node);
     if (!target || target->partition.empty()) continue;
@@ -117,13 +120,15 @@ std::size_t count_servers(const Scenario& scenario) { return server_names(scenar
 Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
   Cluster& cluster = spec_of(scenario).cluster;
   Renumbering numbers(out);
-  const std::int64_t apart = dedicated_controllers(scenario);
+  const std::int64_t controllers_before = dedicated_controllers(scenario);
   const std::int64_t brokers = numbers.staying("broker", cluster.brokers.low);
-  const std::int64_t controllers = numbers.staying("controller", apart, first_controller_id);
-  if (brokers == 0 || (apart > 0 && controllers == 0)) return scenario;
+  const std::int64_t controllers =
+      numbers.staying("controller", controllers_before, first_controller_id);
+  if (brokers == 0 || (controllers_before > 0 && controllers == 0)) return scenario;
+
   cluster.brokers = {brokers, brokers};
-  if (controllers != apart) cluster.voters = {controllers, controllers};
-  if (apart == 0 && cluster.voters.low > brokers) cluster.voters = cluster.brokers;
+  if (controllers != controllers_before) cluster.voters = {controllers, controllers};
+  if (controllers_before == 0 && cluster.voters.low > brokers) cluster.voters = cluster.brokers;
   for (Topic& topic : spec_of(scenario).topics)
     topic.replication = std::min(topic.replication, brokers);
   numbers.rename_nodes(scenario);
@@ -180,12 +185,14 @@ bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenari
   if (!large.programs.empty())
     return small.programs == large.programs && small.topics == large.topics &&
            small.cluster == large.cluster;
+
   // A bound applies only to a particular cluster under a particular load. For example, a single
   // broker cannot fail over quickly.
   const bool has_same_setup = small.cluster == large.cluster &&
                               small.producers == large.producers &&
                               small.pipelines == large.pipelines;
   if (rule == checkers::anomaly::property_broken && !has_same_setup) return false;
+
   // Losing a record that had only one copy is a different failure from losing a record that had two
   // copies.
   return std::ranges::all_of(small.topics, [&](const Topic& topic) {

@@ -5,7 +5,7 @@
 namespace faultline::harness {
 namespace {
 
-// The default for a cluster's counts when the scenario states none.
+// The default number of voters and the default replication factor.
 constexpr std::int64_t usual = 3;
 
 std::vector<std::string> numbered(const std::string& name, std::int64_t count,

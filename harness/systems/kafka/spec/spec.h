@@ -1,8 +1,8 @@
 // KafkaSpec holds the scenario tables that describe a Kafka cluster, its topics, its clients and
 // their checks. It is plain data.
 //
-// docs/testing/scenarios.md is the reference; keys.cc says under which keys the members are read
-// and written.
+// docs/testing/scenarios.md is the reference. keys.cc maps the members to the keys of a scenario
+// file.
 #pragma once
 
 #include <cstdint>
@@ -147,7 +147,7 @@ struct Checks {
   bool invariants = true;  // Whether to check the brokers' logs from the inside.
   /// The time within which 99% of sends must be acknowledged.
   std::optional<Duration> produce_p99{};
-  /// anomalies that fail the run even though the broker may cause them
+  /// Anomalies that fail the run even though they break no guarantee of the broker.
   std::vector<std::string> forbid;
   /// The run is vacuous unless it reaches each of the minimum counts below. The first counts how
   /// often retention shortened a log.
@@ -192,10 +192,11 @@ struct Property {
   bool operator==(const Property&) const = default;
 };
 
-/// Who has to make progress after the faults.
+/// Selects the servers that must make progress after the faults.
 enum class CoreKind : std::uint8_t {
   all,  // All servers are healthy again.
-  /// first a random majority of voters and brokers, while the rest is frozen; then all servers
+  /// First a random majority of voters and brokers must make progress while the rest is frozen;
+  /// then all servers must.
   majority,
   either,  // The seed chooses one of the two kinds above.
 };
@@ -241,7 +242,7 @@ EnumNames<CoreKind> names_of(CoreKind);
 inline KafkaSpec& spec_of(Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
 inline const KafkaSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
 
-/// Whether an admin of the scenario has this among its actions.
+/// Returns whether any admin of the scenario has `action` among its actions.
 bool any_admin_does(const Scenario& scenario, AdminAction action);
 
 /// The node ids of dedicated controllers start here, above the ids of all brokers.
@@ -251,7 +252,7 @@ inline constexpr std::int64_t first_controller_id = 1000;
 /// "NAME-0", "NAME-1" for each client. If the scenario has not been sampled, these functions return
 /// every name that it can have.
 std::vector<std::string> broker_names(const Scenario& scenario);
-/// Brokers, then controllers that are processes of their own.
+/// Returns the brokers, followed by the dedicated controllers.
 std::vector<std::string> server_names(const Scenario& scenario);
 /// Returns the quorum's initial voters.
 std::vector<std::string> voter_names(const Scenario& scenario);

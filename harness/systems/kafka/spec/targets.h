@@ -1,4 +1,4 @@
-// The roles in a Kafka cluster at which a fault can aim.
+// The roles in a Kafka cluster that a fault can target.
 #pragma once
 
 #include <array>
@@ -22,7 +22,8 @@ struct Target {
     followers,                // All replicas that do not lead.
     group_coordinator,        // The coordinator of a group or a pipeline.
     transaction_coordinator,  // The coordinator of a transactional id.
-    /// its disk holds no last copy; the fault is skipped if there is no such broker
+    /// A broker whose disk does not hold the last copy of any data. The fault is skipped if there
+    /// is no such broker.
     replaceable_broker,
   };
   Kind kind = Kind::leader;

@@ -34,6 +34,7 @@ void KafkaSystem::forbid_loss(Scenario& scenario) const {
                                                                 : checkers::anomaly::lost_acks_0;
     if (tolerates(scenario, loss)) spec_of(scenario).checks.forbid.emplace_back(loss);
   }
+
   const bool may_lose = std::ranges::any_of(
       spec_of(scenario).groups, [&](const Group& one) { return may_skip(scenario, one); });
   if (may_lose && tolerates(scenario, checkers::anomaly::lost_by_group))

@@ -19,7 +19,7 @@ std::string_view topic_setting(const Scenario& scenario, std::string_view topic,
 bool syncs(const Scenario& scenario, std::string_view topic);
 std::int32_t min_insync_replicas(const Scenario& scenario, std::string_view topic);
 
-/// Whether its cleanup.policy has "compact".
+/// Returns whether the topic's cleanup.policy includes "compact".
 bool compacts(const Scenario& scenario, std::string_view topic);
 
 }  // namespace faultline::harness

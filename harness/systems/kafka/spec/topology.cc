@@ -1,5 +1,5 @@
-// The nodes of a Kafka cluster, the sets and roles by which faults name them, and the files that
-// they have.
+// Describes a Kafka cluster for fault injection: its nodes, the sets and roles that a fault can
+// target, and the servers' files.
 #include <algorithm>
 
 #include "broker/log/checkpoint/compaction_checkpoint.h"
@@ -51,6 +51,7 @@ std::string why_no_replica(const Scenario& scenario, std::string_view name, bool
   return why_unknown("partition", name, partitions);
 }
 
+/// Returns why no node can have this role in the scenario, or an empty string if a node can.
 std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_view name) {
   std::vector<std::string> keys;
   const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower ||
@@ -90,6 +91,7 @@ std::vector<std::string> server_files(const Scenario& scenario) {
     directories.push_back(std::string(metadata::transactions_topic) + "-0/");
   for (const Admin& admin : spec_of(scenario).admins)
     directories.push_back(admin.name + "-0-scratch-0-0/");
+
   const std::string segment = segment_file_name(0);
   const std::string draft = SegmentName{0, 1, 1}.text() + std::string(draft_suffix);
   std::vector<std::string> files{"quorum/vote", "quorum/log", "quorum/promises",
@@ -145,6 +147,7 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
     for (std::int64_t i = 0; i < group->count; ++i)
       members.nodes.push_back(group->name + "-" + std::to_string(i));
   }
+
   for (const std::string& server : topology.servers) {
     const std::string rack = rack_of(scenario, server);
     if (rack.empty()) continue;

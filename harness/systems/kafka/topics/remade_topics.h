@@ -1,12 +1,13 @@
 // Tracks the incarnations of scenario topics that are deleted and recreated under the same name
 // (`recreate_topic`).
 //
-// Each incarnation is a separate log, and is checked separately. Consumers fetch by topic id, so
-// the log of each fetched record is known. Producers write to a name, so a record sent during the
-// recreation may be in either log, and its outcome counts as unknown. A record that was both sent
-// and acknowledged while an incarnation was established is in that log, and must never appear in
-// another. An incarnation is established ("stands") once too few brokers have an older incarnation
-// to commit anything to it.
+// Each incarnation is a separate log, and is checked separately. An incarnation is established (see
+// stands()) once the brokers that still have an older incarnation are too few to commit to it.
+//
+// Consumers fetch by topic id, so the log of each fetched record is known. Producers write to a
+// name, so a record sent during the recreation may be in either log, and its outcome counts as
+// unknown. If a record was both sent and acknowledged while one incarnation was established, it is
+// in that log and must never appear in another.
 #pragma once
 
 #include <cstdint>

@@ -25,7 +25,8 @@ class SettingChanges {
 
   /// Returns the topics and keys that have a confirmed change.
   std::set<std::pair<std::string, std::string>> settled() const;
-  /// Whether the setting may have that value now. Requires: a change of it was confirmed.
+  /// Returns whether the setting may now have `value`. Requires: the setting has a confirmed
+  /// change.
   bool may_be(std::string_view topic, std::string_view key, std::string_view value) const;
 
  private:

@@ -7,6 +7,8 @@
 namespace faultline::harness {
 namespace {
 
+/// Returns whether the broker knows `newest`, and no longer leads or follows an older topic of the
+/// same name.
 bool has_moved_on(const RunningServer& server, const metadata::TopicImage& newest) {
   if (!server.broker->config().has_broker_role()) return false;
   const metadata::TopicImage* known = server.broker->image().topic(newest.name);

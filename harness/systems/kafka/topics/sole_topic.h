@@ -11,9 +11,10 @@
 
 namespace faultline::harness {
 
-/// Returns the id of the newest topic named `name`, provided that the brokers which may still host
-/// an older topic are too few to commit anything to it. A broker that has applied the newest topic
-/// never goes back, because a restarted broker leads and follows only on newer metadata.
+/// Returns the id of the newest topic named `name`, if no older topic of that name can commit
+/// records any more. That is the case once too few brokers may still host it. A broker that has
+/// applied the newest topic never goes back, because a restarted broker leads and follows only on
+/// newer metadata.
 std::optional<Uuid> sole_topic(const RunState& state, const std::string& name,
                                std::span<const RunningServer> servers);
 

@@ -17,9 +17,10 @@ class FinalReader {
       : recording_(recording),
         sender_(recording.new_sender(final_reader)),
         producer_(recording.env, producer_config(), final_reader),
-        of_topic_(recording.env, recording.consumer_config(recording.plan.name), "final-topic"),
-        of_copy_(recording.env, recording.consumer_config(recording.plan.copy_topic()),
-                 "final-copy") {}
+        topic_consumer_(recording.env, recording.consumer_config(recording.plan.name),
+                        "final-topic"),
+        copy_consumer_(recording.env, recording.consumer_config(recording.plan.copy_topic()),
+                       "final-copy") {}
 
   FinalRead run(std::vector<TopicPartition> partitions) {
     result_.unread = std::move(partitions);
@@ -54,6 +55,7 @@ class FinalReader {
       sends.emplace_back(send, producer_.send(std::move(record)));
       if (!sends.back().second) break;  // The metadata is missing for the other partitions too.
     }
+
     client::Offsets written;
     for (const auto& [send, delivery] : sends) {
       const client::ClientResult<client::Acknowledgement> result =
@@ -71,9 +73,10 @@ class FinalReader {
     const checkers::OperationId poll =
         recording_.invoke_final_read(recording_.new_process(final_reader), partition);
     if (is_copy) recording_.recorder.set_read_committed(poll);
+
     PolledRecords given;
     const client::ClientResult<std::int64_t> end =
-        read_beyond(is_copy ? of_copy_ : of_topic_, partition, written, given);
+        read_beyond(is_copy ? copy_consumer_ : topic_consumer_, partition, written, given);
     if (!end) {
       recording_.fail_poll(poll, recording_.note(final_reader, end.error()));
       return false;
@@ -83,7 +86,8 @@ class FinalReader {
     return true;
   }
 
-  /// Returns: the end up to which `given` has the partition's records.
+  /// Reads the whole partition into `given`, and returns its end offset. Fails unless that end is
+  /// past the offset `written`.
   client::ClientResult<std::int64_t> read_beyond(client::Consumer& consumer,
                                                  const TopicPartition& partition,
                                                  std::int64_t written, PolledRecords& given) {
@@ -123,8 +127,8 @@ class FinalReader {
   // Volatile.
   Sender sender_;
   client::Producer producer_;
-  client::Consumer of_topic_;
-  client::Consumer of_copy_;
+  client::Consumer topic_consumer_;
+  client::Consumer copy_consumer_;
   FinalRead result_;
 };
 

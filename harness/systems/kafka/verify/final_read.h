@@ -1,9 +1,9 @@
-// The final read of a verification: it writes one more record to each partition with acks=all, and
-// then reads the partition from its beginning to an end that lies beyond that record.
+// The final read of a verification. It writes one more record to each partition with acks=all, and
+// then reads the partition from its beginning through that record.
 //
-// The write proves that the end is the true one. Without it a deposed leader, a high watermark that
-// waits for replicas, or an open transaction could hide records, and the checkers would call them
-// lost or would not look for them.
+// The write proves that the read has reached the true end. Otherwise records could be hidden by a
+// deposed leader, a lagging high watermark or an open transaction. The checkers would then report
+// them as lost, or would not look for them.
 #pragma once
 
 #include <string>

@@ -25,7 +25,7 @@ constexpr Duration between_inits = 200ms;
 class GroupMember : public RecordedMember {
  public:
   struct Work {
-    // what a poll has returned, which may be nothing
+    // Receives the records of each poll. The list may be empty.
     std::function<void(const std::vector<client::ConsumerRecord>&)> process;
     std::function<void()> before_revoking;
   };
@@ -54,13 +54,13 @@ class GroupMember : public RecordedMember {
     return offsets;
   }
 
-  /// Returns: the text of the error; empty if there is none.
+  /// Records the error, if any, and returns its text or an empty string.
   std::string note(const client::ClientResult<>& result) {
     return result ? std::string() : recording_.note(name_, result.error());
   }
 
  private:
-  // From joining to leaving.
+  // Runs one membership, from joining the group to leaving it.
   void run_membership(const Work& work) {
     client::GroupConfig config;
     config.group_id = group_;
@@ -96,7 +96,7 @@ class GroupMember : public RecordedMember {
     consumer_ = nullptr;
   }
 
-  // A group without an offset begins at 0, so that it owes every record.
+  // A group without an offset begins at 0, so that it must read every record.
   client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions) {
     client::Offsets offsets = TRY(fetch_offsets(partitions));
     client::Positions positions;
@@ -106,9 +106,9 @@ class GroupMember : public RecordedMember {
     return positions;
   }
 
-  // A member never goes back, because a deposed leader also calls a position out of range that lies
-  // beyond its own end. The seek to the same position makes the consumer accept a log that has lost
-  // records.
+  // Handles OFFSET_OUT_OF_RANGE. A member never seeks backwards, because a deposed leader also
+  // returns this error for a position past its own log end. Seeking to the same position makes the
+  // consumer accept a log that has lost records.
   void recover(const client::PartitionError& failed) {
     note(failed.error);
     if (failed.error.code != protocol::ErrorCode::offset_out_of_range) return;
@@ -150,9 +150,11 @@ class GroupReader {
       member_.record_poll(records, member_.generation());
       has_uncommitted_ = true;
     }
+    // Under load, commit at intervals. After the load has ended, commit whatever is left at once.
     if (recording_.load_has_ended ? !has_uncommitted_
                                   : records.empty() || recording_.now() < next_commit_)
       return;
+
     // The member first fetches the committed offsets, because the next commit would hide a lost
     // commit.
     if (member_.fetch_offsets(member_.consumer().owned())) commit();

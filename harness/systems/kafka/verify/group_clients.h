@@ -8,7 +8,8 @@
 
 namespace faultline::harness::verify {
 
-/// Reads what its group gives it. It commits twice a second, and before it gives a partition up.
+/// Reads the partitions that the group assigns to it. It commits twice a second, and before a
+/// partition is revoked.
 void run_group_reader(Recording& recording, const std::string& name);
 
 /// For each record that it reads, writes a new record to the same partition of the copy topic. It

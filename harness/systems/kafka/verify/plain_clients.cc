@@ -63,12 +63,14 @@ class Writer {
   void send(std::size_t partition) {
     std::deque<Send>& queue = under_way_[partition];
     if (queue.size() >= sends_under_way_max) return;
+
     auto [known, record] = recording_.new_record(sender_, partitions_[partition]);
     const checkers::OperationId operation =
         recording_.recorder.invoke_send(sender_.process, recording_.now(), std::span(&known, 1));
     recording_.recorder.set_acks(operation, recording_.plan.acks);
     const client::ClientResult<client::Delivery> delivery = producer_.send(std::move(record));
     if (!delivery) return recording_.complete_send(sender_, operation, delivery.error());
+
     ++recording_.waiting;
     queue.push_back({operation, *delivery});
     if (queue.size() == 1)

@@ -9,11 +9,11 @@ namespace {
 
 // The delivery timeout must outlast the failover of an unresponsive leader, which takes one or two
 // request timeouts.
-constexpr int requests_of_a_delivery = 3;
+constexpr int request_timeouts_per_delivery = 3;
 // After a seek a consumer waits this long for the fetch that is under way.
 constexpr Duration fetch_wait = 100ms;
 // These sizes were measured at peak memory use, which occurs when the report page is written.
-constexpr std::uint64_t bytes_of_an_operation = 700;
+constexpr std::uint64_t bytes_per_operation = 700;
 constexpr std::uint64_t bytes_of_a_record = 200;
 
 bool is_denial(protocol::ErrorCode code) {
@@ -58,7 +58,7 @@ client::ProducerConfig Recording::producer_config() const {
   client::ProducerConfig config;
   config.cluster = plan.cluster;
   config.block_max = plan.timeout();
-  config.delivery_timeout = plan.timeout() * requests_of_a_delivery;
+  config.delivery_timeout = plan.timeout() * request_timeouts_per_delivery;
   return config;
 }
 
@@ -124,7 +124,7 @@ std::string Recording::note(const std::string& name, const client::ClientError& 
 
 std::uint64_t Recording::memory_bytes() const {
   const checkers::LogHistory& history = recorder.history();
-  return history.operations.size() * bytes_of_an_operation +
+  return history.operations.size() * bytes_per_operation +
          history.records.size() * bytes_of_a_record;
 }
 

@@ -92,9 +92,9 @@ class Recording final : public ClientHistory {
   /// The number of times that clients got each kind of error.
   std::map<std::string, std::uint64_t> errors;
   std::vector<LeaderChange> leader_changes;
-  std::uint64_t acknowledged = 0;  // sends
+  std::uint64_t acknowledged = 0;  // The number of acknowledged sends.
   std::uint64_t failed = 0;        // The number of failed sends, including indefinite sends.
-  std::uint64_t waiting = 0;       // sends
+  std::uint64_t waiting = 0;       // The number of sends in flight.
 
  private:
   std::optional<Time> began_;

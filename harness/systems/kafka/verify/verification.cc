@@ -47,6 +47,7 @@ client::ClientResult<> Verification::create_topics() {
     const client::ClientResult<> created = admin_.create_topic(
         {name, plan_.partitions, plan_.replication_factor, plan_.topic_settings},
         recording_.deadline());
+    // Unless the creation definitely failed, record the topic so that remove() cleans it up.
     if (!created && created.error().definite && !created.error().retriable() &&
         !created.error().is_cancelled())
       return created;
@@ -83,6 +84,7 @@ Result<> Verification::start() {
   for (const TopicPartition& partition : all_partitions()) recording_.history_partition(partition);
   TRY(wait_for_leaders(deadline));
   TRY(form_groups(deadline));
+
   recording_.begin_load();
   spawn("writer", run_writer);
   spawn("reader", [](Recording& recording, const std::string& name) {
@@ -94,6 +96,7 @@ Result<> Verification::start() {
     });
   }
   clients_.spawn("verify.watcher", [this] { watch_leaders(recording_); });
+
   const auto laggard = [this]() -> std::string {
     // The other clients wait for the writer's records.
     if (recording_.without_success.contains("writer")) return "writer";
@@ -102,8 +105,8 @@ Result<> Verification::start() {
   return wait_until(laggard, "has had no success", deadline);
 }
 
-// The time that a new topic takes to get its leaders, and a new group to form, must not count as an
-// outage.
+// The load starts only after leaders are elected and groups have formed, so that this startup time
+// does not count as an outage.
 Result<> Verification::wait_for_leaders(Time deadline) {
   std::map<TopicPartition, std::int64_t> wanted;
   for (const TopicPartition& partition : all_partitions())
@@ -145,8 +148,8 @@ Result<> Verification::form_groups(Time deadline) {
   };
 
   TRY(wait_until(laggard, "has not got its partitions", deadline));
-  // Discard the errors so far, because a new cluster creates its coordinator topics only at this
-  // point.
+  // Discard the errors so far. They are expected, because a new cluster creates its coordinator
+  // topics when the first group forms.
   recording_.errors.clear();
   return {};
 }

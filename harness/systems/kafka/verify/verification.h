@@ -1,12 +1,12 @@
 // Verification: writes and reads through a running Kafka-compatible cluster, and records a history
 // for the log's checkers.
 //
-// It knows the cluster only by Kafka's protocol, and the world only through the seam, so tests run
-// it in the simulator. The workloads of simulated runs are not used here, because they read a
-// scenario and the simulator's knowledge of the cluster.
+// It uses only Kafka's protocol and `Env`, so tests can run it in the simulator. It does not reuse
+// the workloads of simulated runs, because they depend on a scenario and on the simulator's view of
+// the cluster.
 //
-// The caller takes the steps in the order of their declarations. Each of them suspends, and ends
-// early if its fiber is cancelled. stop() and remove() may follow a step that has failed.
+// Call the member functions in declaration order. Each one suspends, and returns early if its fiber
+// is cancelled. stop() and remove() may be called after a failed step.
 #pragma once
 
 #include <cstdint>
@@ -33,17 +33,18 @@ class Verification {
   /// Requires: plan.cluster is valid; `env` outlives this.
   Verification(Env& env, Plan plan);
 
-  /// Discovers the brokers, and fills in what the plan leaves open. Returns: the number of brokers.
+  /// Discovers the brokers, and chooses the partition count and replication factor if the plan has
+  /// none. Returns: the number of brokers.
   client::ClientResult<std::size_t> connect();
   /// Returns the cluster's errors, such as TOPIC_AUTHORIZATION_FAILED or
   /// INVALID_REPLICATION_FACTOR.
   client::ClientResult<> create_topics();
   /// Returns the topic's value for each of `keys` that the cluster reports.
   std::map<std::string, std::string> topic_settings(const std::vector<std::string>& keys);
-  /// Starts the clients, and waits until each has had a success. The history's time begins with the
-  /// first write.
-  /// Errors: invalid_argument: the cluster denies a client its work; timed_out; cancelled. The
-  /// detail names the client.
+  /// Starts the clients, and waits until each has completed an operation successfully. The
+  /// history's clock starts at the first write.
+  /// Errors: invalid_argument (the cluster denied a client access), timed_out, cancelled. The error
+  /// detail identifies the client.
   Result<> start();
   /// Ends the load, and waits until each group has committed all records of the topic.
   /// Errors: timed_out; cancelled. The detail names the group.

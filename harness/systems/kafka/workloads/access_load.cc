@@ -12,8 +12,8 @@
 namespace faultline::harness {
 namespace {
 
-// The actions deal with the newest users only, so that an attempt often follows a change of the
-// same right.
+// Only the newest few users are sampled, so that an access attempt often tests a recently changed
+// permission.
 constexpr std::uint64_t users_in_use = 3;
 
 bool is_held(const checkers::Right& right) {
@@ -26,8 +26,8 @@ client::ClientResult<ErrorCode> code_of_first(const Parts& parts) {
   return parts.front().error_code;
 }
 
-/// Sends a request that needs this right on `topic`, and changes nothing. Returns: the topic's
-/// error code.
+/// Sends a request that requires permission for `operation` on `topic` but has no side effects.
+/// Returns: the topic's error code.
 client::ClientResult<ErrorCode> ask_for(client::Connection& broker, acl::Operation operation,
                                         const std::string& topic, Time deadline) {
   const client::CallOptions by_name{.deadline = deadline, .version_max = 12};
@@ -83,6 +83,7 @@ void AccessLoad::change_access() {
     return change_password(user);
   }
   if (step < 5) return cluster.renew_any_certificate(random_);
+
   SimulatedUser& user = sample_user();
   if (step < 6) return cluster.distrust(user);
   if (step < 7) return delete_password(user);
@@ -91,11 +92,12 @@ void AccessLoad::change_access() {
   change_acl(user, user.acls[1 + random_.below(user.acls.size() - 1)]);
 }
 
-// After a change without a response, the password is not changed again, because a copy of that
-// request may still arrive.
+// If an earlier password change got no response, this does nothing, because that request may still
+// arrive.
 void AccessLoad::change_password(SimulatedUser& user) {
   checkers::Right* const old = user.passwords.empty() ? nullptr : &user.passwords.back().right;
   if (old != nullptr && !is_held(*old)) return;
+
   const std::string name = "password " + std::to_string(user.passwords.size()) + " of " + user.name;
   SimulatedUser::Password& password =
       user.passwords.emplace_back(SimulatedUser::Password{name, {name, {state_.now()}}});
@@ -126,6 +128,7 @@ void AccessLoad::change_acl(SimulatedUser& user, SimulatedUser::Acl& acl) {
     right.grant.invoked = state_.now();
     return acknowledge(right.grant, admin_.create_acls({binding}, deadline()).has_value());
   }
+
   if (right.grant.acknowledged == no_deadline || right.revocation.acknowledged != no_deadline)
     return;
   right.revocation.invoked = std::min(right.revocation.invoked, state_.now());
@@ -162,12 +165,14 @@ std::unique_ptr<client::Connection> AccessLoad::log_in(const SimulatedUser& user
   if (security == nullptr)
     security = std::make_shared<client::ClientSecurity>(
         cluster.credentials(user.name, password.text, user.identity));
+
   const Time started = cluster.servers.last_start(server_id(broker));
   const Time known_until = cluster.servers.known_until(server_id(broker));
   client::ClientResult<std::unique_ptr<client::Connection>> opened = client::Connection::open(
       env_, connections_, {broker, broker_port},
       {.client_id = node_, .request_timeout = own_request_timeout, .security = security},
       deadline());
+
   // A refused certificate looks much like a broken connection, so only accepted certificates are
   // checked.
   if (!opened && opened.error().code != ErrorCode::sasl_authentication_failed) return nullptr;
@@ -185,11 +190,13 @@ void AccessLoad::try_acl(const SimulatedUser& user, const SimulatedUser::Acl& ac
   if (connection == nullptr || !connection->usable())
     connection = log_in(user, user.passwords.back(), broker);
   if (connection == nullptr) return;
+
   checkers::ServerKnowledge& servers = state_.security->servers;
   const Time invoked = state_.now();
   const Time known_until = servers.known_until(server_id(broker));
   const client::ClientResult<ErrorCode> code =
       ask_for(*connection, acl.operation, user.name, deadline());
+
   if (!code) return state_.check_error(node_, code.error());
   if (*code == ErrorCode::topic_authorization_failed)
     return check(acl.right, broker, known_until, false);

@@ -2,8 +2,9 @@
 // users, and renews the servers' certificates. `try_access` sends a request to one broker as one of
 // these users, and passes the response to the checker.
 //
-// The users' requests name topics that do not exist. A broker checks the right first, so its error
-// code tells whether the request has passed, and no request disturbs the records of the scenario.
+// The users' requests refer to nonexistent topics, so they cannot disturb the scenario's records. A
+// broker checks permissions first, so the error code still reveals whether a request was
+// authorized.
 #pragma once
 
 #include <map>

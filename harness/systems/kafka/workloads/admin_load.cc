@@ -53,8 +53,8 @@ class AdminLoad {
   }
 
  private:
-  // A request that is sent twice may take effect twice, the second time at any later moment. The
-  // run could then not tell which value a setting must have.
+  // A retried request may take effect twice, and the duplicate may arrive at any later time. The
+  // expected value of a setting would then be unknown.
   static client::ClusterConfig without_retries(client::ClusterConfig config) {
     config.retry = {10 * own_request_timeout, 10 * own_request_timeout};
     return config;
@@ -140,6 +140,7 @@ class AdminLoad {
     const std::optional<std::int64_t> start = list(client::earliest_offset, partition);
     const std::optional<std::int64_t> end = list(client::latest_offset, partition);
     if (!start || !end || *end <= *start) return;
+
     const std::int64_t offset =
         *start + static_cast<std::int64_t>(sample % static_cast<std::uint64_t>(*end - *start + 1));
     std::int64_t& deleted_below = state_.deleted_below[partition];
@@ -147,6 +148,7 @@ class AdminLoad {
     const client::ClientResult<std::int64_t> low =
         admin_.delete_records(partition, offset, deadline());
     if (!low) return told(low);
+
     // The request may have reached either the old or the new topic with this name.
     if (!life || state_.remade.life(partition.topic) != life) return;
     std::int64_t& gone_below = state_.gone_below[partition];
@@ -167,7 +169,8 @@ class AdminLoad {
     const std::int64_t minimum = actions_.between(1, min_insync_max);
     std::vector<client::ConfigChange> changes{
         {.name = "segment.bytes", .value = std::to_string(bytes)}};
-    // The progress expected from a majority core assumes that this minimum does not change.
+    // If only a majority of the servers is healed, the liveness check assumes a constant
+    // min.insync.replicas.
     if (state_.spec.liveness.core == CoreKind::all) {
       changes.push_back({.name = "min.insync.replicas", .value = std::to_string(minimum)});
     }
@@ -197,6 +200,7 @@ class AdminLoad {
     const auto topic = std::find_if(state_.spec.topics.begin(), state_.spec.topics.end(),
                                     [&](const Topic& one) { return one.name == partition.topic; });
     const auto wanted = static_cast<std::size_t>(replication_of(state_.scenario, *topic));
+
     std::vector<std::int32_t> replicas;
     while (replicas.size() < wanted) {
       const std::size_t next = actions_.below(brokers.size());
@@ -214,8 +218,8 @@ class AdminLoad {
     if (!quorum) return told(quorum);
 
     const std::vector<std::string> names = voter_names(state_.scenario);
-    // A lost directory that was just removed is listed as an observer for a while. Its replacement
-    // has more of the log.
+    // After its removal, a lost directory stays listed as an observer for a while. Sort by log
+    // length so that its replacement comes first.
     std::ranges::sort(quorum->observers, {}, [](const auto& one) {
       return std::tuple(-one.log_end_offset, one.id, one.directory);
     });

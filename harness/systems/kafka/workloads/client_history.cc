@@ -38,7 +38,8 @@ checkers::OperationId ClientHistory::record_positioning(
   return operation;
 }
 
-// The assign has an offset, so that a second read does not continue the first.
+// Records an assign to offset 0 first, so that a repeated final read does not count as a
+// continuation of the previous one.
 checkers::OperationId ClientHistory::invoke_final_read(std::int32_t process,
                                                        const TopicPartition& partition) {
   record_positioning(checkers::OperationKind::assign, process,

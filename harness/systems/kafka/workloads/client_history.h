@@ -26,7 +26,8 @@ class ClientHistory {
   virtual ~ClientHistory() = default;
   virtual Time now() const = 0;
   virtual checkers::PartitionIndex history_partition(const TopicPartition& partition) = 0;
-  /// A payload that no client has sent gets a value that the checkers know as garbage.
+  /// If no client sent the record's payload, it is mapped to a value that the checkers treat as
+  /// garbage.
   virtual checkers::LogRecord history_record(const client::ConsumerRecord& record) = 0;
 
   /// Returns `earlier`, followed by `records` in the history's format.

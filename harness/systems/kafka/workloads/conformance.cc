@@ -19,13 +19,13 @@ constexpr Duration conformance_poll_interval = 100ms;
 // `liveness.bound` for the final check.
 constexpr Duration promised_within = 12s;
 
-// A wall clock that was set back stays behind, so records and transactions do not age.
+// After a wall clock is set back, records and transactions may not expire in time.
 bool steps_clocks(const Scenario& scenario) {
   return std::ranges::count(scenario.faults, FaultKind::clock_step, &FaultSpec::kind) > 0;
 }
 
-// A coordinator that has been replaced without knowing it has never heard of the test's group and
-// members.
+// Returns whether the error is inconclusive. For example, a replaced coordinator may still respond,
+// although it does not know the test's group or members.
 bool proves_nothing(const client::ClientError& error) {
   return error.retriable() || error.is_transport() || error.code == ErrorCode::group_id_not_found ||
          error.code == ErrorCode::unknown_member_id || error.code == ErrorCode::illegal_generation;
@@ -157,6 +157,7 @@ ClientResult<std::optional<std::string>> ConformanceTest::keys_below(std::int64_
   config.fetch_wait_max = conformance_poll_interval;
   client::Consumer consumer(env_, config, name + "-" + std::to_string(random.next()));
   consumer.assign({partition});
+
   std::string keys;
   for (const Time deadline = after(env_.clock.now(), own_request_timeout);
        env_.clock.now() < deadline;) {

@@ -1,12 +1,12 @@
-// Conformance tests: a client sends single requests as no well-behaved library would, and checks
-// each response.
+// In a conformance test, a deliberately misbehaving client sends raw requests and checks each
+// response.
 //
-// The client stays silent, keeps what it should revoke, comes back as a zombie, repeats and skips
-// sequence numbers, and mixes plain commits with transactional commits. Each test has its own
-// group, transactional id and topic, so it knows how the cluster must respond.
+// The client stops heartbeating, refuses to revoke partitions, returns as a zombie, repeats and
+// skips sequence numbers, and mixes plain and transactional commits. Each test has its own group,
+// transactional id and topic, so it knows how the cluster must respond.
 //
-// A check that needs no fault during a request belongs in a script (scripts/player.h). The tests
-// here send their requests while faults are injected, and therefore follow two rules:
+// The tests here run while faults are being injected. Checks that do not need this belong in a
+// script (scripts/player.h). Because of the faults, two rules apply:
 //
 // - A request that changes something at a coordinator or a leader is sent once. If its outcome is
 // unknown, the test ends without a verdict.
@@ -35,7 +35,7 @@ class ConformanceTest {
 
   ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node,
                   RandomStream& random);
-  /// Deletes the test's topic, if that succeeds immediately.
+  /// Tries to delete the test's topic, and ignores any failure.
   void clean_up();
 
   client::CallOptions soon() const;

@@ -27,6 +27,7 @@ class GroupTest {
   explicit GroupTest(ConformanceTest& test)
       : test_(test), coordinator_(test.cluster, client::CoordinatorKind::group, test.name) {}
 
+  // Returns whether the result of a heartbeat shows that the member was removed from the group.
   static ClientResult<bool> is_removed(const ClientResult<>& heartbeat) {
     if (heartbeat) return false;
     const ErrorCode code = heartbeat.error().code;
@@ -116,6 +117,7 @@ class ClassicGroupTest : GroupTest {
     return {};
   }
 
+  // Forces a rebalance that `lazy` does not join, and checks that `lazy` is then rejected.
   ClientResult<> leave_behind(const MemberIdentity& lazy) {
     MemberIdentity next = newcomer();
     TRY(test_.eventually("rebalance", "a rebalance ends without a member that does not join again",
@@ -136,6 +138,7 @@ class ClassicGroupTest : GroupTest {
     TRY(join(next));
     TRY(test_.expect(next.generation == old.generation, "static-rebalance",
                      "a static member returns without a rebalance"));
+
     TRY(test_.pause(1s));
     const std::string_view what = "the predecessor of a static member is fenced";
     TRY(test_.expect_refusal(commit(old), {ErrorCode::fenced_instance_id}, "static-zombie", what));
@@ -150,6 +153,7 @@ class ClassicGroupTest : GroupTest {
     TRY(test_.pause(1s));
     TRY(test_.expect_refusal(commit(member), {ErrorCode::unknown_member_id}, "left",
                              "a member that has left is refused"));
+
     client::GroupAdmin groups(test_.admin);
     TRY(groups.remove(test_.name, test_.soon().deadline));
     TRY(test_.pause(1s));
@@ -204,6 +208,7 @@ class ConsumerGroupTest : GroupTest {
     request.rebalance_timeout_ms = client::wire_milliseconds(short_timeout);
     request.subscribed_topic_names = {test_.name};
     request.topic_partitions = member.topics;
+
     const protocol::ConsumerGroupHeartbeatResponse response =
         TRY(test_.once(coordinator_, request));
     member.identity.generation = response.member_epoch;

@@ -14,7 +14,8 @@ namespace {
 using client::ClientResult;
 using protocol::ErrorCode;
 
-// Each letter is the key of a record, and a capital is a tombstone. Returns: the end of the log.
+// Writes one record per letter, with the letter as its key. An upper-case letter writes a
+// tombstone. Returns: the end of the log.
 ClientResult<std::int64_t> write_keys(ConformanceTest& test, std::string_view letters,
                                       std::size_t value_bytes = 8) {
   std::int64_t last = -1;
@@ -54,7 +55,7 @@ ClientResult<> test_compaction(ConformanceTest& test) {
                     [](const std::string& keys) { return keys == "acz"; });
 }
 
-// Tests settings that delay work that a compaction pass would otherwise do at once.
+// Tests the settings that postpone compaction.
 ClientResult<> test_compaction_waits(ConformanceTest& test) {
   const bool keeps_all = test.random.chance({1, 2});
   TRY(test.create_topic(1, {{"cleanup.policy", "compact"},
@@ -96,12 +97,14 @@ class TopicTest {
     TRY(test_.create_topic(2));
     const std::int64_t end = TRY(write_keys(test_, "abc"));
     TRY(groups_.set_offsets(test_.name, {{test_.partition, end}}, deadline()));
+
     TRY(admin_.create_partitions(test_.name, 3, deadline()));
     const std::vector<std::int32_t> before =
         TRY(await_replicas("partitions", "a topic has the partitions that it was given", {}));
     TRY(move(before));
     TRY(await_keys(test_, end, "moved-records", "a partition can be read after a move", "abc",
                    [](const auto&) { return true; }));
+
     TRY(admin_.delete_topic(test_.name, deadline()));
     return test_.eventually("deleted-topic", "a deleted topic is gone, and so are its offsets",
                             [this]() -> ClientResult<bool> {
@@ -140,23 +143,26 @@ class TopicTest {
     return replicas;
   }
 
-  // The number of replicas may change. A move may be cancelled while it is under way.
+  // Reassigns the partition to a random set of brokers, and sometimes cancels the reassignment. The
+  // number of replicas may change.
   ClientResult<> move(const std::vector<std::int32_t>& before) {
     std::vector<std::int32_t> target = brokers_;
     for (std::size_t i = 0; i + 1 < target.size(); ++i)
       std::swap(target[i], target[i + test_.random.below(target.size() - i)]);
     target.resize(1 + test_.random.below(std::min<std::size_t>(target.size(), 3)));
     TRY(reassign(target));
+
     std::vector<std::vector<std::int32_t>> wanted{target};
     if (test_.random.chance({1, 3})) {
       ClientResult<> cancelled = reassign(std::nullopt);
       if (!cancelled && cancelled.error().code != ErrorCode::no_reassignment_in_progress)
         return cancelled;
-      // The client may have sent the request twice, so a refusal does not prove that the move had
-      // ended.
+      // The client may have sent the cancellation twice, so a refusal does not prove that the
+      // reassignment had finished.
       if (cancelled) wanted.clear();
       wanted.push_back(before);
     }
+
     TRY(await_replicas("move",
                        "a move ends with the replicas that were asked for, or with the old ones if "
                        "it was cancelled",

@@ -1,5 +1,5 @@
-// Tests with a transactional producer that repeats, skips and sends too late, and with offsets that
-// are committed both inside and outside a transaction.
+// Tests a transactional producer that repeats batches, skips sequence numbers and sends late. Also
+// tests offsets that are committed both inside and outside a transaction.
 #include "broker/client/consumer/group_config.h"
 #include "broker/protocol/messages/add_offsets_to_txn.h"
 #include "broker/protocol/messages/add_partitions_to_txn.h"
@@ -116,12 +116,13 @@ class TransactionTest {
                      "committed; it got '" +
                          keys + "'"));
 
-    return come_late(zombie, end == End::commit);
+    return send_after_end(zombie, end == End::commit);
   }
 
  private:
-  // A request that follows a refused one in a pipeline is sent at once, and so reaches the same
-  // process (KAFKA-14920).
+  // Writes the first batch. If the broker refuses it, the second batch is sent immediately, as a
+  // pipelining client would. It reaches the same broker process, which must refuse it too
+  // (KAFKA-14920).
   ClientResult<std::int64_t> write_first() {
     for (const Time deadline = test_.soon().deadline;;) {
       ClientResult<std::int64_t> first = transaction_.produce(0);
@@ -156,7 +157,7 @@ class TransactionTest {
     return second;
   }
 
-  ClientResult<> come_late(RawTransaction& zombie, bool has_committed) {
+  ClientResult<> send_after_end(RawTransaction& zombie, bool has_committed) {
     TRY(test_.expect_refusal(zombie.produce(2),
                              {ErrorCode::invalid_producer_epoch, ErrorCode::transaction_abortable,
                               ErrorCode::invalid_txn_state},

@@ -82,6 +82,7 @@ class ConsumerLoad {
       state_.fail_poll(operation, to_string(polled.error()));
       return false;
     }
+
     std::string error;
     for (const client::PartitionError& failed : polled->errors) error = to_string(failed.error);
     check_resumption(polled->records);
@@ -174,7 +175,7 @@ class ConsumerLoad {
   client::Consumer consumer_;
   // The topic id of the last record read from each partition.
   std::map<TopicPartition, Uuid> read_from_;
-  // The seek targets from which the consumer has not resumed yet.
+  // The offsets of the seeks that have not yet been followed by a record.
   std::map<TopicPartition, std::int64_t> resumes_at_;
 };
 

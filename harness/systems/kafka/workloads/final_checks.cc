@@ -55,7 +55,8 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
             Offset{records.front().offset}, Offset{gone->second}));
   }
 
-  // The other responses also count markers and aborted records, which were not read.
+  // The remaining checks do not apply with transactions. The brokers' responses account for markers
+  // and aborted records, which `records` omits.
   if (has_transactions(state_.scenario, partition.topic)) return {};
   const auto asked = state_.deleted_below.find(partition);
   const std::int64_t deleted_below = asked == state_.deleted_below.end() ? 0 : asked->second;
@@ -94,6 +95,7 @@ ClientResult<> FinalChecks::doubt(std::string_view anomaly, const TopicPartition
   return client::ClientError(ErrorCode::offset_not_available, to_text(what));
 }
 
+/// Looks up the middle record's timestamp with ListOffsets, and checks the returned offset.
 ClientResult<> FinalChecks::ask_by_time(const TopicPartition& partition, const Records& records) {
   const std::int64_t wanted = records[records.size() / 2].timestamp_ms;
   const ConsumerRecord& first = *std::ranges::find_if(
@@ -144,8 +146,8 @@ ClientResult<> FinalChecks::ask_for_epochs(const TopicPartition& partition,
   return {};
 }
 
-// A follower returns no records if it has not learned the high watermark yet or times out. Any
-// records that it returns must match the leader's records (KIP-392).
+// Checks that the records from in-sync followers match the leader's records (KIP-392). A follower
+// may time out, or return nothing because it has not learned the high watermark yet.
 void FinalChecks::read_from_followers(const TopicPartition& partition, const Records& records) {
   const client::PartitionMetadata* known = cluster_.metadata().partition(partition);
   const std::optional<client::Leader> leader = cluster_.known_leader(partition);

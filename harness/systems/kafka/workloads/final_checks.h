@@ -1,6 +1,6 @@
-// The final checks. When all clients have finished, the brokers are queried about each partition,
-// and their responses are compared with a full read. The checks cover the first record since a
-// time, the ends of leader epochs, reads from followers, and that no deleted record has returned.
+// The final checks run when all clients have finished. They query the brokers about each partition,
+// and compare the responses with a full read. They cover lookups by timestamp, the end offsets of
+// leader epochs, reads from followers, and deleted records that reappear.
 #pragma once
 
 #include <cstdint>
@@ -43,7 +43,7 @@ class FinalChecks {
   Env& env_;
   RunState& state_;
   client::Cluster cluster_;
-  /// when each response was first wrong
+  /// The time of the first mismatch for each (partition, anomaly).
   std::map<std::pair<TopicPartition, std::string_view>, Time> doubted_;
 };
 

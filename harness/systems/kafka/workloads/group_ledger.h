@@ -36,7 +36,8 @@ struct MemberLife {
 inline constexpr std::string_view group_behind = "group-behind";
 
 struct GroupLedger {
-  /// Why the groups have not proven that they work again; empty if they have.
+  /// Describes the first required offset that a group has not committed. The result is empty if all
+  /// groups have caught up.
   LivenessFailure missing_progress() const {
     for (const auto& [group, partitions] : required) {
       if (partitions.empty()) continue;

@@ -5,8 +5,8 @@
 namespace faultline::harness {
 namespace {
 
-// The share of commits before which a member fetches the committed offsets. Without this fetch, the
-// next commit would hide a lost commit.
+// The probability that a member fetches the committed offsets before a commit. Without this fetch,
+// the new commit would hide the loss of an earlier commit.
 constexpr Ratio checked_commits{1, 3};
 constexpr Duration commit_retry_pause = 100ms;  // retry.backoff.ms
 
@@ -53,10 +53,12 @@ class GroupLoad {
     if (mode_ == CommitMode::before && clock_.now() >= next_commit_) commit();
     if (!may_commit_early)
       state_.recorder.set_read_committed(member_.record_poll(records, generation));
+
     is_working_ = true;
     member_.spend(spec_.work);
     is_working_ = false;
     work_done_.notify_all();
+
     if (may_commit_early)
       state_.recorder.set_read_committed(member_.record_poll(records, generation));
   }
@@ -69,15 +71,15 @@ class GroupLoad {
     }
   }
 
-  // commitSync() of the Java client tries for default.api.timeout.ms, and librdkafka waits for a
-  // coordinator for one session.
+  // Returns the deadline for retrying a commit. The Java client's commitSync() retries for
+  // default.api.timeout.ms, and librdkafka waits one session timeout for a coordinator.
   Time end_of_retries() const {
     if (!is_like_kafka(state_.scenario) || commits_by_timer()) return clock_.now();
     return spec_.library == ClientLibrary::java ? member_.deadline()
                                                 : after(clock_.now(), member_.times().session);
   }
 
-  /// Returns: whether another attempt may succeed.
+  /// Makes one commit attempt. Returns true if it failed with a retriable error.
   bool try_commit() {
     const BegunCommit begun = member_.begin_commit();
     const client::ClientResult<> result =
@@ -91,6 +93,7 @@ class GroupLoad {
     if (!commit_done_.wait_until([this] { return !is_committing_; }) ||
         member_.consumer().positions().empty())
       return;
+
     is_committing_ = true;
     const Time gives_up = end_of_retries();
     while (try_commit() && clock_.now() + commit_retry_pause < gives_up) {

@@ -19,8 +19,7 @@ constexpr int requests_of_a_call = 3;  // This many requests may time out before
 // The Java client's default.api.timeout.ms and max.block.ms.
 constexpr Duration java_call_time = 60s;
 
-// Returns whether a coordinator or a leader uses this error to tell a client that the client has
-// been fenced.
+// Returns whether the error means that a coordinator or a leader has fenced the client.
 bool is_fencing(ErrorCode code) {
   switch (code) {
     case ErrorCode::illegal_generation:
@@ -53,7 +52,8 @@ bool has_lost_group(const Scenario& scenario, ErrorCode code) {
   return code == ErrorCode::group_id_not_found && is_like_kafka(scenario);
 }
 
-// A coordinator uses its wall clock to measure how long a transactional id has been idle.
+// Returns whether an expired transactional id could explain the error. Clock steps count, because a
+// coordinator measures idle time on its wall clock.
 bool has_id_expired(const RunState& state, ErrorCode code) {
   if (code != ErrorCode::invalid_producer_id_mapping) return false;
   Duration steps{};
@@ -90,6 +90,7 @@ void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view er
     ++state.groups.commits;
     return;
   }
+
   std::erase_if(state.groups.required.at(group), [this](const auto& required) {
     const auto paid = offsets.find(required.first);
     return paid != offsets.end() && paid->second >= required.second;
@@ -162,6 +163,7 @@ client::GroupConfig Member::sample_config() {
   const GroupProtocol sampled = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
   // Both enums list their values in the same order.
   config.protocol = static_cast<client::GroupProtocol>(sampled);
+
   if (sampled != GroupProtocol::consumer) return config;
   if (spec_.assignor == Assignor::range) config.assignor = "range";
   if (!spec_.regex) return config;

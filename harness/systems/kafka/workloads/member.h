@@ -17,7 +17,7 @@
 
 namespace faultline::harness {
 
-/// A commit that has begun in the history.
+/// A commit whose invocation is recorded in the history.
 struct BegunCommit {
   checkers::OperationId operation{};
   std::string group;

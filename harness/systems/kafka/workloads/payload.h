@@ -1,8 +1,8 @@
-// What the workload writes into a record: a number that is unique in the run, and filler that can
-// be computed from it.
+// The payloads of the workload's records. Each has a number that is unique in the run, followed by
+// filler derived from that number.
 //
-// A consumer that gets a payload whose filler does not fit its number was served damaged bytes; it
-// reports a number that no producer sent, which the checker knows as garbage-read.
+// If the filler does not match the number, the bytes were damaged. The consumer then records a
+// number that no producer sent, and the checker reports garbage-read.
 #pragma once
 
 #include <cstddef>

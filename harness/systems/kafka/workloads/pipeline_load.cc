@@ -133,6 +133,7 @@ class PipelineLoad {
       sent.push_back({state_.history_partition({result.topic, *result.partition}),
                       checkers::no_offset, number});
     }
+
     begun.offsets.assign(sent.size(), checkers::no_offset);
     begun.operation = state_.recorder.invoke_txn(*life_.process, state_.now(), sent, attributes);
     state_.recorder.set_group(begun.operation, spec_.name, member_.generation());
@@ -155,8 +156,8 @@ class PipelineLoad {
     return result;
   }
 
-  // The member spends its processing time between the two halves of the records and after sending
-  // the offsets, so that faults hit an unfinished transaction.
+  // Writes the results and the offsets into the open transaction. It pauses halfway through the
+  // records and again after the offsets, so that faults can hit an unfinished transaction.
   ClientResult<> fill(BegunTransaction& begun) {
     const std::size_t half = (begun.results.size() + 1) / 2;
     TRY(write(begun, 0, half));

@@ -59,6 +59,7 @@ class ProducerLoad {
     const Duration idle =
         after(state_.run.began(), std::min(spec_.from, state_.scenario.duration)) - state_.now();
     if (idle > 0s && !sleep_until(after(env_.clock.now(), idle))) return;
+
     for (std::uint64_t sends = 0; !state_.stopping && (limit == 0 || sends < limit); ++sends) {
       if (!slots_.acquire() || !pause()) return;
       if (state_.stopping) break;
@@ -78,8 +79,8 @@ class ProducerLoad {
     return state_.client_source(node_).child(std::to_string(sent_)).stream(what);
   }
 
-  // In a cluster, a record that only the leader has may be lost in a leader change, even if it was
-  // acknowledged.
+  // Returns whether an acknowledgement guarantees that the record is kept. With acks=1, that holds
+  // only for a single broker, because a cluster may lose the record in a leader change.
   bool promises() const {
     return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario));
   }
@@ -103,10 +104,11 @@ class ProducerLoad {
 
     // All records of a send go into one batch. With several sends in flight, the largest value
     // fills a batch, so that the batch does not wait for more records.
-    constexpr std::int64_t around_a_value = 128;  // The maximum overhead of a record, in bytes.
+    // The maximum overhead of a record, in bytes.
+    constexpr std::int64_t record_overhead_max = 128;
     const std::int64_t value_bytes = spec_.value_bytes.high;
     const std::int64_t batch_bytes =
-        spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
+        spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + record_overhead_max);
     // A producer that lingers collects the records of several sends, up to Kafka's batch.size.
     const bool collects = times.linger > 0s || is_like_kafka(state_.scenario);
     config.batch_bytes =

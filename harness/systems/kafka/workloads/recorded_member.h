@@ -15,8 +15,8 @@ class RecordedMember {
   client::GroupConsumer& consumer() { return *consumer_; }
   std::int32_t generation() const { return consumer_->identity().generation; }
 
-  /// In the history a poll takes no time, since the rebalances inside of it come before its
-  /// records.
+  /// Records a poll as instantaneous, so that any rebalances during the poll precede its records in
+  /// the history.
   checkers::OperationId record_poll(std::span<const client::ConsumerRecord> records,
                                     std::int32_t in_generation) {
     const checkers::OperationId poll = history_.recorder.invoke_poll(process_, history_.now());
@@ -76,7 +76,8 @@ class RecordedMember {
   ClientHistory& history_;
   const std::string group_;
   const std::int32_t process_;
-  client::GroupConsumer* consumer_ = nullptr;  // set while this is a member of the group
+  /// This pointer is null while the member is not in the group.
+  client::GroupConsumer* consumer_ = nullptr;
 };
 
 }  // namespace faultline::harness

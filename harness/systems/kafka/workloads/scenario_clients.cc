@@ -109,6 +109,7 @@ bool ScenarioClients::finish(Time deadline) {
   have_finished_ =
       run_.wait_until([&] { return std::ranges::none_of(clients_, is_running); }, deadline);
   if (!have_finished_) return false;
+
   run_.events.add_phase(
       "phase.prove",
       "the clients have finished: each partition must take a write and be read to its end");

@@ -1,5 +1,6 @@
-// ScenarioClients runs our own clients, whoever the brokers are. First an admin client creates the
-// topics. Then the scenario's clients work. At the end a final reader reads everything.
+// ScenarioClients runs our own clients against any broker implementation. First an admin client
+// creates the topics. Then the scenario's clients run their workload. At the end a final reader
+// reads everything.
 #pragma once
 
 #include <deque>
@@ -19,8 +20,8 @@ class ScenarioClients {
   /// Runs the world. Returns: whether the topics were made in time.
   bool create_topics();
   void create_topics_again(Duration delay);
-  /// Records whether the workload has achieved anything. The final reader also writes and reads,
-  /// but in a fault-free cluster.
+  /// Records whether any client has sent or read a record so far. This excludes the final reader,
+  /// which runs later in a fault-free cluster.
   void note_end_of_workload();
   /// Lets the clients finish their current operations. From now on, groups must make progress.
   void stop();
@@ -28,7 +29,7 @@ class ScenarioClients {
   /// both happened in time.
   bool finish(Time deadline);
 
-  /// How many numbers of senders (record_number.h) are in use.
+  /// Returns how many sender ids have been allocated (record_number.h).
   std::uint32_t senders() const { return senders_; }
   const FinalReads& reads() const { return reads_; }
   Time stopped_at() const { return stopped_at_; }

@@ -89,6 +89,7 @@ class FinalReader {
     return config;
   }
 
+  // Records the error and returns false, so that callers can write `return failed(error)`.
   bool failed(const client::ClientError& error) {
     state_.check_error("final-reader", error);
     reads_.last_error = to_string(error);
@@ -124,9 +125,9 @@ class FinalReader {
     return true;
   }
 
-  // A deposed leader that does not know of its successor responds with a stale log end. So this
-  // function retries until the end is above the record that this client wrote. If that never
-  // happens, the record is lost, and the checkers must see the loss.
+  // Returns the partition's end offset. A deposed leader may report a stale end, so the lookup is
+  // retried until the end is past this client's own record. If that never happens, the record is
+  // lost, and the lower end is returned so that the checkers see the loss.
   client::ClientResult<std::int64_t> end_of(const TopicPartition& partition) {
     const Time give_up = after(env_.clock.now(), attempt_timeout);
     for (;;) {
@@ -140,8 +141,9 @@ class FinalReader {
     }
   }
 
-  // While only a majority is healthy, the coordinator of an open transaction may be frozen. After
-  // the faults have ended, every transaction must end.
+  // Handles a last stable offset that an open transaction holds back. This is acceptable while only
+  // a majority is healthy, because the coordinator may be frozen. After the faults have ended, it
+  // is an error.
   client::ClientResult<std::int64_t> held_back_at(const TopicPartition& partition,
                                                   std::int64_t last_stable) const {
     if (!state_.stopping) return last_stable;
@@ -160,8 +162,10 @@ class FinalReader {
       state_.fail_poll(operation, to_string(error));
       return failed(error);
     };
+
     const client::ClientResult<std::int64_t> end = end_of(partition);
     if (!end) return give_up(end.error());
+
     consumer_.assign({partition});
     consumer_.seek(partition, client::Position::earliest());
     PolledRecords given;
@@ -171,15 +175,18 @@ class FinalReader {
     while (consumer_.position(partition).value_or(-1) < *end) {
       client::ClientResult<client::Polled> polled = consumer_.poll(final_poll_wait);
       if (!polled) return give_up(polled.error());
-      const bool of_older =
+
+      const bool is_from_old_topic =
           std::ranges::any_of(polled->records, [&](const client::ConsumerRecord& record) {
             return !state_.remade.is_newest(partition.topic, record.topic_id);
           });
-      if (of_older)
+      if (is_from_old_topic)
         return give_up(Error(Errc::not_found, "a broker still has an older topic of that name"));
+
       given = state_.polled(polled->records, std::move(given));
       std::ranges::copy(polled->records, std::back_inserter(records));
       if (!polled->records.empty()) progress_by = after(env_.clock.now(), attempt_timeout);
+
       for (const client::PartitionError& error : polled->errors) {
         const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message &&
                              !state_.spec.spare_last_copy;
@@ -194,6 +201,7 @@ class FinalReader {
                            : client::ClientError(Error(Errc::timed_out, "no record came")));
       }
     }
+
     state_.complete_poll(operation, given);
     if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
     // Skip these checks while other clients are active, because deletions and new records then
@@ -203,12 +211,13 @@ class FinalReader {
     return asked ? true : failed(asked.error());
   }
 
-  // A broker may respond with stale metadata, but not forever. Returns whether the check is
-  // finished.
+  // Checks that the topic has the setting that was confirmed last. A stale value is tolerated until
+  // `give_up`. Returns false if the check must be retried.
   bool check_setting(const std::string& topic, const std::string& key, Time give_up) {
     const auto entries = admin_.describe_configs({client::ResourceType::topic, topic},
                                                  after(env_.clock.now(), attempt_timeout));
     if (!entries) return failed(entries.error());
+
     const auto entry = std::ranges::find(*entries, key, &client::ConfigEntry::name);
     const std::string value = entry == entries->end() ? "" : entry->value.value_or("");
     state_.run.count(rule_sets::settings);
@@ -248,23 +257,23 @@ client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
   return wanted;
 }
 
-struct Wish {
+struct AdminRequest {
   std::string node;  // The node that makes the request.
   std::string what;  // "create orders"
   // This error means that an earlier attempt succeeded, but its response was lost.
   protocol::ErrorCode fulfilled_already;
-  std::optional<protocol::ErrorCode> may_still_come{};  // An error that may be temporary.
+  std::optional<protocol::ErrorCode> transient_error{};  // An error that may be temporary.
 };
 
 // Retries a request until it succeeds or turns out to have succeeded earlier. Returns false if the
 // process ends or the request fails permanently. A permanent failure is an unexpected error.
 template <class Ask>
-bool insist(Env& env, RunState& state, const Wish& wish, Ask ask) {
+bool retry_until_done(Env& env, RunState& state, const AdminRequest& wish, Ask ask) {
   while (true) {
     const client::ClientResult<> response = ask(after(env.clock.now(), attempt_timeout));
     if (response || response.error().code == wish.fulfilled_already) return true;
     state.check_error(wish.node, response.error());
-    if (!response.error().retriable() && response.error().code != wish.may_still_come) {
+    if (!response.error().retriable() && response.error().code != wish.transient_error) {
       state.unexpected_error_at(wish.node, response.error(), "cannot " + wish.what + ": ");
       return false;
     }
@@ -278,9 +287,10 @@ void run_setup(Env& env, RunState& state, bool& done) {
   client::Admin admin(env, state.cluster_config("setup", own_request_timeout));
   for (const Topic& topic : state.spec.topics) {
     const client::NewTopic wanted = new_topic(state.scenario, topic);
-    const Wish wish{"setup", "create " + topic.name, protocol::ErrorCode::topic_already_exists};
-    if (!insist(env, state, wish,
-                [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
+    const AdminRequest wish{"setup", "create " + topic.name,
+                            protocol::ErrorCode::topic_already_exists};
+    if (!retry_until_done(env, state, wish,
+                          [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
       return;
     for (const auto& [key, value] : wanted.configs) {
       const std::size_t setting = state.settings.begun(topic.name, key, value, env.clock.now());
@@ -292,17 +302,20 @@ void run_setup(Env& env, RunState& state, bool& done) {
 
 void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::string& node,
                   const std::string& name, const Uuid& id) {
-  const Wish gone{node, "delete " + name, protocol::ErrorCode::unknown_topic_id};
-  if (!insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(id, deadline); }))
+  const AdminRequest gone{node, "delete " + name, protocol::ErrorCode::unknown_topic_id};
+  if (!retry_until_done(env, state, gone,
+                        [&](Time deadline) { return admin.delete_topic(id, deadline); }))
     return;
+
   const auto topic = std::ranges::find(state.spec.topics, name, &Topic::name);
   const client::NewTopic wanted = new_topic(state.scenario, *topic);
-  // While all brokers are fenced there is no leader for a new partition.
-  const Wish there{node, "create " + name, protocol::ErrorCode::topic_already_exists,
-                   protocol::ErrorCode::invalid_replication_factor};
-  if (!insist(env, state, there,
-              [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
+  // While all brokers are fenced, a new partition cannot get a leader.
+  const AdminRequest there{node, "create " + name, protocol::ErrorCode::topic_already_exists,
+                           protocol::ErrorCode::invalid_replication_factor};
+  if (!retry_until_done(env, state, there,
+                        [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
     return;
+
   for (;;) {
     const std::optional<Uuid> sole = state.sole_topic(name);
     if (sole && *sole != id) return state.remade.stands(name, *sole);
@@ -321,15 +334,17 @@ void run_metadata_changes(Env& env, RunState& state, std::int16_t replication, b
       .name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
   // Brokers that are slow to find a new controller are briefly fenced, and a new partition may get
   // no leader during that time.
-  const Wish there{"core-admin", "create " + topic.name, protocol::ErrorCode::topic_already_exists,
-                   protocol::ErrorCode::invalid_replication_factor};
-  if (!insist(env, state, there,
-              [&](Time deadline) { return admin.create_topic(topic, deadline); }))
+  const AdminRequest there{"core-admin", "create " + topic.name,
+                           protocol::ErrorCode::topic_already_exists,
+                           protocol::ErrorCode::invalid_replication_factor};
+  if (!retry_until_done(env, state, there,
+                        [&](Time deadline) { return admin.create_topic(topic, deadline); }))
     return;
-  const Wish gone{"core-admin", "delete " + topic.name,
-                  protocol::ErrorCode::unknown_topic_or_partition};
-  done = insist(env, state, gone,
-                [&](Time deadline) { return admin.delete_topic(topic.name, deadline); });
+
+  const AdminRequest gone{"core-admin", "delete " + topic.name,
+                          protocol::ErrorCode::unknown_topic_or_partition};
+  done = retry_until_done(env, state, gone,
+                          [&](Time deadline) { return admin.delete_topic(topic.name, deadline); });
 }
 
 }  // namespace faultline::harness

@@ -11,10 +11,10 @@
 
 namespace faultline::harness {
 
-/// The request timeout of admins, and of the run's own clients, which the scenario does not name.
+/// The request timeout of admin clients and of the harness's built-in clients.
 inline constexpr Duration own_request_timeout = 2s;
 
-/// Creates the scenario's topics, trying until they are there. Sets `done`.
+/// Creates the scenario's topics, retrying until they exist. Then sets `done`.
 void run_setup(Env& env, RunState& state, bool& done);
 
 /// Deletes and recreates the topic `name`, which has this id. Retries until the new topic is

@@ -32,7 +32,7 @@ struct Acls {
   Authorizer authorizer{"", false};
 };
 
-/// Kafka's rules, without an index. The hosts are plain addresses.
+/// Applies Kafka's rules by scanning all ACLs. Hosts must be plain addresses.
 bool scan(const std::set<Binding>& bindings, const Requester& requester, Operation operation,
           ResourceType type, const std::string& name, bool allows_uncovered) {
   const std::set<std::pair<Operation, Operation>> implied{{read, describe},
@@ -59,7 +59,7 @@ bool scan(const std::set<Binding>& bindings, const Requester& requester, Operati
   return allowed || (allows_uncovered && !covered);
 }
 
-/// Short names of few letters, so that many are prefixes of each other.
+/// Generates short names from a small alphabet, so that many are prefixes of each other.
 struct Sampler {
   template <class T>
   T one_of(std::initializer_list<T> values) {
@@ -88,7 +88,7 @@ struct Sampler {
 
 }  // namespace
 
-TEST_CASE("acl: a denying ACL wins over an allowing one, and a super user over both") {
+TEST_CASE("acl: a deny overrides an allow, and a super user overrides both") {
   Acls acls{{topic, "*", literal, "User:*", "*", all, allow},
             {topic, "pay", prefixed, "User:a", "*", write, deny}};
   CHECK(acls.allows(write, "orders"));
@@ -100,7 +100,7 @@ TEST_CASE("acl: a denying ACL wins over an allowing one, and a super user over b
   CHECK_FALSE(acls.authorizer.is_super_user(""));
 }
 
-TEST_CASE("acl: an allowed operation implies its description, and a denied one implies nothing") {
+TEST_CASE("acl: allowing an operation implies Describe, but denying it implies nothing") {
   const Acls acls{{topic, "t", literal, "User:a", "*", read, allow},
                   {topic, "t", literal, "User:a", "*", write, deny},
                   {topic, "u", literal, "User:a", "*", read, allow},
@@ -133,7 +133,7 @@ TEST_CASE(
   CHECK_FALSE(acls.allows(write, "payments"));
 }
 
-TEST_CASE("acl: a prefix that does not fit hides no shorter one (KAFKA-14265)") {
+TEST_CASE("acl: a longer prefix that does not match does not hide a shorter match (KAFKA-14265)") {
   const Acls acls{{topic, "f", prefixed, "User:a", "*", read, deny},
                   {topic, "fa", prefixed, "User:a", "*", read, allow},
                   {topic, "foobar", literal, "User:a", "*", read, allow}};
@@ -187,7 +187,7 @@ TEST_CASE("acl: a malformed ACL is refused") {
   }
 }
 
-TEST_CASE("acl: the index decides as a plain scan does, while ACLs come and go") {
+TEST_CASE("acl: the index agrees with a plain scan while ACLs are added and removed") {
   std::array<int, 2> verdicts{};
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     INFO("seed " << seed);

@@ -28,7 +28,7 @@ const Uuid directory = Uuid::of(7, 9);
 
 }  // namespace
 
-TEST_CASE("admin: an election says of each partition what became of it") {
+TEST_CASE("admin: an election reports the outcome for each partition") {
   Simulated simulated;
   simulated.cluster.respond<ElectLeadersRequest>([](std::int32_t,
                                                     const ElectLeadersRequest& request) {
@@ -55,7 +55,7 @@ TEST_CASE("admin: an election says of each partition what became of it") {
   });
 }
 
-TEST_CASE("admin: a topic that is deleted by its id is that one, and being gone is a response") {
+TEST_CASE("admin: deletion by id targets exactly that topic, and reports a missing topic") {
   Simulated simulated;
   std::vector<Uuid> asked;
   simulated.cluster.respond<DeleteTopicsRequest>(
@@ -77,9 +77,7 @@ TEST_CASE("admin: a topic that is deleted by its id is that one, and being gone 
   REQUIRE(asked == std::vector{Uuid::of(1, 2), Uuid::of(1, 2)});
 }
 
-TEST_CASE(
-    "admin: a change of settings that a broker had no time for may still come, one that is wrong "
-    "may not") {
+TEST_CASE("admin: a timed-out config change may still take effect, but an invalid one cannot") {
   Simulated simulated;
   ErrorCode code = ErrorCode::request_timed_out;
   simulated.cluster.respond<IncrementalAlterConfigsRequest>(
@@ -104,7 +102,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("admin: an election of all partitions names none") {
+TEST_CASE("admin: an election for all partitions sends no partition list") {
   Simulated simulated;
   bool all = false;
   simulated.cluster.respond<ElectLeadersRequest>(
@@ -118,20 +116,20 @@ TEST_CASE("admin: an election of all partitions names none") {
   CHECK(all);
 }
 
-TEST_CASE("admin: a change that one broker refuses as no controller is asked of another") {
+TEST_CASE("admin: after NOT_CONTROLLER, a change is retried on another broker") {
   Simulated simulated(3);
   std::vector<std::int32_t> asked;
   simulated.cluster.respond<UnregisterBrokerRequest>(
       [&](std::int32_t broker, const UnregisterBrokerRequest& request) {
         asked.push_back(broker);
         UnregisterBrokerResponse response;
-        // that the metadata call the controller
+        // The metadata lists broker 1 as the controller.
         if (broker == 1) response.error_code = ErrorCode::not_controller;
         if (request.broker_id != 9) response.error_code = ErrorCode::broker_id_not_registered;
         return response;
       });
   administer(simulated, [](Admin& admin, Time deadline) {
-    // Metadata first, so that the controller is known and not any broker is asked.
+    // Fetch the metadata first, so that the request goes to the controller.
     need(admin.list_topics(deadline));
     need(admin.unregister_broker(9, deadline));
   });
@@ -140,7 +138,7 @@ TEST_CASE("admin: a change that one broker refuses as no controller is asked of 
   CHECK(asked.back() != 1);
 }
 
-TEST_CASE("admin: with the controller dead, any other broker passes a change on") {
+TEST_CASE("admin: if the controller is down, another broker forwards the change") {
   Simulated simulated(2);
   std::vector<std::int32_t> asked;
   simulated.cluster.respond<UnregisterBrokerRequest>(
@@ -159,7 +157,7 @@ TEST_CASE("admin: with the controller dead, any other broker passes a change on"
   CHECK(asked == std::vector<std::int32_t>{2});
 }
 
-TEST_CASE("admin: an error response carries the broker's own words and is not tried again") {
+TEST_CASE("admin: an error response carries the broker's message and is not retried") {
   Simulated simulated;
   simulated.cluster.respond<RemoveRaftVoterRequest>(
       [](std::int32_t, const RemoveRaftVoterRequest&) {
@@ -261,9 +259,7 @@ TEST_CASE("admin: a voter is added with its directory and its listener") {
   CHECK(seen.listeners[0].port == 9093);
 }
 
-TEST_CASE(
-    "admin: a feature that is refused fails the call, in the words of old brokers and of new "
-    "ones") {
+TEST_CASE("admin: a refused feature update fails the call, in old and new response formats") {
   for (const Version version : {Version{1}, Version{2}}) {
     Simulated simulated;
     simulated.cluster.version_max[ApiKey::update_features] = version;
@@ -284,7 +280,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("admin: a description of topics goes on to the last page") {
+TEST_CASE("admin: describing topics fetches every page") {
   Simulated simulated;
   simulated.cluster.respond<DescribeTopicPartitionsRequest>(
       [](std::int32_t, const DescribeTopicPartitionsRequest& request) {
@@ -308,8 +304,7 @@ TEST_CASE("admin: a description of topics goes on to the last page") {
   });
 }
 
-TEST_CASE(
-    "admin: a page that points at itself ends the description instead of going round for ever") {
+TEST_CASE("admin: a cursor that does not advance ends the paging") {
   Simulated simulated;
   simulated.cluster.respond<DescribeTopicPartitionsRequest>(
       [](std::int32_t, const DescribeTopicPartitionsRequest&) {
@@ -324,8 +319,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "admin: fenced brokers are asked for, of brokers that can tell and of brokers that cannot") {
+TEST_CASE("admin: requesting fenced brokers works whether or not the broker supports it") {
   for (const Version version : {Version{0}, Version{2}}) {
     Simulated simulated;
     simulated.cluster.version_max[ApiKey::describe_cluster] = version;

@@ -8,14 +8,14 @@
 using namespace faultline;
 using namespace faultline::client;
 
-TEST_CASE("assignors: ranges are consecutive, the first are longer, and go to subscribers only") {
+TEST_CASE(
+    "assignors: only subscribers get ranges, which are consecutive with the longer ones first") {
   const std::vector<Subscriber> members{{{"a"}, {}, -1}, {{"a", "b"}, {}, -1}, {{"gone"}, {}, -1}};
   const std::vector<PartitionSet> expected{{{"a", 0}, {"a", 1}}, {{"a", 2}, {"b", 0}}, {}};
   CHECK(assign_ranges(members, {{"a", 3}, {"b", 1}, {"gone", 0}}) == expected);
 }
 
-TEST_CASE(
-    "assignors: of two members that claim a partition, that of the newer generation keeps it") {
+TEST_CASE("assignors: if two members claim a partition, the newer generation wins") {
   const std::vector<Subscriber> members{{{"a"}, {{"a", 0}}, 3}, {{"a"}, {{"a", 0}}, 5}};
   const std::vector<PartitionSet> expected{{{"a", 1}}, {{"a", 0}}};
   CHECK(assign_cooperatively(members, {{"a", 2}}) == expected);

@@ -8,7 +8,7 @@
 using namespace faultline;
 using namespace faultline::client;
 
-TEST_CASE("cluster: a broker that is cut off from the others is not asked for ever") {
+TEST_CASE("cluster: the client eventually stops asking an isolated broker") {
   Simulated simulated(3);
   simulated.cluster.add_topic("orders", 1, 3);
   simulated.run([&](Env& env) {
@@ -28,7 +28,7 @@ TEST_CASE("cluster: a broker that is cut off from the others is not asked for ev
   });
 }
 
-TEST_CASE("cluster: hosts that swallow connections hold up metadata for no more than a moment") {
+TEST_CASE("cluster: unresponsive hosts delay metadata only briefly") {
   Simulated simulated;
   const sim::NodeId dead = simulated.world.add_node("dead", {"dead"}, [](Env&) {});
   simulated.cluster.add_topic("orders", 1);
@@ -47,8 +47,7 @@ TEST_CASE("cluster: hosts that swallow connections hold up metadata for no more 
   });
 }
 
-TEST_CASE(
-    "cluster: topics that are not used any more are not asked for, which could create them again") {
+TEST_CASE("cluster: metadata requests omit unused topics, to avoid recreating them") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.add_topic("events", 1);

@@ -28,7 +28,7 @@ struct Opened {
 
 }  // namespace
 
-TEST_CASE("connection: the highest version of both sides is used") {
+TEST_CASE("connection: the highest version that both sides support is used") {
   Simulated simulated;
   simulated.cluster.version_max[ApiKey::metadata] = 7;
   simulated.run([&](Env& env) {
@@ -42,7 +42,7 @@ TEST_CASE("connection: the highest version of both sides is used") {
   });
 }
 
-TEST_CASE("connection: a broker that does not know our ApiVersions is asked again in its own") {
+TEST_CASE("connection: an unsupported ApiVersions request is retried in the broker's version") {
   for (protocol::Version max = 0; max <= 3; ++max) {
     Simulated simulated;
     simulated.cluster.version_max[ApiKey::api_versions] = max;
@@ -55,7 +55,7 @@ TEST_CASE("connection: a broker that does not know our ApiVersions is asked agai
   }
 }
 
-TEST_CASE("connection: many callers share it, each gets the response to its own request") {
+TEST_CASE("connection: concurrent callers each get their own response") {
   Simulated simulated;
   for (int i = 0; i < 20; ++i) simulated.cluster.add_topic("t" + std::to_string(i), 1);
   simulated.run([&](Env& env) {
@@ -90,14 +90,13 @@ TEST_CASE("connection: an invalid response breaks it, and the outcome is unknown
       CHECK(response.error().is_transport());
       CHECK_FALSE(response.error().definite);
       CHECK_FALSE(opened.connection->usable());
-      // Nothing more is sent on it, and that is known for sure.
+      // Later calls send nothing, so their failure is definite.
       CHECK(opened.connection->call(MetadataRequest{}, {}).error().definite);
     });
   }
 }
 
-TEST_CASE(
-    "connection: a missing response breaks it after request.timeout.ms, for every call after it") {
+TEST_CASE("connection: a missing response fails all later calls after request.timeout.ms") {
   Simulated simulated;
   simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
@@ -120,7 +119,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("connection: a caller whose deadline is short goes away, the connection stays") {
+TEST_CASE("connection: one caller's short deadline does not close the connection") {
   Simulated simulated;
   simulated.cluster.add_topic("t", 1);
   simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.delay = 500ms}});
@@ -155,7 +154,9 @@ TEST_CASE("connection: a half-open connection is found by the next call after th
   });
 }
 
-TEST_CASE("connection: cancelling a caller leaves the others alone; destroying it fails them") {
+TEST_CASE(
+    "connection: cancelling one caller spares the others, but destroying the connection fails "
+    "all") {
   Simulated simulated;
   simulated.cluster.script = FakeCluster::on(
       ApiKey::metadata, {{.delay = 500ms}, {.delay = 500ms}, {.kind = Kind::never_respond}});

@@ -71,7 +71,7 @@ TEST_CASE("consumer: reads a partition from the beginning, then what is appended
   });
 }
 
-TEST_CASE("consumer: begins where it was told to: offset, time, earliest, latest") {
+TEST_CASE("consumer: starts at the requested position: offset, time, earliest or latest") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   append(simulated.cluster, orders, "ab", 1000);
@@ -120,7 +120,7 @@ TEST_CASE("consumer: partitions of several brokers are read at the same time, ea
   });
 }
 
-TEST_CASE("consumer: partitions with much to read take turns in what a response has space for") {
+TEST_CASE("consumer: partitions with a backlog take turns when the response size is limited") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 3);
   for (std::int32_t i = 0; i < 3; ++i) {
@@ -129,7 +129,7 @@ TEST_CASE("consumer: partitions with much to read take turns in what a response 
   }
   simulated.run([&](Env& env) {
     ConsumerConfig config = simulated.consumer_config();
-    config.fetch_bytes_max = 1;  // a batch each
+    config.fetch_bytes_max = 1;  // Each response holds one batch.
     Consumer consumer(env, config);
     consumer.assign(need(consumer.partitions_of("orders", no_deadline)));
     CHECK(read(env, consumer, 12) == "abcabcabcabc");
@@ -176,7 +176,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("consumer: a damaged batch is an error at its offset, and sound again once it is") {
+TEST_CASE("consumer: a damaged batch is an error at its offset until it is repaired") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   append(simulated.cluster, orders, "abc");
@@ -188,7 +188,7 @@ TEST_CASE("consumer: a damaged batch is an error at its offset, and sound again 
     consumer.assign({orders});
     for (int i = 0; i < 3; ++i) {
       const Polled polled = need(consumer.poll(10s));
-      CHECK(polled.records.size() == (i == 0 ? 3 : 0));  // what is sound comes with the first error
+      CHECK(polled.records.size() == (i == 0 ? 3 : 0));  // Intact records come only once.
       REQUIRE(polled.errors.size() == 1);
       CHECK(polled.errors[0].error.code == ErrorCode::corrupt_message);
       CHECK(polled.errors[0].position == 3);
@@ -199,8 +199,7 @@ TEST_CASE("consumer: a damaged batch is an error at its offset, and sound again 
 }
 
 TEST_CASE(
-    "consumer: a position that is no longer in the log is reset, or told, as auto.offset.reset "
-    "says") {
+    "consumer: an out-of-range position is reset or reported, according to auto.offset.reset") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.at(orders).start = 10;
@@ -235,7 +234,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("consumer: a broker without topic ids is fetched from by name") {
+TEST_CASE("consumer: fetches by topic name if the broker has no topic ids") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.version_max[ApiKey::metadata] = 9;
@@ -248,7 +247,7 @@ TEST_CASE("consumer: a broker without topic ids is fetched from by name") {
   });
 }
 
-TEST_CASE("consumer: a record says which topic of its name it was read from") {
+TEST_CASE("consumer: a record carries the id of its topic") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   append(simulated.cluster, orders, "a");
@@ -266,7 +265,7 @@ TEST_CASE("consumer: a record says which topic of its name it was read from") {
   });
 }
 
-TEST_CASE("consumer: what is tried again is named, so that a user need not wonder") {
+TEST_CASE("consumer: reports the error that it is retrying") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.run([&](Env& env) {
@@ -284,9 +283,7 @@ TEST_CASE("consumer: what is tried again is named, so that a user need not wonde
   });
 }
 
-TEST_CASE(
-    "consumer: a log that has lost what was read from it is noticed, and read on from where it "
-    "changed") {
+TEST_CASE("consumer: detects a truncated log and resumes where the log diverged") {
   // This tests KIP-320. The new leader has different records after "ab", and its log extends past
   // the consumer's position, so no offset is out of range.
   Simulated simulated;
@@ -317,9 +314,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "consumer: reads from the replica that the leader names for its rack, and from the leader "
-    "again if that one cannot") {
+TEST_CASE("consumer: reads from the preferred replica for its rack, and falls back to the leader") {
   Simulated simulated(2);
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.at(orders).near = 2;
@@ -343,20 +338,19 @@ TEST_CASE(
       append(simulated.cluster, orders, std::string(1, value));
       CHECK(read(env, consumer, 1) == std::string(1, value));
     }
-    CHECK(fetches[1] == 1);  // which named the other
+    CHECK(fetches[1] == 1);  // The leader only redirected the consumer.
     CHECK(fetches[2] >= 4);
 
     broken = true;
     simulated.cluster.at(orders).near = -1;
     append(simulated.cluster, orders, "g");
-    // not "abcdefg": what a follower has not got is no reason to begin anew
+    // Expect "g", not "abcdefg": an offset that the follower lacks must not reset the position.
     CHECK(read(env, consumer, 1) == "g");
   });
 }
 
 TEST_CASE(
-    "consumer: reads from the leader for a while after a near replica has failed, though the "
-    "leader would name it again") {
+    "consumer: avoids a failed preferred replica for a while, even if the leader suggests it") {
   for (const Reaction& failure :
        {Reaction{.kind = Kind::refuse, .code = ErrorCode::corrupt_message},
         Reaction{.kind = Kind::close}}) {
@@ -391,8 +385,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "consumer: reads from the leader until the metadata list the near replica that it names") {
+TEST_CASE("consumer: reads from the leader until the preferred replica appears in the metadata") {
   Simulated simulated(2);
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.at(orders).near = 2;
@@ -409,7 +402,7 @@ TEST_CASE(
   simulated.run([&](Env& env) {
     ConsumerConfig config = simulated.consumer_config();
     config.rack = "here";
-    REQUIRE(sleep_until(env.clock.now() + 1s).has_value());  // until it listens
+    REQUIRE(sleep_until(env.clock.now() + 1s).has_value());  // Let the broker start.
     unlisted.insert(simulated.cluster.brokers.extract(2));
     Consumer consumer(env, config);
     consumer.assign({orders});
@@ -422,8 +415,8 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("consumer: asks each new leader before it reads from a near replica again") {
-  // KIP-320: the leader knows whether the log has lost what was read.
+TEST_CASE("consumer: checks with each new leader before it returns to a preferred replica") {
+  // Only the leader can tell whether records that were already read have been truncated (KIP-320).
   Simulated simulated(2);
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.add_topic("events", 1);
@@ -442,8 +435,8 @@ TEST_CASE("consumer: asks each new leader before it reads from a near replica ag
     CHECK(read(env, consumer, 3) == "abc");
     CHECK(fetches[1] == 1);
     ++simulated.cluster.at(orders).epoch;
-    need(consumer.partitions_of("events", no_deadline));  // brings news of all topics in use
-    for (const char value : {'d', 'e'}) {  // the first may come with a fetch that was on its way
+    need(consumer.partitions_of("events", no_deadline));  // Refreshes all metadata.
+    for (const char value : {'d', 'e'}) {  // A fetch already in flight may return 'd'.
       append(simulated.cluster, orders, std::string(1, value));
       CHECK(read(env, consumer, 1) == std::string(1, value));
     }

@@ -121,7 +121,7 @@ class Session {
     return write_all(*stream_, Bytes(bytes), no_deadline).has_value();
   }
 
-  // What each request does. With `code`, every partition of the response carries it.
+  // The request handlers. If `code` is an error, every partition in the response gets that error.
 
   void serve(const MetadataRequest& request, MetadataResponse& response, ErrorCode code, bool) {
     for (const auto& [id, endpoint] : cluster_.brokers)
@@ -164,7 +164,7 @@ class Session {
            one.producer_epoch() == other.producer_epoch();
   }
 
-  /// Where the batch is, if it is there.
+  /// Returns the offset of an earlier copy of the batch, if the log has one.
   static std::optional<std::int64_t> original_of(const FakePartition& partition,
                                                  const BatchView& batch) {
     if (!batch.has_producer_id()) return std::nullopt;
@@ -176,8 +176,8 @@ class Session {
     return std::nullopt;
   }
 
-  /// What a broker says to the batch's number (KIP-98): `none` if it follows the last one of its
-  /// producer.
+  /// Checks the batch's sequence number (KIP-98). Returns `none` if it follows the producer's last
+  /// batch.
   static ErrorCode check_number(const FakePartition& partition, const BatchView& batch) {
     if (!batch.has_producer_id()) return ErrorCode::none;
     for (const Slice& bytes : partition.batches | std::views::reverse) {
@@ -244,7 +244,7 @@ class Session {
     } while (cluster_.appended.wait(give_up));
   }
 
-  /// Where what was written in epochs up to this one ends; -1 asks nothing.
+  /// Returns the end offset of `epoch`. For epoch -1, returns the largest possible offset.
   static std::int64_t end_of_epoch(const FakePartition& partition, std::int32_t epoch) {
     if (epoch < 0) return std::numeric_limits<std::int64_t>::max();
     std::int64_t end = partition.start;
@@ -255,7 +255,8 @@ class Session {
     return end;
   }
 
-  /// `taken`: bytes of the response that are used up. Returns: whether there is anything to say.
+  /// Fills in one partition of a fetch response, and returns whether it has anything to report.
+  /// `taken` is the number of response bytes already used.
   bool read(const FetchRequest& request, const FetchRequest::Topic& topic,
             const FetchRequest::Topic::Partition& asked, std::size_t taken,
             FetchResponse::Topic::Partition& said, ErrorCode code) {
@@ -291,7 +292,7 @@ class Session {
       const std::size_t bytes = said.records.size() + batch.size();
       const bool fits = bytes <= static_cast<std::size_t>(asked.partition_max_bytes) &&
                         taken + bytes <= static_cast<std::size_t>(request.max_bytes);
-      if (!fits && taken + said.records.size() > 0) break;  // one batch comes in any case
+      if (!fits && taken + said.records.size() > 0) break;  // Always send one batch.
       said.records.append(batch);
     }
     return !said.records.empty();

@@ -24,15 +24,15 @@ namespace faultline::client {
 struct Reaction {
   enum class Kind {
     serve,
-    close,              // without looking at it
+    close,              // Closes the connection without handling the request.
     serve_and_close,    // The broker carries out the request but sends no response.
-    never_respond,      // carried out; from then on the connection hangs
-    wrong_correlation,  // the response names another request
-    garbage,            // a frame that is no response
-    endless_length,     // a frame that claims two gigabytes
-    cut_response,       // half of the response, then the end
-    refuse,             // `code`, nothing is done
-    serve_and_refuse,   // `code`, although it is done
+    never_respond,      // Handles the request, and then hangs.
+    wrong_correlation,  // Responds with the wrong correlation id.
+    garbage,            // Sends a frame that is not a response.
+    endless_length,     // Sends a frame that claims two gigabytes.
+    cut_response,       // Sends half of the response, and then closes.
+    refuse,             // Returns `code` without handling the request.
+    serve_and_refuse,   // Handles the request but returns `code`.
   };
   Kind kind = Kind::serve;
   protocol::ErrorCode code = protocol::ErrorCode::none;
@@ -41,7 +41,7 @@ struct Reaction {
 
 struct FakePartition {
   std::int32_t leader = 1;
-  std::int32_t near = -1;  // preferred read replica of clients that send a rack
+  std::int32_t near = -1;  // The preferred read replica for clients that send a rack.
   std::int32_t epoch = 0;
   std::int64_t start = 0;
   std::vector<Slice> batches;
@@ -62,17 +62,17 @@ struct FakeCluster {
 
   std::map<std::int32_t, Endpoint> brokers;
   std::map<std::string, FakeTopic> topics;
-  /// what a broker that is cut off from the others still tells
+  /// The stale topic metadata that each isolated broker still reports.
   std::map<std::int32_t, std::map<std::string, FakeTopic>> old_news;
   std::set<std::string> last_described;  // the topics of the last request for metadata
   Script script = [](std::int32_t, const protocol::RequestHeader&, int) { return Reaction{}; };
-  std::map<protocol::ApiKey, protocol::Version> version_max;  // an old broker
-  std::map<protocol::ApiKey, int> seen;  // requests of each kind, over all brokers
+  std::map<protocol::ApiKey, protocol::Version> version_max;  // Imitates an old broker.
+  std::map<protocol::ApiKey, int> seen;  // The request counts over all brokers.
   std::map<protocol::ApiKey, protocol::Version> last_version;
-  int resets = 0;  // connections that ended so, between two requests
+  int resets = 0;  // The number of connections that were reset between two requests.
   Condition appended;
   std::int64_t next_producer_id = 1000;
-  /// of requests that these brokers do not serve by themselves
+  /// The handlers for requests that the fake brokers do not implement.
   std::map<protocol::ApiKey, Handler> handlers;
 
   /// Lets `serve(broker, request)` handle a request that these brokers do not serve by themselves.

@@ -85,7 +85,7 @@ TEST_CASE("fetched: the position follows the records that were handed out, not t
   CHECK(taken.position == 2);
 }
 
-TEST_CASE("fetched: a cut last batch is left for the next fetch") {
+TEST_CASE("fetched: a truncated last batch is left for the next fetch") {
   const Slice whole = batch(3, {"second"});
   const Taken taken = take_all({batch(0, {"a", "b", "c"}), whole.part(0, whole.size() - 1)}, 0);
   CHECK(taken.values == "abc");
@@ -93,7 +93,7 @@ TEST_CASE("fetched: a cut last batch is left for the next fetch") {
   CHECK(taken.error == Errc::none);
 }
 
-TEST_CASE("fetched: a response without one whole batch says so") {
+TEST_CASE("fetched: a response without a complete batch is reported") {
   const Slice whole = batch(0, {"large"});
   CHECK(take_all({whole.part(0, whole.size() - 1)}, 0).error == Errc::too_large);
 }
@@ -111,7 +111,7 @@ TEST_CASE("fetched: a flipped bit anywhere under the checksum is an error and ne
   }
 }
 
-TEST_CASE("fetched: control batches are passed over by the position") {
+TEST_CASE("fetched: the position skips control batches") {
   const Taken taken = take_all({batch(0, {"a"}, of_transaction(9)), marker(1, 9, 1)}, 0);
   CHECK(taken.values == "a");
   CHECK(taken.position == 2);

@@ -43,14 +43,14 @@ TEST_CASE("metadata: a response with an older leader epoch does not bring back t
   CHECK(leader_of_orders(metadata) == 1);
 }
 
-TEST_CASE("metadata: a topic that was made anew begins again at its own epochs") {
+TEST_CASE("metadata: a recreated topic starts with fresh epochs") {
   Metadata metadata;
   metadata.merge(orders_led_by(7, 2, 5), Time{});
   metadata.merge(orders_led_by(8, 1, 0), Time{});
   CHECK(leader_of_orders(metadata) == 1);
 }
 
-TEST_CASE("metadata: a broker whose port cannot be is not a broker") {
+TEST_CASE("metadata: a broker with an invalid port is ignored") {
   MetadataResponse response = orders_led_by(7, 1, 0);
   response.brokers[0].port = 70000;
   Metadata metadata;
@@ -71,7 +71,7 @@ TEST_CASE("error: only errors that precede the append are definite for a produce
   }
 }
 
-TEST_CASE("error: its text names the code, the subject and that the outcome is unknown") {
+TEST_CASE("error: the text gives the code and the subject, and flags an unknown outcome") {
   CHECK(to_string(ClientError(ErrorCode::not_leader_or_follower, "orders-3").indefinite_if(true)) ==
         "NOT_LEADER_OR_FOLLOWER: orders-3 (outcome unknown)");
   CHECK(to_string(ClientError(Error(Errc::timed_out, "no response"))) == "timed_out: no response");
@@ -92,8 +92,8 @@ TEST_CASE("backoff: doubles up to its maximum, each delay within 20 % of it") {
 }
 
 TEST_CASE(
-    "partitioner: without a key a partition is kept for a batch's worth of bytes, and leaderless "
-    "ones are passed over") {
+    "partitioner: keyless records stick to a partition for one batch, and skip leaderless "
+    "partitions") {
   TopicMetadata topic;
   for (std::int32_t i = 0; i < 8; ++i) topic.partitions[i].leader = i == 3 ? -1 : 1;
   StickyPartitioner sticky(RandomSource(1).stream("sticky"), 1000);

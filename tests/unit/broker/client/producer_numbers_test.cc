@@ -30,7 +30,7 @@ Numbers numbers(FakeCluster& cluster, const TopicPartition& partition) {
 
 void idempotent(ProducerConfig& config) { config.idempotence.reset(); }
 
-/// Runs `body` with an idempotent producer, while its requests meet `reactions`.
+/// Runs `body` with an idempotent producer. The brokers apply `reactions` to its requests.
 void with_producer(Simulated& simulated, std::vector<Reaction> reactions,
                    const std::function<void(Env&, Producer&)>& body) {
   simulated.cluster.add_topic("orders", 1);
@@ -43,7 +43,7 @@ void with_producer(Simulated& simulated, std::vector<Reaction> reactions,
   });
 }
 
-/// A producer whose batches hold one record each, so that they go without waiting for one another.
+/// Configures one record per batch, so that every batch is full and is sent without waiting.
 ProducerConfig one_a_batch(const Simulated& simulated) {
   ProducerConfig config = simulated.producer_config();
   idempotent(config);
@@ -51,7 +51,7 @@ ProducerConfig one_a_batch(const Simulated& simulated) {
   return config;
 }
 
-/// Brokers refuse the next produce request when `refuses` is set, and unset it.
+/// Returns a script that refuses the next produce request if `refuses` is set, and clears the flag.
 FakeCluster::Script refuse_next_if(bool& refuses) {
   return [&refuses](std::int32_t, const protocol::RequestHeader& request, int) {
     if (request.api_key != ApiKey::produce || !std::exchange(refuses, false)) return Reaction{};
@@ -70,8 +70,8 @@ std::vector<Delivery> send_letters(Producer& producer, std::string_view values) 
 }  // namespace
 
 TEST_CASE(
-    "producer: idempotence is on where acks and retries allow it, and an error where it was asked "
-    "for and they do not") {
+    "producer: idempotence is on if acks and retries allow it, and requesting it otherwise is an "
+    "error") {
   ProducerConfig config;
   CHECK(config.idempotent());
   config.acks = 1;
@@ -83,9 +83,7 @@ TEST_CASE(
   CHECK(config.validate().has_error());
 }
 
-TEST_CASE(
-    "producer: with idempotence a response that vanished is retried, and the record is there "
-    "once") {
+TEST_CASE("producer: with idempotence, a retry after a lost response stores the record once") {
   Simulated simulated;
   const Acknowledgement acknowledgement =
       need(send_one(simulated, {{.kind = Kind::serve_and_close}}, idempotent));
@@ -96,7 +94,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: each partition is numbered on its own, by records; what was refused leaves no gap") {
+    "producer: sequence numbers count records per partition, and a refused batch leaves no gap") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 2);
   simulated.cluster.script =
@@ -130,9 +128,7 @@ TEST_CASE(
   CHECK(numbers(simulated.cluster, orders) == Numbers{{1000, 0, 0}, {1000, 0, 1}, {1000, 1, 0}});
 }
 
-TEST_CASE(
-    "producer: a batch that a broker calls out of order goes again, and begins a new epoch "
-    "(KIP-360)") {
+TEST_CASE("producer: a batch refused as out of order is resent in a new epoch (KIP-360)") {
   const ErrorCode code =
       GENERATE(ErrorCode::out_of_order_sequence_number, ErrorCode::unknown_producer_id);
   Simulated simulated;
@@ -146,8 +142,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: a batch that may be there already keeps its numbers when a broker calls it out of "
-    "order") {
+    "producer: a possibly stored batch keeps its sequence numbers when refused as out of order") {
   Simulated simulated;
   with_producer(
       simulated,
@@ -162,8 +157,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: a batch that may be there is given up as unknown if brokers go on missing what came "
-    "before it") {
+    "producer: a possibly stored batch fails as unknown if the sequence gap before it persists") {
   Simulated simulated;
   std::vector<Reaction> steps{{}, {.kind = Kind::serve_and_close}};
   steps.insert(steps.end(), 1000, refuse(ErrorCode::out_of_order_sequence_number));
@@ -181,7 +175,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: five full batches of a partition are on their way at a time, the first of an epoch "
+    "producer: five full batches per partition can be in flight, but an epoch's first is sent "
     "alone") {
   constexpr Duration one_way = 100ms;
   Simulated simulated;
@@ -223,8 +217,8 @@ TEST_CASE("producer: a batch that is not full waits for those before it, and gro
 }
 
 TEST_CASE(
-    "producer: with several batches on their way each record is there once, in the order of "
-    "sending, whatever happens") {
+    "producer: with several batches in flight, records are stored once and in order despite "
+    "faults") {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     INFO("seed " << seed);
     Simulated simulated(2, seed);
@@ -271,8 +265,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: a leader that may know nothing of the producer gets one batch at a time, for it "
-    "would take any number") {
+    "producer: a new leader gets one batch at a time, because it might accept any sequence "
+    "number") {
   Simulated simulated(2);
   simulated.cluster.add_topic("orders", 1);
   bool refuses = false;
@@ -284,7 +278,7 @@ TEST_CASE(
     FakePartition& partition = simulated.cluster.at(orders);
     partition.leader = 2;
     ++partition.epoch;
-    partition.batches.clear();  // deleted, and with them the state of their producers
+    partition.batches.clear();  // This also deletes the producer state.
     const Delivery moved = need(producer.send(record("orders", "c")));
     while (simulated.cluster.seen[ApiKey::metadata] < 2)
       static_cast<void>(sleep_until(env.clock.now() + 1us));
@@ -296,8 +290,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: after a long silence one batch goes alone, for the leader may have forgotten the "
-    "producer") {
+    "producer: after a long idle time one batch is sent alone, in case the producer state "
+    "expired") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   bool refuses = false;
@@ -306,14 +300,14 @@ TEST_CASE(
     Producer producer(env, one_a_batch(simulated));
     need(producer.send_and_wait(record("orders", "a")));
     static_cast<void>(sleep_until(env.clock.now() + 6min));
-    simulated.cluster.at(orders).batches.clear();  // as if it had expired
+    simulated.cluster.at(orders).batches.clear();  // Imitates expired producer state.
     refuses = true;
     for (const Delivery& delivery : send_letters(producer, "bcd")) need(delivery.wait());
   });
   CHECK(simulated.cluster.values(orders) == "bcd");
 }
 
-TEST_CASE("producer: after a batch that is refused for good the others go on, under a new epoch") {
+TEST_CASE("producer: after a batch is permanently refused, the others continue in a new epoch") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script =
@@ -331,8 +325,8 @@ TEST_CASE("producer: after a batch that is refused for good the others go on, un
 }
 
 TEST_CASE(
-    "producer: after a batch whose outcome is unknown the others are there once, in order, or are "
-    "known not to be") {
+    "producer: after an unknown outcome, later batches are stored once and in order, or definitely "
+    "fail") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script = FakeCluster::on(
@@ -350,10 +344,10 @@ TEST_CASE(
   CHECK(simulated.cluster.values(orders) == "abcde");
 }
 
-TEST_CASE("producer: a broker that has no producer id to give is not the only one that is asked") {
+TEST_CASE("producer: if one broker cannot allocate a producer id, another is asked") {
   Simulated simulated(3);
   simulated.cluster.add_topic("orders", 1);
-  std::optional<std::int32_t> cut_off;  // the first that is asked
+  std::optional<std::int32_t> cut_off;  // The first broker that the producer asks.
   simulated.cluster.script = [&](std::int32_t broker, const protocol::RequestHeader& request, int) {
     if (request.api_key != ApiKey::init_producer_id) return Reaction{};
     return broker == *(cut_off = cut_off.value_or(broker))
@@ -370,8 +364,8 @@ TEST_CASE("producer: a broker that has no producer id to give is not the only on
 }
 
 TEST_CASE(
-    "producer: a producer id is asked for again while that may help, and else the records fail for "
-    "certain") {
+    "producer: InitProducerId is retried on transient errors, and otherwise the records definitely "
+    "fail") {
   const ErrorCode code =
       GENERATE(ErrorCode::coordinator_not_available, ErrorCode::cluster_authorization_failed);
   Simulated simulated;

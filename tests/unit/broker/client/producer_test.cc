@@ -12,7 +12,7 @@ using protocol::ApiKey;
 using protocol::ErrorCode;
 using Kind = Reaction::Kind;
 
-TEST_CASE("producer: an acknowledged record is where the acknowledgement says") {
+TEST_CASE("producer: a record is stored at its acknowledged offset") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 3);
   simulated.run([&](Env& env) {
@@ -66,15 +66,13 @@ TEST_CASE("producer: a full batch does not linger, flush ends lingering") {
   });
 }
 
-TEST_CASE(
-    "producer: partitions with much to send take turns with the others in what a busy broker "
-    "takes") {
+TEST_CASE("producer: partitions with a backlog take turns with the others on a busy broker") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 3);
-  std::string done;  // which partition's, in order
+  std::string done;  // The partition of each completed send, in order.
   simulated.run([&](Env& env) {
     ProducerConfig config = simulated.producer_config();
-    config.batch_bytes = 1;  // a record each, and one batch a request
+    config.batch_bytes = 1;  // One record per batch, and one batch per request.
     config.request_bytes_max = 130;
     config.requests_in_flight_max = 1;
     Producer producer(env, config);
@@ -93,8 +91,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: a response that vanished is retried, the record is there twice, and the "
-    "acknowledgement says it may be") {
+    "producer: a retry after a lost response duplicates the record, and the acknowledgement warns "
+    "of it") {
   for (const Reaction& reaction :
        {Reaction{.kind = Kind::serve_and_close}, Reaction{.kind = Kind::cut_response},
         Reaction{.kind = Kind::never_respond}, Reaction{.kind = Kind::wrong_correlation},
@@ -110,7 +108,8 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("producer: an error response before the append is retried without suspicion") {
+TEST_CASE(
+    "producer: a retry after an error before the append is not flagged as a possible duplicate") {
   Simulated simulated;
   const Acknowledgement acknowledgement = need(send_one(
       simulated, {refuse(ErrorCode::not_enough_replicas), refuse(ErrorCode::not_enough_replicas)}));
@@ -119,7 +118,7 @@ TEST_CASE("producer: an error response before the append is retried without susp
   CHECK(simulated.cluster.values(orders) == "x");
 }
 
-TEST_CASE("producer: a final error is definite, unless an earlier attempt vanished") {
+TEST_CASE("producer: a final error is definite, unless an earlier attempt got no response") {
   SECTION("alone") {
     Simulated simulated;
     const auto result = send_one(simulated, {refuse(ErrorCode::message_too_large)});
@@ -146,7 +145,8 @@ TEST_CASE(
   CHECK(simulated.cluster.values(orders) == "x");
 }
 
-TEST_CASE("producer: delivery.timeout.ms ends it, definite if every attempt was refused") {
+TEST_CASE(
+    "producer: a send fails after delivery.timeout.ms, definitely if every attempt was refused") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   bool may_have_happened = false;
@@ -197,7 +197,7 @@ TEST_CASE(
           need(producer.send(record("orders", std::string(1, value), partition)));
       }
       need(producer.flush(no_deadline));
-      // `close` never carries a request out, so nothing may be doubled here.
+      // `close` never handles the request, so there must be no duplicates.
       for (const std::int32_t partition : {0, 1})
         CHECK(simulated.cluster.values({"orders", partition}) == expected);
     });
@@ -220,7 +220,7 @@ TEST_CASE("producer: when the leader moves the next attempt goes to the new one"
   });
 }
 
-TEST_CASE("producer: a broker that is away for a while costs time, not records, and no suspicion") {
+TEST_CASE("producer: a broker outage delays records without losing them or flagging duplicates") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.run([&](Env& env) {
@@ -233,7 +233,7 @@ TEST_CASE("producer: a broker that is away for a while costs time, not records, 
   });
 }
 
-TEST_CASE("producer: acks=0 is done when it is written, without an offset") {
+TEST_CASE("producer: a send with acks=0 completes once it is written, and has no offset") {
   Simulated simulated;
   const Acknowledgement acknowledgement =
       need(send_one(simulated, {}, [](ProducerConfig& config) { config.acks = 0; }));
@@ -299,9 +299,7 @@ TEST_CASE("producer: what cannot be sent is refused at once") {
   });
 }
 
-TEST_CASE(
-    "producer: closing gives up what is on its way, with an unknown outcome, and what is not, for "
-    "certain") {
+TEST_CASE("producer: closing fails in-flight records as unknown, and unsent records definitely") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{.kind = Kind::never_respond}});
@@ -320,8 +318,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer: records with a key go where Java's client puts them, those without to one partition "
-    "a batch") {
+    "producer: keyed records are partitioned as in Java, and keyless ones use one partition per "
+    "batch") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 10);
   simulated.run([&](Env& env) {
@@ -337,7 +335,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("producer: a crash of its node in the middle of everything leaves nothing behind") {
+TEST_CASE("producer: a crash of its node during sends leaks nothing") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Simulated simulated(2, seed);
     simulated.cluster.add_topic("orders", 4);

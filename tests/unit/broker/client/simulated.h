@@ -52,7 +52,7 @@ class Simulated {
     ProducerConfig config;
     config.cluster = cluster_config();
     config.delivery_timeout = 20s;
-    config.idempotence = false;  // most tests are about what a producer can know without it
+    config.idempotence = false;  // Most tests cover a producer without idempotence.
     config.block_max = 5s;
     return config;
   }
@@ -63,7 +63,7 @@ class Simulated {
     return config;
   }
 
-  FakeCluster cluster;  // before the world, whose fibers use it to the end
+  FakeCluster cluster;  // Declared before `world`, because the world's fibers use it.
   sim::World world;
   sim::NodeId broker_node{};
   sim::NodeId client_node{};

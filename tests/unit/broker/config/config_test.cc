@@ -35,15 +35,13 @@ TEST_CASE("config: a properties file sets broker keys and topic defaults under K
   CHECK(config.validate().has_value());
 }
 
-TEST_CASE(
-    "config: of two words for one setting in a file that in the finer unit counts, wherever it "
-    "stands") {
+TEST_CASE("config: if a file gives a setting in two units, the finer unit wins in either order") {
   for (const std::string_view text : {"log.retention.ms=-1\nlog.retention.hours=168\n",
                                       "log.retention.hours=168\nlog.retention.ms=-1\n"})
     CHECK(parse(text).value().topic_defaults.retention_ms == -1);
 }
 
-TEST_CASE("config: what is wrong is told with file, line, key and remedy") {
+TEST_CASE("config: an error gives the file, the line, the key and a remedy") {
   const auto complaint = [](std::string_view text) { return parse(text).error().detail; };
   CHECK(complaint("\nnum.partitons=3\n") ==
         "server.properties:2: unknown configuration key 'num.partitons'; did you mean "
@@ -76,7 +74,9 @@ TEST_CASE("config: values that contradict each other are refused") {
   CHECK(client_listeners(config)->front().security == protocol::SecurityProtocol::ssl);
 }
 
-TEST_CASE("config: a listener's own settings of security win, and a mechanism's win over those") {
+TEST_CASE(
+    "config: listener security settings override global ones, and mechanism settings override "
+    "both") {
   const BrokerConfig config = *parse(
       "connections.max.reauth.ms=1\nlistener.name.outside.connections.max.reauth.ms=2\n"
       "listener.name.outside.plain.connections.max.reauth.ms=3\nssl.keystore.key=one\\n\\\n   "
@@ -91,8 +91,7 @@ TEST_CASE("config: a listener's own settings of security win, and a mechanism's 
   CHECK(parse("listener.name.outside.ssl.client.oath=required").has_error());
 }
 
-TEST_CASE(
-    "config: with settings of security, a listener whose protocol is not named is not left open") {
+TEST_CASE("config: with security settings, a listener without a protocol is not left open") {
   CHECK(parse("listeners=OUTSIDE://a:1")->validate().has_value());
   CHECK(parse("listeners=OUTSIDE://a:1\nssl.keystore.type=PEM")->validate().has_error());
 }
@@ -116,7 +115,7 @@ TEST_CASE("config: listeners have names, and the one that other brokers use come
   }
 }
 
-TEST_CASE("config: a node whose quorum is only itself is a cluster of one, and no other node is") {
+TEST_CASE("config: a node is a single-node cluster exactly if it is alone in its quorum") {
   const auto alone = [](const std::string& more) {
     return parse("listeners=PLAINTEXT://:9092,C://:9093\ncontroller.listener.names=C\n" + more)
         ->is_alone();
@@ -150,7 +149,7 @@ TEST_CASE("config: a process is a broker, a controller, or both, and nothing els
 }
 
 TEST_CASE(
-    "config: half a process is no cluster, and a controller in a cluster listens for the others") {
+    "config: a single-role process needs a cluster, and a clustered controller needs a listener") {
   const std::string cluster = "controller.quorum.bootstrap.servers=1@one:9093\n";
   for (const char* half : {"broker", "controller"}) {
     const std::string role = "process.roles=" + std::string(half) + "\n";
@@ -172,7 +171,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("config: the quorum is found by ids and addresses, each id once") {
+TEST_CASE("config: the quorum is a list of unique ids with addresses") {
   const auto servers = [](std::string_view list) {
     return parse("controller.quorum.bootstrap.servers=" + std::string(list))->bootstrap_servers();
   };
@@ -193,7 +192,7 @@ TEST_CASE("config: the quorum is found by ids and addresses, each id once") {
   }
 }
 
-TEST_CASE("config: a session outlasts the pause between two heartbeats") {
+TEST_CASE("config: the session timeout must exceed the heartbeat interval") {
   const auto valid = [](const char* heartbeat, const char* session) {
     return parse("broker.heartbeat.interval.ms=" + std::string(heartbeat) +
                  "\nbroker.session.timeout.ms=" + session)
@@ -210,9 +209,7 @@ TEST_CASE("config: a session outlasts the pause between two heartbeats") {
             .detail.find("broker.session.timeout.ms is not longer") == 0);
 }
 
-TEST_CASE(
-    "config: times and counts of a cluster have limits, and what is beyond them is told with "
-    "them") {
+TEST_CASE("config: out-of-range cluster times and counts are reported with their limits") {
   const auto complaint = [](std::string_view text) { return parse(text).error().detail; };
   CHECK(complaint("broker.heartbeat.interval.ms=0").find("expected a value from 1 to") !=
         std::string::npos);
@@ -242,16 +239,16 @@ TEST_CASE("config: every key prints what it parsed") {
     CHECK(topic_config_table().find(alias.topic_key) != nullptr);
 }
 
-TEST_CASE("suggest: near words are offered, far ones are not") {
+TEST_CASE("suggest: only similar words are suggested") {
   constexpr std::string_view words[] = {"retention.ms", "retention.bytes", "segment.ms"};
   CHECK(closest_word("retension.ms", words) == "retention.ms");
   CHECK(closest_word("compression.type", words).empty());
-  // from a peer: to compare its letters would take the broker's thread for a minute
+  // A peer could send such a word. Comparing all its letters would block the broker for a minute.
   const std::string endless(50 << 20, 'r');
   CHECK(closest_word(endless, words).empty());
 }
 
-TEST_CASE("config: no time of a broker is longer than what can be counted") {
+TEST_CASE("config: no broker duration can overflow") {
   int times = 0;
   for (const auto& key : broker_config_table().keys()) {
     if (!key.name.ends_with(".ms")) continue;

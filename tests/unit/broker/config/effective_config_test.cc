@@ -16,9 +16,7 @@ void set(metadata::ClusterImage& image, ConfigScope scope, const std::string& na
 
 }  // namespace
 
-TEST_CASE(
-    "config: what was given at the start yields to all brokers' setting, that to this broker's, "
-    "and that to the topic's") {
+TEST_CASE("config: precedence rises from startup settings to cluster, broker and topic settings") {
   BrokerConfig config;
   config.node_id = 7;
   config.topic_defaults.retention_ms = 1;
@@ -41,9 +39,7 @@ TEST_CASE(
   REQUIRE(retention() == 1);
 }
 
-TEST_CASE(
-    "config: of two words for one setting the finer unit counts, and what is not known is left "
-    "out") {
+TEST_CASE("config: the finer of two units wins, and unknown keys are ignored") {
   BrokerConfig config;
   metadata::ClusterImage image;
   set(image, ConfigScope::broker, "", "log.retention.ms", "5");

@@ -16,8 +16,7 @@ acl::Binding reader_of(const std::string& topic) {
 }
 
 TEST_CASE(
-    "controller: an ACL that comes and goes in one batch of records leaves all images equal "
-    "(KAFKA-13889)") {
+    "controller: adding and removing an ACL in one batch leaves all images equal (KAFKA-13889)") {
   Cluster cluster;
   REQUIRE(cluster.controller.create_acl(reader_of("kept")).has_value());
   for (int round = 0; round < 2; ++round) {
@@ -35,13 +34,13 @@ TEST_CASE(
         std::vector{reader_of("kept")});
 }
 
-TEST_CASE("controller: ACLs are limited by their number, by their weight, and for one request") {
+TEST_CASE("controller: ACLs are limited by count, by weight and per request") {
   ControllerConfig config = test_config();
   std::size_t expected = 10'000;
   SECTION("number") { expected = config.limits.acls = 7; }
   SECTION("weight") {
     config.limits.weight = 1000;
-    expected = 18;  // each weighs 48 or 50, and the setting of min.insync.replicas 83
+    expected = 18;  // Each ACL weighs 48 or 50, and the min.insync.replicas setting weighs 83.
   }
   SECTION("request") {}
   Cluster cluster(config);
@@ -56,8 +55,7 @@ TEST_CASE("controller: ACLs are limited by their number, by their weight, and fo
 }
 
 TEST_CASE(
-    "controller: ACLs begin with the last upgraded broker, and that step leaves a lowered feature "
-    "alone") {
+    "controller: upgrading the last broker enables ACLs, but does not raise a lowered feature") {
   Cluster cluster;
   static_cast<void>(cluster.controller.take_records());
   REQUIRE(cluster.replayed.apply(metadata::FeatureRecord{"metadata.version", 1}).has_value());

@@ -20,8 +20,8 @@ TEST_CASE("controller: a broker is fenced until it has replayed its own registra
 }
 
 TEST_CASE(
-    "controller: registering again with the same incarnation keeps the epoch, another one gets a "
-    "greater one") {
+    "controller: the same incarnation keeps its epoch on re-registration, and a new incarnation "
+    "gets a higher epoch") {
   Cluster cluster;
   Registration request = cluster.registration(1);
   const BrokerEpoch epoch = *cluster.submit(request);
@@ -40,8 +40,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: a broker that is started again on its own disk need not wait until its session "
-    "ends") {
+    "controller: a broker that restarts on its own disk need not wait for its old session to "
+    "expire") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -71,7 +71,7 @@ TEST_CASE("controller: a broker whose process has ended is fenced at once, but n
   CHECK_FALSE(cluster.controller.image().active(1));
 }
 
-TEST_CASE("controller: what a dead process had sent does not depose the one that has replaced it") {
+TEST_CASE("controller: a dead process's late registration does not displace its successor") {
   Cluster cluster;
   cluster.join(1);
   const Registration late = cluster.registration(1);
@@ -79,7 +79,7 @@ TEST_CASE("controller: what a dead process had sent does not depose the one that
   CHECK(cluster.submit(late).error().code == ErrorCode::duplicate_broker_registration);
   CHECK(cluster.image().broker(1)->broker_epoch == epoch);
   cluster.fall_silent(1);
-  CHECK(*cluster.submit(late) > epoch);  // its clock may have been set back
+  CHECK(*cluster.submit(late) > epoch);  // Its clock may have been set back.
 }
 
 TEST_CASE("controller: a broker of another cluster, or with another's directory, is refused") {
@@ -92,7 +92,7 @@ TEST_CASE("controller: a broker of another cluster, or with another's directory,
   request.directories = {Uuid::of(2, 1)};
   CHECK(cluster.submit(request).error().code == ErrorCode::invalid_registration);
   request = cluster.registration(2);
-  request.broker_id = -1;  // which stands for no broker
+  request.broker_id = -1;  // The id -1 means "no broker".
   CHECK(cluster.submit(request).error().code == ErrorCode::invalid_registration);
   request = cluster.registration(2);
   request.directories = {};
@@ -100,8 +100,7 @@ TEST_CASE("controller: a broker of another cluster, or with another's directory,
 }
 
 TEST_CASE(
-    "controller: a broker that is silent for a session is fenced, and its partitions get other "
-    "leaders in new epochs") {
+    "controller: a broker is fenced when its session expires, and its partitions get new leaders") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
@@ -111,7 +110,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).leader == 2);
   CHECK(cluster.at(orders).leader_epoch == 1);
   CHECK(cluster.at(orders).isr == Ids{2, 3});
-  CHECK(cluster.at(orders).elr.empty());  // two are enough for the default minimum
+  CHECK(cluster.at(orders).elr.empty());  // Two replicas meet the minimum ISR size.
 }
 
 TEST_CASE("controller: a new controller gives each broker a whole session") {
@@ -126,14 +125,13 @@ TEST_CASE("controller: a new controller gives each broker a whole session") {
 }
 
 TEST_CASE(
-    "controller: one that was paused for longer than a session reads the heartbeats that came "
-    "meanwhile before it fences a broker") {
+    "controller: after a long pause, pending heartbeats are read before any broker is fenced") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const Duration session = cluster.config.session_timeout;
   const Duration pause = GENERATE_COPY(as<Duration>(), session, 5 * session);
   cluster.now += pause;
-  cluster.controller.tick(cluster.now);  // is due, and comes before anything is read
+  cluster.controller.tick(cluster.now);  // The tick runs before any heartbeat is read.
   cluster.commit();
   CHECK_FALSE(cluster.image().broker(1)->fenced);
   CHECK_FALSE(cluster.image().broker(2)->fenced);
@@ -141,12 +139,12 @@ TEST_CASE(
   REQUIRE(cluster.beat(1).has_value());
   cluster.pass(session / 2);
   CHECK_FALSE(cluster.image().broker(1)->fenced);
-  CHECK(cluster.image().broker(2)->fenced);  // it is gone indeed
+  CHECK(cluster.image().broker(2)->fenced);  // Broker 2 really is gone.
 }
 
 TEST_CASE(
-    "controller: the session of a broker that was the controller as well goes on, but half of one "
-    "is left to it at least") {
+    "controller: the previous controller's broker keeps its running session, but gets at least "
+    "half a timeout") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const Duration session = cluster.config.session_timeout;
@@ -161,31 +159,30 @@ TEST_CASE(
   CHECK_FALSE(cluster.image().broker(2)->fenced);
 }
 
-TEST_CASE("controller: a new incarnation leads nothing that the one before it led") {
+TEST_CASE("controller: a new incarnation does not inherit its predecessor's leaderships") {
   Cluster cluster;
   cluster.join(1);
   const TopicIdPartition orders = cluster.topic("orders", {1});
-  // its session is over, but the controller has not looked yet
+  // The session expires without the controller noticing.
   cluster.now += cluster.config.session_timeout;
   REQUIRE(cluster.submit(cluster.registration(1)).has_value());
   CHECK(cluster.at(orders).leader == no_broker);
   CHECK(cluster.at(orders).leader_epoch == 1);
-  CHECK(cluster.at(orders).elr == Ids{1});  // it has everything, as its directory is the same
+  CHECK(cluster.at(orders).elr == Ids{1});  // The directory is the same, so no data is lost.
   REQUIRE_FALSE(cluster.beat(1)->fenced);
   CHECK(cluster.at(orders).leader == 1);
   CHECK(cluster.at(orders).leader_epoch == 2);
 }
 
 TEST_CASE(
-    "controller: a broker that goes down in order leaves when all brokers know that it leads "
-    "nothing") {
+    "controller: a controlled shutdown ends when all brokers know that the broker leads nothing") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
   CHECK_FALSE(cluster.beat(1, true)->may_shut_down);
   CHECK(cluster.at(orders).leader == 2);
   CHECK(cluster.at(orders).isr == Ids{2});
-  CHECK_FALSE(cluster.beat(1, true)->may_shut_down);  // the other has not been heard since
+  CHECK_FALSE(cluster.beat(1, true)->may_shut_down);  // Broker 2 has not confirmed yet.
   REQUIRE(cluster.beat(2).has_value());
   const Outcome<HeartbeatResult> last = cluster.beat(1, true);
   CHECK(last->may_shut_down);
@@ -193,12 +190,12 @@ TEST_CASE(
   CHECK(cluster.image().broker(1)->fenced);
 }
 
-TEST_CASE("controller: a new controller lets no broker go before all brokers know its decisions") {
+TEST_CASE("controller: a new controller allows no shutdown until all brokers know its decisions") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   REQUIRE_FALSE(cluster.beat(1, true)->may_shut_down);
   cluster.controller.lead(cluster.now, cluster.replayed);
-  // broker 2 has not told the new controller yet what it has applied
+  // Broker 2 has not yet reported its metadata position to the new controller.
   CHECK_FALSE(cluster.beat(1, true)->may_shut_down);
   REQUIRE(cluster.beat(2).has_value());
   CHECK(cluster.beat(1, true)->may_shut_down);
@@ -227,7 +224,7 @@ TEST_CASE("controller: only a fenced broker is unregistered") {
   CHECK(cluster.image().broker(1) == nullptr);
 }
 
-TEST_CASE("controller: producer ids are given away once, to registered brokers") {
+TEST_CASE("controller: producer ids are allocated only once, and only to registered brokers") {
   Cluster cluster;
   cluster.join(1);
   const Outcome<ProducerIdBlock> first =

@@ -1,4 +1,4 @@
-// Tests client quotas in the metadata: their records, snapshots, weight and feature level.
+// Tests client quotas in the metadata: their records, snapshots, size accounting and feature level.
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {
@@ -11,8 +11,7 @@ metadata::ClientQuotaRecord quota_of_user(std::string user, double value) {
 }
 
 TEST_CASE(
-    "controller: quotas are set, kept in snapshots and removed, and a change that changes nothing "
-    "is no record") {
+    "controller: quotas are set, kept in snapshots and removed, and a no-op writes no record") {
   Cluster cluster;
   cluster.commit();
   const auto records_of = [&](double value, bool validate_only = false) {
@@ -56,8 +55,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: quotas begin with the last upgraded broker, and that upgrade leaves other "
-    "features alone") {
+    "controller: upgrading the last broker enables quotas and leaves other features unchanged") {
   Cluster cluster;
   static_cast<void>(cluster.controller.take_records());
   REQUIRE(cluster.replayed.apply(metadata::FeatureRecord{"metadata.version", 2}).has_value());

@@ -35,7 +35,7 @@ struct Cluster {
   Controller controller{config, RandomStream(42)};
   std::map<BrokerId, BrokerEpoch> epochs;
   std::uint64_t incarnations = 0;
-  metadata::ClusterImage replayed;  // what a broker that applies all records has
+  metadata::ClusterImage replayed;  // The image of a broker that applies all records.
 
   explicit Cluster(ControllerConfig with = test_config())
       : config(with), controller(with, RandomStream(42)) {

@@ -20,7 +20,7 @@ TEST_CASE(
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   cluster.fall_silent(3);
-  // two are enough: something may be committed without the third
+  // The other two replicas can commit without broker 3, so it is not eligible.
   CHECK(cluster.at(orders).elr.empty());
   cluster.fall_silent(2);
   CHECK(cluster.at(orders).isr == Ids{1});
@@ -52,7 +52,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).leader == no_broker);
   cluster.come_back(1);
   CHECK(cluster.at(orders).leader == (config.eligible_leaders ? no_broker : 1));
-  cluster.come_back(2);  // broker 2 has lost its page cache too, so no replica is eligible
+  cluster.come_back(2);  // Broker 2 lost its page cache too, so no replica is eligible.
   CHECK(cluster.at(orders).leader == 1);
 }
 
@@ -78,22 +78,22 @@ TEST_CASE("controller: a replica that may have lost data is neither in the ISR n
   CHECK_FALSE(lose_all_but(
       [](Request r, TopicIdPartition name, BrokerEpoch before) {
         r.damaged = {name};
-        r.previous_epoch = before;  // even after a clean stop
+        r.previous_epoch = before;  // The previous shutdown was clean.
       },
       {}));
   CHECK_FALSE(lose_all_but([](Request, TopicIdPartition, BrokerEpoch) {}, page_cache));
   CHECK(lose_all_but(
       [](Request r, TopicIdPartition, BrokerEpoch before) { r.previous_epoch = before; },
       page_cache));
-  // An earlier incarnation went down in order, the last one did not.
+  // An earlier incarnation shut down cleanly, but the last incarnation did not.
   CHECK_FALSE(lose_all_but(
       [](Request r, TopicIdPartition, BrokerEpoch before) { r.previous_epoch = before - 1; },
       page_cache));
 }
 
 TEST_CASE(
-    "controller: whose default it is that acknowledges from the page cache, of all brokers or its "
-    "own, it may have lost data") {
+    "controller: a broker may have lost data if its own or the cluster's default allows unsynced "
+    "acknowledgements") {
   const auto stays_eligible = [](const std::string& broker, const std::string& of_all,
                                  const std::string& of_one) {
     Cluster cluster = three_brokers();
@@ -117,8 +117,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: when no replica is known to have everything, the longest log of those that had it "
-    "last wins, uncleanly") {
+    "controller: without an eligible replica, the longest of the last complete logs wins an "
+    "unclean election") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
@@ -142,7 +142,7 @@ TEST_CASE(
   CHECK(cluster.controller.report_log_end({2, cluster.epochs[2] - 1, orders, {{5, 99}}})
             .error()
             .code == ErrorCode::stale_broker_epoch);
-  // the later epoch counts
+  // The log with the later leader epoch wins.
   REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{5, 70}}}).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 2);
@@ -152,8 +152,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: a replica that was left behind is elected if the replicas that had everything "
-    "have less by now") {
+    "controller: a lagging replica is elected if the formerly complete replicas now have shorter "
+    "logs") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
@@ -166,7 +166,7 @@ TEST_CASE(
     REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   };
-  report(2, {4, 10});  // its log was refused, and it had begun to fetch another
+  report(2, {4, 10});  // Recovery rejected its log, and it had begun to fetch a new copy.
   CHECK(cluster.at(orders).leader == no_broker);
   report(1, {-1, -1});
   CHECK(cluster.at(orders).leader == no_broker);
@@ -174,7 +174,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: where a log ended before it was to decide is asked again") {
+TEST_CASE("controller: log ends are requested again when a log comparison becomes necessary") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
@@ -184,7 +184,7 @@ TEST_CASE("controller: where a log ended before it was to decide is asked again"
     REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   };
-  report(2, {4, 99});  // and then the leader that it still follows cuts it
+  report(2, {4, 99});  // Broker 2 still follows a leader, and truncates after this report.
   cluster.come_back(1, damaged);
   report(1, {4, 80});
   CHECK(cluster.at(orders).leader == no_broker);
@@ -216,7 +216,7 @@ TEST_CASE(
                 .has_value());
   }
   cluster.commit();
-  // the one that had everything has not said what it kept
+  // The replica that had all records has not reported its log end yet.
   CHECK(cluster.at(orders).leader == no_broker);
   REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{4, 80}}}).has_value());
   cluster.commit();
@@ -226,7 +226,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: a damaged log is forgotten once enough others are in sync, or on another disk") {
+    "controller: a damaged log is forgotten once enough other replicas are in sync, or its disk is "
+    "replaced") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   const auto damaged = [&](Registration& request) { request.damaged = {orders}; };
@@ -247,8 +248,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: when all replicas that had everything have lost their disks, every replica is "
-    "asked what it has") {
+    "controller: when all complete replicas have lost their disks, every replica is asked for its "
+    "log end") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -288,7 +289,7 @@ TEST_CASE(
   report(3, {3, 20});
   REQUIRE(cluster.controller.elect_leader(orders, Election::unclean).has_value());
   cluster.commit();
-  REQUIRE(cluster.at(orders).leader == 2);  // from which the third fetches
+  REQUIRE(cluster.at(orders).leader == 2);  // Broker 3 now fetches from broker 2.
   lose_the_disk_of(2);
   report(1, {-1, 0});
   report(2, {-1, 0});
@@ -308,7 +309,7 @@ TEST_CASE(
   const auto report = [&](BrokerId id, LogEnd end) {
     REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
   };
-  BrokerId expected = 1;  // nothing is known of any
+  BrokerId expected = 1;  // This is the result if no log end is known.
   SECTION("none") {}
   SECTION("an empty log is less than an unknown one") {
     report(1, {-1, 0});
@@ -336,17 +337,17 @@ TEST_CASE(
     CHECK(cluster.beat(id)->log_ends_wanted == std::vector<TopicIdPartition>{orders});
     REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, 10 * id}}})
                 .has_value());
-    // it is known, until the next leader is elected
+    // A reported log end is remembered until the next leader is elected.
     CHECK(cluster.beat(id)->log_ends_wanted.empty());
   }
   cluster.commit();
-  CHECK(cluster.at(orders).leader == no_broker);  // the eligible replica is waited for
+  CHECK(cluster.at(orders).leader == no_broker);  // The controller awaits the eligible replica.
   REQUIRE(cluster.controller.elect_leader(orders, Election::unclean).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: where the log of an earlier incarnation ended does not count") {
+TEST_CASE("controller: a log end reported by an earlier incarnation is ignored") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2}, two_in_sync);
   const auto damaged = [&](Registration& request) { request.damaged = {orders}; };
@@ -358,7 +359,7 @@ TEST_CASE("controller: where the log of an earlier incarnation ended does not co
   };
   report(1, {4, 80});
   cluster.fall_silent(1);
-  cluster.come_back(1, damaged);  // and has lost more
+  cluster.come_back(1, damaged);  // Broker 1 has lost more records.
   report(2, {4, 70});
   CHECK(cluster.at(orders).leader == no_broker);
   report(1, {4, 60});
@@ -366,8 +367,8 @@ TEST_CASE("controller: where the log of an earlier incarnation ended does not co
 }
 
 TEST_CASE(
-    "controller: one that was unregistered may come back with nothing: all others are asked as "
-    "well") {
+    "controller: an unregistered broker may return empty, so all other replicas are asked for "
+    "their log ends too") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -387,9 +388,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE(
-    "controller: a replica that reported no log is waited for all the same, once its log end "
-    "counts") {
+TEST_CASE("controller: a log comparison waits even for a replica that earlier reported no log") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -413,7 +412,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: with KIP-966 put back, the last one in sync leads again though it has lost data") {
+    "controller: with the KIP-966 bug, the last ISR member leads again although it has lost data") {
   for (const bool mistaken : {false, true}) {
     const ArmedBugs armed(mistaken ? std::vector{&bugs::kip_966} : std::vector<const Bug*>());
     Cluster cluster = three_brokers(test_config());
@@ -421,7 +420,7 @@ TEST_CASE(
         "orders", {1, 2, 3}, {{"min.insync.replicas", "2"}, {"flush.messages", "100"}});
     REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
     cluster.fall_silent(1);
-    cluster.come_back(1);  // its acknowledgements were in the page cache
+    cluster.come_back(1);  // Its acknowledged records were only in the page cache.
     CHECK(cluster.at(orders).leader == (mistaken ? 1 : 2));
     CHECK_FALSE(cluster.at(orders).recovering);
   }
@@ -431,7 +430,7 @@ TEST_CASE(
     "controller: an unclean leader is elected only where that is allowed, and recovers alone") {
   for (const bool allowed : {false, true}) {
     ControllerConfig config = test_config();
-    config.default_unclean_election = !allowed;  // the topic's own word counts
+    config.default_unclean_election = !allowed;  // The topic's setting overrides this.
     Cluster cluster = three_brokers(config);
     const TopicIdPartition orders = cluster.topic(
         "orders", {1, 2}, {{"unclean.leader.election.enable", allowed ? "true" : "false"}});
@@ -441,7 +440,7 @@ TEST_CASE(
     CHECK(cluster.at(orders).recovering == allowed);
     if (!allowed) {
       CHECK(cluster.at(orders).elr == Ids{1});
-      // an operator may
+      // An operator may still request an unclean election.
       CHECK(cluster.controller.elect_leader(orders, Election::unclean).has_value());
       cluster.commit();
       CHECK(cluster.at(orders).leader == 2);
@@ -472,8 +471,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: of those that are not only being added the longest log wins, though one that is "
-    "has a longer one") {
+    "controller: the longest log of an established replica wins, even if a replica being added has "
+    "a longer log") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
@@ -493,7 +492,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: where the log of a replica ended is forgotten with the replica") {
+TEST_CASE("controller: removing a replica discards its reported log end") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -515,7 +514,7 @@ TEST_CASE("controller: where the log of a replica ended is forgotten with the re
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: a move that an election completes is finished") {
+TEST_CASE("controller: an election can complete a reassignment") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2}, two_in_sync);
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -539,7 +538,7 @@ TEST_CASE("controller: a leader's report is checked in Kafka's order") {
     const Outcome<PartitionRecord> result = cluster.controller.alter_partition(request);
     return result ? ErrorCode::none : result.error().code;
   };
-  // Each request is wrong in what is checked second as well.
+  // Each request fails two checks, and must get the error of the earlier check.
   CHECK(code_of([](AlterPartition& r) { r.leader_broker_epoch = 77, r.partition.partition = 5; }) ==
         ErrorCode::stale_broker_epoch);
   CHECK(code_of([](AlterPartition& r) { r.partition.partition = 5, r.leader_epoch = 9; }) ==
@@ -561,14 +560,14 @@ TEST_CASE("controller: a leader's report is checked in Kafka's order") {
   CHECK(code_of([](AlterPartition& r) { r.isr.push_back(r.isr[0]); }) ==
         ErrorCode::invalid_request);
   CHECK(code_of([](AlterPartition& r) { r.recovering = true; }) == ErrorCode::invalid_request);
-  // not that incarnation
+  // The broker epoch belongs to another incarnation.
   CHECK(code_of([](AlterPartition& r) { r.isr.push_back({2, 0}); }) ==
         ErrorCode::ineligible_replica);
   CHECK(code_of([](AlterPartition&) {}) == ErrorCode::none);
-  CHECK(code_of([](AlterPartition&) {}) == ErrorCode::invalid_update_version);  // once
+  CHECK(code_of([](AlterPartition&) {}) == ErrorCode::invalid_update_version);  // A duplicate.
 }
 
-TEST_CASE("controller: a report that changes nothing is accepted once all the same") {
+TEST_CASE("controller: even a report that changes nothing is accepted only once") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
   const AlterPartition same = cluster.isr_change(orders, {1, 2});
@@ -576,9 +575,7 @@ TEST_CASE("controller: a report that changes nothing is accepted once all the sa
   CHECK(cluster.alter(same).error().code == ErrorCode::invalid_update_version);
 }
 
-TEST_CASE(
-    "controller: with KAFKA-14154 put back, a controller that is behind fences a leader that is "
-    "not") {
+TEST_CASE("controller: with the KAFKA-14154 bug, a stale controller fences an up-to-date leader") {
   const ArmedBugs armed({&bugs::kafka_14154});
   Cluster cluster = three_brokers(test_config());
   AlterPartition ahead = cluster.isr_change(cluster.topic("orders", {1, 2}), {1});
@@ -587,8 +584,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: with Kafka 0.8 put back, a replica that was left behind is elected though that is "
-    "not allowed") {
+    "controller: with the Kafka 0.8 bug, a lagging replica is elected although unclean elections "
+    "are off") {
   const ArmedBugs armed({&bugs::kafka_0_8});
   Cluster cluster = three_brokers(test_config());
   const TopicIdPartition orders = cluster.topic("orders", {1, 2}, two_in_sync);
@@ -598,7 +595,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).recovering);
 }
 
-TEST_CASE("controller: fenced brokers, and those that go down, do not join an ISR") {
+TEST_CASE("controller: brokers that are fenced or shutting down do not join an ISR") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -612,9 +609,7 @@ TEST_CASE("controller: fenced brokers, and those that go down, do not join an IS
   CHECK(cluster.alter(cluster.isr_change(orders, {1, 2}))->isr == Ids{1, 2});
 }
 
-TEST_CASE(
-    "controller: a minimum that is changed for all brokers ends the eligibility under the old "
-    "one") {
+TEST_CASE("controller: changing the cluster-wide min.insync.replicas clears the ELR") {
   Cluster cluster = three_brokers();
   const auto change_minimum = [&](const std::string& minimum) {
     REQUIRE(cluster.controller
@@ -626,11 +621,11 @@ TEST_CASE(
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   cluster.fall_silent(3);
   REQUIRE(cluster.at(orders).elr == Ids{3});
-  change_minimum("2");  // from now on 1 and 2 commit without it
+  change_minimum("2");  // Brokers 1 and 2 can now commit without broker 3.
   CHECK(cluster.at(orders).elr.empty());
 }
 
-TEST_CASE("controller: a changed minimum ends the eligibility under the old one") {
+TEST_CASE("controller: changing a topic's min.insync.replicas clears the ELR") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   cluster.fall_silent(3);

@@ -32,7 +32,8 @@ TEST_CASE(
   CHECK(cluster.controller.take_records().empty());
 }
 
-TEST_CASE("controller: levels rise and fall as they are told to, and are kept in snapshots") {
+TEST_CASE(
+    "controller: feature levels are raised and lowered on request, and are kept in snapshots") {
   Cluster cluster(two_features());
   const auto update = [&](Updates updates, bool validate_only = false) {
     const Outcome<> result = cluster.controller.update_features(updates, validate_only);
@@ -52,14 +53,12 @@ TEST_CASE("controller: levels rise and fall as they are told to, and are kept in
         ErrorCode::invalid_request);
   CHECK(update({{"layout", 3, LevelChange::up}, {"no.such", 1, LevelChange::up}}) ==
         ErrorCode::invalid_update_version);
-  CHECK(cluster.image().features().at("layout") == 2);  // all or none
+  CHECK(cluster.image().features().at("layout") == 2);  // Updates are atomic.
   CHECK(metadata::ClusterImage::from_snapshot(cluster.image().snapshot())->features() ==
         cluster.image().features());
 }
 
-TEST_CASE(
-    "controller: a level is not raised over the head of a broker, nor may one join that does not "
-    "know it") {
+TEST_CASE("controller: a feature level must be supported by every registered or joining broker") {
   Cluster cluster(two_features());
   REQUIRE(
       cluster.controller
@@ -85,9 +84,7 @@ TEST_CASE(
   CHECK(cluster.image().broker(2) == nullptr);
 }
 
-TEST_CASE(
-    "controller: an older cluster gets coordinators and compaction with its last upgraded broker, "
-    "and for good") {
+TEST_CASE("controller: upgrading the last broker permanently enables coordinators and compaction") {
   Cluster cluster;
   static_cast<void>(cluster.controller.take_records());
   REQUIRE(cluster.replayed.apply(metadata::FeatureRecord{"metadata.version", 1}).has_value());
@@ -102,7 +99,7 @@ TEST_CASE(
         .alter_config(ConfigScope::topic, topic, {{"cleanup.policy", policy}}, true)
         .has_value();
   };
-  cluster.fall_silent(1);  // it may come back as it is
+  cluster.fall_silent(1);  // Broker 1 may return without an upgrade.
   CHECK(cluster.image().features() == metadata::FeatureLevels{{"metadata.version", 1}});
   CHECK_FALSE(set_policy("orders", "compact"));
 

@@ -42,8 +42,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "limits: the fullest metadata fit into one entry, and so does the decision to fence all "
-    "brokers") {
+    "limits: metadata of the maximum size fits into one entry, and so does fencing all brokers") {
   constexpr std::size_t entry_bytes = 50'000;
   ControllerConfig config = test_config();
   config.limits.weight = entry_bytes;

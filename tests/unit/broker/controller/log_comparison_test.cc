@@ -17,14 +17,14 @@ constexpr std::array all_fates{Fate::absent, Fate::whole, Fate::torn_by_crash, F
                                Fate::refused};
 constexpr std::int64_t committed_end = 10;
 
-/// Replica i has had `ends[i]` records. The first `members` replicas have had all that is
-/// committed.
+/// Before the losses, replica i had `ends[i]` records, and the first `members` replicas had all
+/// committed records.
 struct ThreeLogs {
   std::size_t members = 1;
   std::array<std::int64_t, 3> ends{};
   std::array<Fate, 3> fates{};
 
-  /// Returns: the end of the log that leads; nothing if the controller waits.
+  /// Returns the log end of the elected leader, or nullopt if the controller waits.
   std::optional<std::int64_t> elected_end() const {
     metadata::PartitionRecord partition;
     partition.replicas = {0, 1, 2};
@@ -84,7 +84,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log comparison: after a disk is lost, it waits for a replica whose data directory is "
+    "log comparison: after a disk is lost, the election waits for a replica whose directory is "
     "offline") {
   metadata::PartitionRecord partition;
   partition.replicas = {0, 1, 2};
@@ -98,8 +98,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log comparison: once all replicas are back, only committed records that no open log has can "
-    "keep it waiting") {
+    "log comparison: once all replicas are back, the election waits only if no open log has all "
+    "committed records") {
   for_each_loss_of_a_minority([](const ThreeLogs& replicas) {
     if (std::ranges::count(replicas.fates, Fate::absent) > 0) return;
     const bool only_member_is_refused = replicas.members == 1 && replicas.fates[0] == Fate::refused;

@@ -1,5 +1,5 @@
 // Tests the controller against a model of each replica's log. Three properties must hold for any
-// order of fencing, disk wipes, moves and reports:
+// order of fencing, disk wipes, reassignments and reports:
 // - A cleanly elected leader has all committed records.
 // - No incarnation leads in an epoch in which another incarnation has led.
 // - An unclean election never picks an empty disk while one of the last complete replicas still has
@@ -28,10 +28,10 @@ struct Ghost {
   std::int32_t min_isr = 1;
   std::map<BrokerId, Log> logs;
   Log committed;
-  std::set<BrokerId> blank;  // came back on an empty disk, and have not been in sync since
-  // when something was committed last, and have not lost their disks since
+  std::set<BrokerId> blank;  // Brokers that lost their disk and have not been in sync since.
+  // The brokers that had all records at the last commit, and still have their disks.
   std::set<BrokerId> had_all;
-  std::map<std::int32_t, std::pair<BrokerId, BrokerEpoch>> led_by;  // by leader epoch
+  std::map<std::int32_t, std::pair<BrokerId, BrokerEpoch>> led_by;  // By leader epoch.
 };
 
 class Model {
@@ -47,7 +47,7 @@ class Model {
     }
   }
 
-  /// Returns: what went wrong, or nothing.
+  /// Returns a description of the first violation, or an empty string.
   std::string run(int steps) {
     for (int i = 0; i < steps && wrong_.empty(); ++i) {
       step();
@@ -95,8 +95,8 @@ class Model {
   }
 
   void come_back(BrokerId id) {
-    if (!down_.contains(id) && random_.below(4) != 0) return;  // else: too fast to be noticed
-    for (int half = 0; half < 2; ++half) {  // its session is over; the others are heard at once
+    if (!down_.contains(id) && random_.below(4) != 0) return;  // A live broker may restart too.
+    for (int half = 0; half < 2; ++half) {  // Let only this broker's session expire.
       cluster_.now += cluster_.config.session_timeout / 2;
       cluster_.hear_all_but(id);
       if (half == 0) cluster_.controller.tick(cluster_.now);
@@ -106,7 +106,7 @@ class Model {
     if (down_.contains(id) && random_.below(8) == 0)
       REQUIRE(cluster_.controller.unregister_broker(id).has_value());
     switch (random_.below(4)) {
-      case 0:  // an empty disk
+      case 0:  // The disk is empty.
         request.directories = {Uuid::of(4, ++directories_)};
         for (Ghost& ghost : ghosts_) {
           ghost.logs[id].clear();
@@ -114,7 +114,7 @@ class Model {
           ghost.blank.insert(id);
         }
         break;
-      case 1: {  // a part of a log is gone, and recovery saw it
+      case 1: {  // Recovery has detected that part of a log is lost.
         Ghost& ghost = any_ghost();
         Log& log = ghost.logs[id];
         log.resize(random_.below(log.size() + 1));
@@ -166,8 +166,7 @@ class Model {
     ++commits_;
   }
 
-  // The committed ISR, and all replicas that may be in it once the reports that are under way have
-  // arrived.
+  // Returns the committed ISR plus all replicas that pending reports may add to it.
   std::set<BrokerId> maximal_isr(const Ghost& ghost) const {
     const PartitionRecord& partition = cluster_.at(ghost.name);
     std::set<BrokerId> members(partition.isr.begin(), partition.isr.end());
@@ -179,8 +178,8 @@ class Model {
     return members;
   }
 
-  // The leader takes in each replica that has all of its log, and drops one now and then. Its
-  // report may be late.
+  // The leader adds each caught-up replica to the ISR, and occasionally drops a member. Its report
+  // may be delayed.
   void report_isr(Ghost& ghost) {
     const PartitionRecord& partition = cluster_.at(ghost.name);
     if (partition.leader == no_broker) return;
@@ -232,7 +231,7 @@ class Model {
     for (const std::string& broken : cluster_.image().broken_invariants()) wrong_ = broken;
     for (Ghost& ghost : ghosts_) {
       const PartitionRecord& partition = cluster_.at(ghost.name);
-      for (auto& [id, log] : ghost.logs) {  // a broker that is no replica any more deletes its log
+      for (auto& [id, log] : ghost.logs) {  // A removed replica deletes its log.
         if (contains(partition.replicas, id)) continue;
         log.clear();
         ghost.had_all.erase(id);
@@ -255,7 +254,7 @@ class Model {
         if (ghost.logs[partition.leader].empty() && ghost.blank.contains(partition.leader) &&
             avoidable)
           wrong_ = "a disk without a log leads, and others have kept something";
-        ghost.committed = ghost.logs[partition.leader];  // what it lacks is lost, and known to be
+        ghost.committed = ghost.logs[partition.leader];  // The loss of the rest is expected.
         ghost.had_all = {partition.leader};
       } else {
         ++clean_elections_;
@@ -280,9 +279,7 @@ class Model {
 
 constexpr int steps = 120;
 
-TEST_CASE(
-    "controller: nothing committed is lost by a clean election, whatever happens in whatever "
-    "order") {
+TEST_CASE("controller: a clean election loses no committed record, in any order of events") {
   int clean = 0;
   int unclean = 0;
   int commits = 0;
@@ -299,7 +296,7 @@ TEST_CASE(
   CHECK(commits > 10'000);
 }
 
-TEST_CASE("controller: the model notices each mistake that others made here") {
+TEST_CASE("controller: the model detects each known controller bug") {
   const auto found_within = [](const Bug& known, std::uint64_t seeds) {
     const ArmedBugs armed({&known});
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {

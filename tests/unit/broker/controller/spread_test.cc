@@ -1,4 +1,4 @@
-// Tests properties of replica placement and of move plans, on clusters of many shapes.
+// Tests properties of replica placement and reassignment plans, on clusters of many shapes.
 #include "broker/controller/move_plan.h"
 #include "broker/controller/placement.h"
 #include "cluster_fixture.h"
@@ -11,7 +11,7 @@ namespace {
 
 using Tallies = std::map<BrokerId, std::int64_t>;
 
-/// The greatest count less the least, among `brokers`.
+/// Returns the difference between the highest and the lowest count among `brokers`.
 std::int64_t spread(Tallies counts, const std::set<BrokerId>& brokers) {
   const auto [least, most] =
       std::ranges::minmax(brokers, {}, [&](BrokerId id) { return counts[id]; });
@@ -33,7 +33,7 @@ std::size_t racks_under(const ClusterLayout& layout, const Ids& replicas) {
   return racks.size();
 }
 
-/// Replicas on random brokers, of which the last few have none.
+/// Places replicas on random brokers, leaving the last few brokers empty.
 ClusterLayout sample_layout(RandomStream& random, std::uint64_t racks) {
   ClusterLayout layout;
   const auto brokers = static_cast<BrokerId>(4 + random.below(7));
@@ -54,7 +54,7 @@ ClusterLayout sample_layout(RandomStream& random, std::uint64_t racks) {
   return layout;
 }
 
-/// Carries a plan out, and checks what holds for all plans. Returns: how many replicas it copies.
+/// Applies a plan and checks the invariants of all plans. Returns the number of replicas copied.
 std::int64_t apply_plan(ClusterLayout& layout, const Assignment& plan) {
   std::int64_t copies = 0;
   for (const auto& [name, replicas] : plan) {
@@ -119,9 +119,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "plans: without racks, a balance evens out replicas and leaders, and copies no more than it "
-    "must") {
+TEST_CASE("plans: without racks, balancing evens out replicas and leaders with the fewest copies") {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
@@ -143,7 +141,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "plans: a balance puts each partition on as many racks as it can have, and evens out the "
+    "plans: balancing spreads each partition over as many racks as possible, and evens out the "
     "brokers of each rack") {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
@@ -160,9 +158,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "plans: a drain copies only the replicas of that broker, and keeps the racks of each "
-    "partition") {
+TEST_CASE("plans: draining a broker copies only its replicas, and keeps each partition's racks") {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
@@ -198,8 +194,8 @@ TEST_CASE("plans: a drain of an even cluster leaves it even") {
 }
 
 TEST_CASE(
-    "plans: without a broker to take a replica, a drain fails, or shrinks the partition if it may; "
-    "never to nothing") {
+    "plans: without a spare broker, a drain fails or, if allowed, drops the replica unless it is "
+    "the last") {
   const ClusterLayout layout{.partitions = {{{"t", 0}, {3, 1, 2}}}, .racks = {}, .serving = {1, 2}};
   CHECK_FALSE(plan_drain(layout, {3}, false).has_value());
   CHECK(plan_drain(layout, {3}, true)->at({"t", 0}) == Ids{1, 2});

@@ -8,7 +8,7 @@
 namespace faultline::controller::testing {
 namespace {
 
-TEST_CASE("controller: what is wrong with a new topic is said") {
+TEST_CASE("controller: an invalid new topic gets a specific error") {
   Cluster cluster;
   cluster.join(1);
   cluster.join(2);
@@ -36,10 +36,10 @@ TEST_CASE("controller: what is wrong with a new topic is said") {
         ErrorCode::invalid_request);
   CHECK(code_of([](NewTopic& t) { t.config = {{"no.such.key", "1"}}; }) ==
         ErrorCode::invalid_config);
-  CHECK(cluster.controller.take_records().empty());  // nothing of it was decided
+  CHECK(cluster.controller.take_records().empty());  // No record was produced.
 }
 
-TEST_CASE("controller: a topic grows, and goes with its name") {
+TEST_CASE("controller: a topic can gain partitions, and deleting it frees its name") {
   Cluster cluster;
   cluster.join(1);
   const TopicIdPartition orders = cluster.topic("orders", {1});
@@ -58,7 +58,9 @@ TEST_CASE("controller: a topic grows, and goes with its name") {
   CHECK(again.topic_id != orders.topic_id);
 }
 
-TEST_CASE("controller: brokers that are not there are in no new ISR, and alone make no partition") {
+TEST_CASE(
+    "controller: inactive brokers are left out of a new ISR, and cannot be a new partition's only "
+    "replicas") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   cluster.fall_silent(1);
@@ -71,8 +73,7 @@ TEST_CASE("controller: brokers that are not there are in no new ISR, and alone m
 }
 
 TEST_CASE(
-    "controller: fenced brokers get replicas where the active ones are too few, in the racks that "
-    "have none") {
+    "controller: if too few brokers are active, fenced brokers in unused racks get replicas") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id, id == 4 ? "b" : "a");
   for (const BrokerId id : {3, 4}) cluster.fall_silent(id);
@@ -92,9 +93,7 @@ TEST_CASE(
   CHECK(create("one", 1).error().code == ErrorCode::invalid_replication_factor);
 }
 
-TEST_CASE(
-    "controller: one request creates as many partitions as one entry of the log is to hold, and no "
-    "more") {
+TEST_CASE("controller: one request cannot create more partitions than fit into a log entry") {
   constexpr std::int32_t most = 10'000;
   Cluster cluster;
   cluster.join(1);
@@ -113,7 +112,7 @@ TEST_CASE(
   cluster.commit();
   CHECK(create("a", most + 1) == ErrorCode::policy_violation);
   CHECK(create("a", most - 10) == ErrorCode::none);
-  CHECK(create("b", 100) == ErrorCode::policy_violation);  // the same request
+  CHECK(create("b", 100) == ErrorCode::policy_violation);  // This is the same request.
   cluster.commit();
   CHECK(create("b", 100) == ErrorCode::none);
   cluster.commit();
@@ -123,8 +122,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: new partitions have as many replicas as the others, also while one of those "
-    "moves") {
+    "controller: new partitions get the topic's replication factor, even during a reassignment") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -217,7 +215,9 @@ TEST_CASE("controller: a partition moves when the new replicas are in sync, and 
   CHECK(cluster.at(orders).adding.empty());
 }
 
-TEST_CASE("controller: a move is not done while too few would be in sync without those that go") {
+TEST_CASE(
+    "controller: a reassignment waits while removing the old replicas would make the ISR too "
+    "small") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders =
@@ -232,9 +232,7 @@ TEST_CASE("controller: a move is not done while too few would be in sync without
   CHECK(cluster.at(orders).isr == Ids{4, 2});
 }
 
-TEST_CASE(
-    "controller: a move that waits for others in sync is done when a lower minimum needs them no "
-    "more") {
+TEST_CASE("controller: lowering min.insync.replicas completes a waiting reassignment") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
   const TopicIdPartition orders =
@@ -252,7 +250,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).isr == Ids{1});
 }
 
-TEST_CASE("controller: a replica that goes ends the leader's epoch, though the leader stays") {
+TEST_CASE("controller: removing a replica starts a new leader epoch with the same leader") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -263,7 +261,7 @@ TEST_CASE("controller: a replica that goes ends the leader's epoch, though the l
   CHECK(cluster.at(orders).leader_epoch == 1);
 }
 
-TEST_CASE("controller: a move is taken back, and replaced by another") {
+TEST_CASE("controller: a reassignment can be cancelled or replaced") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -278,17 +276,18 @@ TEST_CASE("controller: a move is taken back, and replaced by another") {
   CHECK(cluster.at(orders).removing == Ids{1});
   REQUIRE(cluster.controller.reassign(orders, std::nullopt).has_value());
   cluster.commit();
-  CHECK(cluster.at(orders).replicas == Ids{2, 1});  // the order of the last move stays
+  CHECK(cluster.at(orders).replicas == Ids{2, 1});  // The last reassignment's order stays.
   CHECK(cluster.at(orders).adding.empty());
   CHECK(cluster.at(orders).removing.empty());
-  REQUIRE(cluster.controller.reassign(orders, Ids{1, 2}).has_value());  // only another order
+  REQUIRE(cluster.controller.reassign(orders, Ids{1, 2}).has_value());  // Only reorder.
   cluster.commit();
   CHECK(cluster.at(orders).replicas == Ids{1, 2});
   CHECK(cluster.at(orders).leader == 1);
 }
 
 TEST_CASE(
-    "controller: a move is taken back though one of the replicas of before is gone for good") {
+    "controller: a reassignment can be cancelled although an original replica is permanently "
+    "gone") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
@@ -303,9 +302,7 @@ TEST_CASE(
   CHECK(cluster.at(orders).isr == Ids{1, 2});
 }
 
-TEST_CASE(
-    "controller: a move does not leave behind the only ones that have everything, in sync or "
-    "eligible") {
+TEST_CASE("controller: a reassignment does not remove the only in-sync or eligible replicas") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1});
@@ -313,7 +310,7 @@ TEST_CASE(
   cluster.commit();
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1, 2})).has_value());
   cluster.fall_silent(1);
-  REQUIRE(cluster.at(orders).leader == 2);  // and what it accepts alone is acknowledged
+  REQUIRE(cluster.at(orders).leader == 2);  // Broker 2 acknowledges writes on its own.
   REQUIRE(cluster.at(orders).isr == Ids{2});
   CHECK(cluster.controller.reassign(orders, std::nullopt).error().code ==
         ErrorCode::invalid_replica_assignment);
@@ -329,8 +326,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: a move is not taken back from the last log that may have everything, damaged or "
-    "not") {
+    "controller: cancelling a reassignment does not remove the last possibly complete log, even if "
+    "damaged") {
   Cluster cluster;
   for (const BrokerId id : {1, 4, 5}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1});
@@ -349,15 +346,15 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "controller: the minimum in the files is that of a new cluster, and later a setting like "
-    "others, but for its default") {
+    "controller: the file's min.insync.replicas only initialises a new cluster, and the setting "
+    "cannot be unset") {
   ControllerConfig config = test_config();
   config.default_min_insync_replicas = 2;
   Cluster cluster(config);
   cluster.join(1);
   const TopicIdPartition orders = cluster.topic("orders", {1});
   config.default_min_insync_replicas = 1;
-  // of a process that was started again with another file
+  // This controller was restarted with a different configuration file.
   Controller other(config, RandomStream(7));
   other.lead(cluster.now, cluster.replayed);
   CHECK(other.min_insync_replicas(orders.topic_id) == 2);
@@ -369,7 +366,7 @@ TEST_CASE(
             .has_value());
   CHECK(other.min_insync_replicas(orders.topic_id) == 3);
 
-  // Metadata of a version that had no such record.
+  // Metadata from an older version lacks this setting.
   metadata::ClusterImage old;
   REQUIRE(old.apply(metadata::FeatureRecord{"metadata.version", 1}).has_value());
   other.lead(cluster.now, old);
@@ -394,7 +391,7 @@ TEST_CASE(
   CHECK(set("1", "log.retention.ms", "1000") == ErrorCode::none);
 }
 
-TEST_CASE("controller: configurations are changed key by key, and only legal ones") {
+TEST_CASE("controller: settings are changed key by key, and invalid settings are refused") {
   Cluster cluster;
   cluster.join(1);
   cluster.topic("orders", {1}, {{"retention.ms", "5"}});

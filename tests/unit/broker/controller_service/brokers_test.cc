@@ -10,8 +10,8 @@ namespace {
 using Ids = std::vector<BrokerId>;
 
 TEST_CASE(
-    "control: a silent broker is fenced and loses its leaderships, also if the controller that "
-    "heard it last is gone") {
+    "control: a silent broker is fenced and loses its leaderships, even across a controller "
+    "failover") {
   Cluster cluster({.controllers = 3, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& other = cluster.process(12);
@@ -23,7 +23,7 @@ TEST_CASE(
   cluster.world().crash(cluster.active()->sim);
   REQUIRE(cluster.run_until([&] { return cluster.active() != nullptr; }, 10s));
   cluster.world().run_for(2500ms);
-  CHECK(cluster.image().active(11));  // a whole session from the new controller's first moment
+  CHECK(cluster.image().active(11));  // The new controller grants a full session.
   cluster.world().run_for(1s);
   CHECK_FALSE(cluster.image().active(11));
   CHECK(cluster.partition("a").leader == 12);
@@ -33,9 +33,7 @@ TEST_CASE(
   CHECK(cluster.partition("a").leader == 12);
 }
 
-TEST_CASE(
-    "control: a sole controller that was paused for longer than a session fences no broker that "
-    "runs") {
+TEST_CASE("control: a sole controller fences no live broker after a pause longer than a session") {
   Cluster cluster({.controllers = 1, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   cluster.topic(cluster.process(12), "a", {11, 12});
@@ -51,7 +49,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "control: a broker goes down in order when all brokers know that it leads nothing any more") {
+    "control: a controlled shutdown ends when all brokers know that the broker leads nothing") {
   Cluster cluster({.controllers = 1, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& going = cluster.process(11);
@@ -81,7 +79,7 @@ TEST_CASE("control: a broker whose directory has failed is fenced at once") {
   CHECK(cluster.partition("a").leader == 12);
 }
 
-TEST_CASE("control: a broker that starts again is let in at once, with a new epoch") {
+TEST_CASE("control: a restarted broker is admitted at once, with a new epoch") {
   Cluster cluster({.controllers = 3, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   cluster.topic(cluster.process(12), "a", {11, 12});
@@ -98,7 +96,7 @@ TEST_CASE(
     "control: when every log may lack something, the longest of all is found by heartbeats and "
     "elected") {
   controller::ControllerConfig config = controller_config();
-  config.default_min_insync_replicas = 2;  // the one that is fenced first may have everything, too
+  config.default_min_insync_replicas = 2;  // The first broker to be fenced stays eligible.
   Cluster cluster({.controllers = 1, .brokers = 3, .controller = config});
   cluster.settle();
   const Uuid id = cluster.topic(cluster.process(13), "a", {11, 12});
@@ -111,7 +109,7 @@ TEST_CASE(
   }
   REQUIRE(
       cluster.run_until([&] { return cluster.partition("a").leader != metadata::no_broker; }, 20s));
-  // the fixture's logs end at the number of their broker
+  // In this fixture, each log's end offset is its broker's id.
   CHECK(cluster.partition("a").leader == 12);
   CHECK(cluster.partition("a").recovering);
 }

@@ -7,7 +7,7 @@
 namespace faultline::control::testing {
 namespace {
 
-/// All processes run and have the newest image, and no broker is fenced.
+/// Returns whether all processes are running with the newest image, and no broker is fenced.
 bool all_agree(Cluster& cluster) {
   return std::ranges::all_of(cluster.processes(), [&](const Cluster::Process& process) {
     if (process.log == nullptr) return false;
@@ -41,8 +41,8 @@ void check_end(Cluster& cluster) {
 }
 
 TEST_CASE(
-    "control: topics are created once, ids given away once and epochs only grow while controllers "
-    "crash") {
+    "control: while controllers crash, topics are created once, ids stay unique and epochs only "
+    "grow") {
   for (const std::uint64_t seed : {1u, 2u, 3u, 4u}) {
     CAPTURE(seed);
     Cluster cluster({.controllers = 3,
@@ -71,7 +71,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("control: controllers that are cut off from each other give nothing away twice") {
+TEST_CASE("control: partitioned controllers allocate nothing twice") {
   for (const std::uint64_t seed : {11u, 12u, 13u}) {
     CAPTURE(seed);
     Cluster cluster({.controllers = 3, .brokers = 3, .controller = controller_config()}, seed);
@@ -81,7 +81,7 @@ TEST_CASE("control: controllers that are cut off from each other give nothing aw
     for (int round = 0; round < 10; ++round) {
       Cluster::Process* alone = cluster.active();
       if (alone == nullptr) alone = &cluster.processes().front();
-      // Now and then brokers are on its side, and go on asking it.
+      // Some brokers may share the isolated controller's side, and keep sending requests to it.
       std::vector<sim::NodeId> side{alone->sim};
       std::vector<sim::NodeId> others;
       for (const Cluster::Process& process : cluster.processes()) {
@@ -100,9 +100,7 @@ TEST_CASE("control: controllers that are cut off from each other give nothing aw
   }
 }
 
-TEST_CASE(
-    "control: what a cut-off controller has decided counts for nothing, and no client is told that "
-    "it does") {
+TEST_CASE("control: an isolated controller's decisions take no effect and are never acknowledged") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& old = *cluster.active();
@@ -129,7 +127,7 @@ TEST_CASE(
   CHECK(old.log->image().topic("lost") == nullptr);
 }
 
-TEST_CASE("control: what is not known to be committed is reported as such") {
+TEST_CASE("control: a decision that is not known to be committed is reported as uncertain") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& old = *cluster.active();

@@ -37,7 +37,7 @@ class Oracle {
   std::int64_t newest() const { return images_.empty() ? 0 : images_.rbegin()->first; }
 
  private:
-  std::map<std::int64_t, Slice> images_;  // by the number of records
+  std::map<std::int64_t, Slice> images_;  // The key is the number of applied records.
   /// Maps each block's first id to the id after its last id.
   std::map<std::int64_t, std::int64_t> blocks_;
   std::map<std::string, Uuid> topics_;
@@ -60,15 +60,15 @@ class Cluster {
   struct Process {
     sim::NodeId sim;
     raft::ReplicaKey key;
-    bool founder = false;  // one of the first voters
+    bool founder = false;  // Whether the process is an initial voter.
     bool controls = false;
-    bool serves = false;     // as a broker
-    bool silent = false;     // sends no heartbeats
-    bool shut_down = false;  // wants to go
-    // says its next registration
+    bool serves = false;     // Whether the process is a broker.
+    bool silent = false;     // If true, the broker sends no heartbeats.
+    bool shut_down = false;  // Whether the broker asks to shut down.
+    // The damaged logs to report in the next registration.
     std::vector<protocol::BrokerRegistrationRequest::DamagedLog> damaged{};
-    std::vector<Uuid> offline{};  // directories
-    Duration work{};              // between requests of its own; zero: none
+    std::vector<Uuid> offline{};  // The offline directories.
+    Duration work{};              // The interval between background requests, or zero for none.
     // These members are set while the process runs.
     Env* env = nullptr;
     quorum::Node* node = nullptr;
@@ -76,8 +76,8 @@ class Cluster {
     ControllerService* service = nullptr;
     ControllerChannel* channel = nullptr;
     std::int64_t broker_epoch = -1;
-    protocol::BrokerHeartbeatResponse heartbeat{};  // the last one
-    std::vector<Error> ends{};                      // why it ended, each time
+    protocol::BrokerHeartbeatResponse heartbeat{};  // The latest heartbeat response.
+    std::vector<Error> ends{};                      // The cause of each exit of the process.
 
     BrokerId id() const { return key.node.value(); }
   };
@@ -131,7 +131,7 @@ class Cluster {
   const ClusterOptions options_;
   Oracle oracle_;
   std::deque<Process> processes_;
-  sim::World world_;  // last: its nodes use all of the above
+  sim::World world_;  // Declared last, because its nodes use the members above.
 };
 
 }  // namespace faultline::control::testing

@@ -9,8 +9,7 @@ namespace faultline::control::testing {
 namespace {
 
 TEST_CASE(
-    "control: a controller that is not the active one says so, to every request and for every part "
-    "of it") {
+    "control: an inactive controller returns NOT_CONTROLLER for every part of every request") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   const auto follower = std::ranges::find_if(cluster.processes(), [&](const Cluster::Process& p) {
@@ -55,16 +54,14 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "control: a broker finds the new controller by itself, and so does a controller that is none "
-    "any more") {
+TEST_CASE("control: both a broker and a former controller find the new controller by themselves") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& broker = cluster.process(11);
   for (int round = 0; round < 3; ++round) {
     Cluster::Process& old = *cluster.active();
     cluster.world().kill(old.sim);
-    // else the broker could not know that its request reached no controller
+    // Without this pause, the broker could not be sure that its request reached no controller.
     cluster.world().run_for(1ms);
     const Time asked = cluster.world().now();
     cluster.topic(broker, "t" + std::to_string(round), {11});
@@ -77,8 +74,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "control: the caller learns that there was more than one attempt, of which another may be "
-    "carried out as well") {
+    "control: the caller learns that its request was retried, so a duplicate may still be "
+    "executed") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   const auto repeated = [&] {
@@ -95,8 +92,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "control: with KAFKA-14154 put back, a broker that knows of a new controller goes on asking "
-    "the old one") {
+    "control: with the KAFKA-14154 bug, a broker keeps using the old controller despite knowing "
+    "the new one") {
   const bool wrong = GENERATE(false, true);
   const ArmedBugs armed(wrong ? std::vector{&bugs::kafka_14154} : std::vector<const Bug*>());
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
@@ -114,14 +111,13 @@ TEST_CASE(
   REQUIRE(cluster.run_until([&] { return leader() && *leader() != old.key; }, 10s));
   CHECK(old.service->active());
   protocol::DescribeClusterRequest request;
-  request.endpoint_type = 2;  // a controller says which one it takes for the active one
+  request.endpoint_type = 2;  // Ask which controller the receiver considers active.
   const BrokerId said = cluster.ask(broker, request).controller_id;
   CHECK(said == (wrong ? old.id() : leader()->node.value()));
 }
 
 TEST_CASE(
-    "control: a call that finds no controller fails at its deadline, and one on a closed channel "
-    "at once") {
+    "control: a call fails at its deadline without a controller, and at once on a closed channel") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   for (const BrokerId id : {1, 2, 3}) cluster.world().kill(cluster.process(id).sim);
@@ -155,7 +151,7 @@ TEST_CASE(
     CHECK(self.node->transfer_leadership(old.key).rejection == raft::Rejection::none);
     protocol::CreateTopicsRequest request;
     request.topics.push_back({"early", 1, 1, {}, {}});
-    CHECK(is_not_controller(self.service->handle(request)));  // no entry would be taken
+    CHECK(is_not_controller(self.service->handle(request)));  // The log takes no entries now.
     CHECK(sleep_until(after(self.env->clock.now(), 50ms)).has_value());
     CHECK_FALSE(self.service->active());
   });
@@ -164,8 +160,7 @@ TEST_CASE(
   CHECK(cluster.image().topic("early") == nullptr);
 }
 
-TEST_CASE(
-    "control: the quorum is described by its leader: voters, observers and how far they are") {
+TEST_CASE("control: the leader describes the quorum's voters and observers, and their progress") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   cluster.world().run_for(2s);
@@ -173,7 +168,7 @@ TEST_CASE(
   request.topics = {{"__cluster_metadata", {{0}, {0}, {1}}}, {"other", {{0}}}};
   const auto response = cluster.ask(cluster.process(11), request);
   REQUIRE(response.error_code == ErrorCode::none);
-  REQUIRE(response.topics[0].partitions.size() == 2);  // each once
+  REQUIRE(response.topics[0].partitions.size() == 2);  // Each partition appears once.
   CHECK(response.topics[0].partitions[1].error_code == ErrorCode::unknown_topic_or_partition);
   CHECK(response.topics[1].partitions[0].error_code == ErrorCode::unknown_topic_or_partition);
   const auto& quorum = response.topics[0].partitions[0];
@@ -208,7 +203,7 @@ TEST_CASE(
   CHECK(controllers.brokers.size() == 3);
 }
 
-TEST_CASE("control: a controller that joins is made a voter, and one that leaves is none") {
+TEST_CASE("control: controllers can be added to and removed from the voters") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& client = cluster.process(11);
@@ -227,7 +222,7 @@ TEST_CASE("control: a controller that joins is made a voter, and one that leaves
   CHECK(added([](auto& r) { r.cluster_id = "other"; }) == ErrorCode::inconsistent_cluster_id);
   CHECK(added([](auto& r) { r.voter_directory_id = {}; }) == ErrorCode::invalid_request);
   CHECK(added([](auto& r) { r.listeners.clear(); }) == ErrorCode::invalid_request);
-  CHECK(added([](auto&) {}) == ErrorCode::none);  // waits until it has caught up
+  CHECK(added([](auto&) {}) == ErrorCode::none);  // The call waits for the new voter to catch up.
   CHECK(cluster.active()->node->core().voters().size() == 4);
   CHECK(added([](auto&) {}) == ErrorCode::duplicate_voter);
   const auto outsider = [](auto& r) {
@@ -236,7 +231,7 @@ TEST_CASE("control: a controller that joins is made a voter, and one that leaves
   };
   CHECK(added(outsider) == ErrorCode::request_timed_out);
 
-  // The leader itself goes: another one takes over.
+  // When the leader itself is removed, another voter takes over.
   const Cluster::Process& old = *cluster.active();
   protocol::RemoveRaftVoterRequest remove{"other", old.id(),
                                           quorum::wire::uuid_of(old.key.directory)};
@@ -252,9 +247,7 @@ TEST_CASE("control: a controller that joins is made a voter, and one that leaves
   cluster.topic(client, "a", {11});
 }
 
-TEST_CASE(
-    "control: a process without a controller is not made a voter: elected, it would leave the "
-    "cluster without one") {
+TEST_CASE("control: a process without the controller role cannot become a voter") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& broker = cluster.process(11);
@@ -270,14 +263,13 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "control: a controller that lost its role for a moment has it back on top of all that it had "
-    "decided") {
+    "control: a controller that briefly loses its role resumes with all of its earlier decisions") {
   Cluster cluster({.controllers = 2, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& leader = *cluster.active();
   Cluster::Process& other = cluster.process(3 - leader.id());
   const raft::Term term = leader.node->core().term();
-  // The other one is heard, and has nothing on its disk: nothing is committed, and leadership
+  // The other voter stays reachable, but its disk stalls. So nothing is committed, and leadership
   // cannot be handed over.
   cluster.world().stall_disk(other.sim, 1s);
   cluster.on(leader, [&](Cluster::Process& self) {

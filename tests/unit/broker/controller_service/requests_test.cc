@@ -22,7 +22,7 @@ std::vector<ErrorCode> codes_of(const Parts& parts) {
 }
 
 TEST_CASE(
-    "control: a created topic is described as it is, and names that come twice are left alone") {
+    "control: the response describes each created topic, and duplicate names are not created") {
   Cluster cluster = small_cluster(2);
   cluster.settle();
   Cluster::Process& client = cluster.process(11);
@@ -56,7 +56,7 @@ TEST_CASE(
   CHECK(codes_of(cluster.ask(client, request).topics).front() == ErrorCode::topic_already_exists);
 }
 
-TEST_CASE("control: a request that is only to be validated changes nothing") {
+TEST_CASE("control: a validate-only request changes nothing") {
   Cluster cluster = small_cluster(2);
   cluster.settle();
   Cluster::Process& client = cluster.process(11);
@@ -83,7 +83,7 @@ TEST_CASE("control: a request that is only to be validated changes nothing") {
   CHECK(cluster.image().applied() == before);
 }
 
-TEST_CASE("control: topics grow by partitions, and not by less than one") {
+TEST_CASE("control: a request for more partitions must add at least one") {
   Cluster cluster = small_cluster(2);
   cluster.settle();
   Cluster::Process& client = cluster.process(11);
@@ -142,7 +142,7 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
                     ErrorCode::broker_id_not_registered, ErrorCode::invalid_request});
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "5"}, {"segment.ms", "6"}});
   CHECK(cluster.image().config(metadata::ConfigScope::broker, "").size() == 2);
-  // min.insync.replicas has no default there
+  // The cluster-wide min.insync.replicas cannot be unset.
   replace.resources = {{4, "", {{"retention.ms", "7"}}}};
   CHECK(codes_of(cluster.ask(client, replace).responses) == std::vector{ErrorCode::invalid_config});
   replace.resources = {{2, "a", {{"segment.ms", "8"}}}};
@@ -189,7 +189,7 @@ TEST_CASE("control: a leader changes the ISR, if it knows the epochs") {
         cluster.partition("a").partition_epoch);
   CHECK(response.topics.front().partitions.front().leader_id == 11);
   CHECK(response.topics.front().partitions.front().min_insync_replicas ==
-        1);  // by which the leader goes until it has heard of another
+        1);  // The leader uses this minimum until it learns a newer value.
   CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code ==
         ErrorCode::invalid_update_version);
 
@@ -197,7 +197,7 @@ TEST_CASE("control: a leader changes the ISR, if it knows the epochs") {
   request.topics.front().partitions.front().new_isr_with_epochs.back().broker_epoch += 1;
   CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code ==
         ErrorCode::ineligible_replica);
-  // not to be checked
+  // The broker epoch -1 disables the check.
   request.topics.front().partitions.front().new_isr_with_epochs.back().broker_epoch = -1;
   CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code ==
         ErrorCode::none);
@@ -209,7 +209,7 @@ TEST_CASE("control: a leader changes the ISR, if it knows the epochs") {
 }
 
 TEST_CASE(
-    "control: a partition moves to other brokers, and the move is listed while it is under way") {
+    "control: a partition is reassigned, and the reassignment is listed while it is in progress") {
   Cluster cluster = small_cluster(3);
   cluster.settle();
   Cluster::Process& leader = cluster.process(11);
@@ -246,8 +246,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "control: leaders are elected as asked for; asked for all partitions, only elections are "
-    "spoken of") {
+    "control: leaders are elected on request, and a request for all partitions reports only actual "
+    "elections") {
   Cluster cluster = small_cluster(2);
   cluster.settle();
   Cluster::Process& client = cluster.process(12);

@@ -25,13 +25,13 @@ bool has_successor(Cluster& cluster, const Cluster::Process& old) {
   });
 }
 
-/// Requests that a controller decides nothing upon, put to it one after the other without waiting.
+/// Sends a controller a series of requests that produce no records, without waiting for responses.
 class Questions {
  public:
   explicit Questions(Cluster::Process& controller) : controller_(controller) {
     protocol::CreateTopicsRequest create;
     create.topics.push_back({"a", 1, 1, {}, {}});
-    ask(create);  // it is there
+    ask(create);  // The topic already exists.
     create.topics.front().name = "b";
     create.validate_only = true;
     ask(create);
@@ -110,8 +110,7 @@ TEST_CASE("control: a controller that has a successor serves no read from its ow
 }
 
 TEST_CASE(
-    "control: heartbeats with nothing to say cost the voters no round, and questions that come "
-    "together share one") {
+    "control: idle heartbeats need no quorum round trip, and concurrent reads share a round trip") {
   Cluster cluster = three_controllers(3);
   cluster.settle();
   cluster.world().run_for(1s);
@@ -126,9 +125,7 @@ TEST_CASE(
   CHECK(read_rounds(cluster) - before <= 2);
 }
 
-TEST_CASE(
-    "control: a caller that waits for a controller that is paused gets a response from its "
-    "successor") {
+TEST_CASE("control: a call to a paused controller gets a response from its successor") {
   const bool wrong = GENERATE(false, true);
   const ArmedBugs armed = armed_if(wrong);
   Cluster cluster = three_controllers(2);
@@ -166,8 +163,7 @@ TEST_CASE(
   CHECK(cluster.run_until([&] { return responded == 2; }, 10s));
 }
 
-// Sent again, it would come into force a second time when the network lets the first copy through,
-// and undo later changes.
+// If the change were resent, its delayed first copy could take effect again and undo later changes.
 TEST_CASE("control: a change that may have reached a controller is not sent to its successor") {
   Cluster cluster = three_controllers(1);
   cluster.settle();

@@ -17,7 +17,7 @@ const Owner bob{"User:bob"};
 struct Cache {
   explicit Cache(const Limits& limits) : cache(limits) {}
 
-  /// The session has had its first response.
+  /// Opens a session and completes its first request.
   SessionId open(const Owner& owner, std::size_t bytes = 10) {
     const SessionId id = cache.open(0, owner, true, bytes, now);
     if (id != no_session) cache.release(id);
@@ -33,7 +33,7 @@ struct Cache {
   Time now = Time(100s);
 };
 
-/// What a client knows of a session that the cache has not reported as ended.
+/// The model of a session that the cache has not yet reported as ended.
 struct Known {
   Owner owner;
   std::size_t bytes = 0;
@@ -46,8 +46,8 @@ struct Known {
 }  // namespace
 
 TEST_CASE(
-    "fetch cache: each epoch is accepted once, in order, and with the naming of topics that the "
-    "session began with") {
+    "fetch cache: each epoch is accepted once and in order, and a session cannot switch between "
+    "topic names and ids") {
   Cache c({10, 1000});
   const SessionId id = c.open(alice);
   CHECK(c.use(id, 2, alice) == Verdict::wrong_epoch);
@@ -55,7 +55,7 @@ TEST_CASE(
   CHECK(c.use(id, 1, alice) == Verdict::wrong_epoch);
   CHECK(c.cache.resume(id, 2, alice, false, c.now) == Verdict::wrong_topic_naming);
   CHECK(c.cache.resume(id, 2, alice, true, c.now) == Verdict::accepted);
-  CHECK(c.use(id, 3, alice) == Verdict::wrong_epoch);  // the request before it is under way
+  CHECK(c.use(id, 3, alice) == Verdict::wrong_epoch);  // The previous request is in progress.
   CHECK(next_epoch(INT32_MAX) == 1);
 }
 
@@ -95,7 +95,7 @@ TEST_CASE(
   c.now += eviction_age;
   REQUIRE(c.use(small, 1, alice) == Verdict::accepted);
   CHECK(c.open(bob, 2000) == no_session);
-  CHECK(c.cache.take_ended().empty());  // that would not have helped
+  CHECK(c.cache.take_ended().empty());  // An eviction would not have made enough room.
   CHECK(c.open(bob, 100) != no_session);
   CHECK(c.cache.take_ended() == std::vector{idle});
   CHECK(c.open(bob, 10) == no_session);
@@ -103,16 +103,14 @@ TEST_CASE(
   CHECK(c.cache.take_ended() == std::vector{small});
 }
 
-TEST_CASE(
-    "fetch cache: under any requests it keeps its limits, and evicts no session that is busy or "
-    "young") {
+TEST_CASE("fetch cache: random requests never exceed the limits or evict a busy or young session") {
   constexpr Limits limits{6, 300};
   int evictions = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     CAPTURE(seed);
     RandomStream random(seed);
     Cache c(limits);
-    std::map<SessionId, Known> known;  // those that count against the limits
+    std::map<SessionId, Known> known;  // The sessions that count against the limits.
     for (int step = 0; step < 300; ++step) {
       c.now += std::chrono::seconds(random.below(20));
       const Owner& owner = random.below(2) == 0 ? alice : bob;

@@ -50,15 +50,17 @@ void require_one_subscriber_each(const AssignmentProblem& problem,
 
 }  // namespace
 
-TEST_CASE("assignors: range gives runs, the longer ones first, and equal numbers of equal topics") {
+TEST_CASE(
+    "assignors: range assigns consecutive partitions, longer ranges first, and aligns topics of "
+    "equal size") {
   const AssignmentProblem problem{{3, 3}, {{0, 1}}, {{0, {}}, {0, {}}}};
   CHECK(assign_range(problem) ==
         std::vector<Share>{{{0, 0}, {0, 1}, {1, 0}, {1, 1}}, {{0, 2}, {1, 2}}});
 }
 
 TEST_CASE(
-    "assignors: each partition gets one subscriber, and no chain of moves would balance uniform "
-    "better") {
+    "assignors: each partition gets one subscriber, and no chain of transfers improves the uniform "
+    "assignor's balance") {
   RandomStream random(1);
   for (std::uint32_t round = 0; round < 1000; ++round) {
     const AssignmentProblem problem = random_problem(random, 1 + round % 7);
@@ -83,8 +85,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "assignors: with one subscription uniform keeps as many partitions in place as any balanced "
-    "assignment") {
+    "assignors: with identical subscriptions, the uniform assignor moves as few partitions as "
+    "balance allows") {
   RandomStream random(2);
   for (int round = 0; round < 1000; ++round) {
     const AssignmentProblem problem = random_problem(random, 1);

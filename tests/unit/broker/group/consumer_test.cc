@@ -143,7 +143,7 @@ TEST_CASE_METHOD(
     for (Consumer& member : members) {
       const Partitions before = member.owned();
       member.beat(*this);
-      if (member.owned() != before) member.beat(*this);  // clients report a change at once
+      if (member.owned() != before) member.beat(*this);  // Clients report a change at once.
     }
   };
   for (int i = 0; i < 3; ++i) interval();

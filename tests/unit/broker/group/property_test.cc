@@ -111,7 +111,7 @@ class Storm : public Rig {
       case 3: member.request.subscribed_topic_names = topics(); break;
       case 4: member.request.subscribed_topic_regex = random.chance({1, 2}) ? "" : "[tu]"; break;
       case 5: member.request.server_assignor = random.chance({1, 2}) ? "range" : "uniform"; break;
-      case 6: beat(member.request); break;  // the response is lost
+      case 6: beat(member.request); break;  // The response is lost.
       default: member.beat(*this);
     }
   }

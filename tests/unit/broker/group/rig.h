@@ -20,7 +20,7 @@ struct Rig {
   struct Logged {
     coordinator::StateRecord record;
     std::int64_t producer_id = no_transaction;
-    std::optional<bool> commits = {};  // of a marker
+    std::optional<bool> commits = {};  // Set only for a transaction marker.
   };
 
   BrokerConfig config;

@@ -31,7 +31,7 @@ TEST_CASE_METHOD(LogFixture,
   const Result<ReadResult> result = read(4);
   REQUIRE(result.has_value());
   REQUIRE(result->batches.size() == 1);
-  CHECK(result->batches[0].data() == batch.data());  // the same memory: nothing was copied
+  CHECK(result->batches[0].data() == batch.data());  // The batch was not copied.
   CHECK(result->next_offset == 5);
   CHECK(read_batch_header(batch.bytes())->base_offset == 3);
   CHECK(read_batch_header(batch.bytes())->leader_epoch == 4);
@@ -91,7 +91,7 @@ TEST_CASE_METHOD(LogFixture,
   CHECK(log->durable_end() == 10);
   in_fiber([&] {
     const Result<AppendInfo> info = append(make_batch());
-    // this wait starts a sync at once
+    // This wait starts a sync at once.
     REQUIRE(log->wait_durable(info->ticket, no_deadline).has_value());
   });
   CHECK(log->durable_end() == 11);
@@ -100,7 +100,7 @@ TEST_CASE_METHOD(LogFixture,
 TEST_CASE_METHOD(LogFixture,
                  "log: with the page cache alone, what is written is synced all the same when a "
                  "checkpoint is due") {
-  config.flush_messages = INT64_MAX;  // as Kafka has it
+  config.flush_messages = INT64_MAX;  // This is Kafka's default.
   config.checkpoint_bytes = 5 * 81;
   REQUIRE(lead(0).has_value());
   for (int i = 0; i < 4; ++i) REQUIRE(append_stable(make_batch()).has_value());
@@ -214,7 +214,7 @@ TEST_CASE_METHOD(LogFixture, "log: a follower's append must go on where the log 
   REQUIRE(open().has_value());
   const Slice first = make_batch(2);
   const Slice second = make_batch(3);
-  first.part(0, first.size()).writable()[15] = 1;  // epoch -1 has all bits set: make it 0x...ff01
+  first.part(0, first.size()).writable()[15] = 1;  // Change the epoch from -1 to 0xffffff01.
   protocol::BatchView::parse(first)->stamp(0, 1);
   protocol::BatchView::parse(second)->stamp(2, 2);
   const std::vector<Slice> both{first, second};
@@ -262,8 +262,7 @@ TEST_CASE_METHOD(LogFixture,
     REQUIRE(log->wait_acknowledgeable(info->ticket, no_deadline).has_value());
   });
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}});
-  // The checkpoint still names epoch 3, at offset 0: it must not claim the batch when the log is
-  // read again.
+  // The checkpoint still has epoch 3 at offset 0. Recovery must not assign the batch to that epoch.
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}});
 }

@@ -43,7 +43,7 @@ struct FilteredLog {
 
 }  // namespace
 
-TEST_CASE("compaction: the map takes memory by need, stays within its limit, and forgets no key") {
+TEST_CASE("compaction: the key map grows on demand, stays within its limit, and forgets no key") {
   for (const std::size_t limit : {200u, 5000u, 600'000u}) {
     compaction::KeyMap map({.bytes_max = limit});
     CHECK(map.bytes() == 0);
@@ -131,7 +131,7 @@ TEST_CASE_METHOD(FilteredLog, "compaction: a map for one key gets through a batc
 }
 
 TEST_CASE(
-    "compaction: fillers are joined within a leader epoch, and the mark of a purge does not spread "
+    "compaction: filler batches merge within a leader epoch, and the purged flag does not spread "
     "forward") {
   using compaction::filler;
   CHECK(compaction::joined(filler(0, 5, 1, false), filler(5, 9, 1, true))->is_purged());
@@ -142,7 +142,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "compaction: a pass is due by ratio, lag or horizon, and stops at what is young or unstable") {
+    "compaction: a pass is triggered by ratio, lag or horizon, and stops at young or unstable "
+    "records") {
   using compaction::Reason;
   const std::vector<compaction::SegmentFacts> closed{
       {10, 200, 1000}, {20, 100, 2000}, {30, 100, 3000}};
@@ -164,7 +165,7 @@ TEST_CASE(
   CHECK(!may_join(closed[0], closed[1], 300, 1500));
 }
 
-TEST_CASE("compaction: of segment files that share offsets the newest counts") {
+TEST_CASE("compaction: the newest of several overlapping segment files wins") {
   std::vector<SegmentName> names{{0}, {10}, {20}, {30}, {0, 20, 1}, {10, 30, 2}};
   CHECK(take_replaced(names).size() == 3);
   CHECK(names == std::vector<SegmentName>{{0}, {10, 30, 2}, {30}});

@@ -61,7 +61,7 @@ struct CompactedLog : LogFixture {
       if (record.value) table[key] = as_text(record.value->bytes());
     }
   }
-  /// What a reader of committed records makes of the log.
+  /// Returns the key-value table that a read_committed consumer would build from the log.
   Table table() {
     Table made;
     for (const protocol::BatchView& batch : batches()) {
@@ -103,8 +103,7 @@ TEST_CASE_METHOD(
   CHECK(shown(batches()) == "29:a=29 30:b=1");
 }
 
-TEST_CASE(
-    "compactor: whichever call of the disk fails, or is the last before a crash, the table stays") {
+TEST_CASE("compactor: a failure or a crash at any disk call preserves every key's value") {
   enum Then { goes_on, killed, power_loss };
   for (const Then then : {goes_on, killed, power_loss}) {
     bool done = false;
@@ -285,7 +284,7 @@ TEST_CASE(
       REQUIRE(node.table() == committed);
     }
     node.budget = {};
-    node.write("end=1");  // the tombstones and markers at the end of a log stay
+    node.write("end=1");  // Otherwise trailing tombstones and markers would stay.
     committed["end"] = "1";
     node.log->note_high_watermark(node.log->log_end());
     node.log->expire_producers(0s);

@@ -103,7 +103,7 @@ TEST_CASE_METHOD(
     RefusedLog,
     "damaged log: without the epoch file, the epoch after a gap shows whose batches fill it") {
   disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
-  disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;  // the first batch of epoch 2
+  disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;  // Damage the first batch of epoch 2.
   const bool is_stale = GENERATE(false, true);
   for (std::size_t i = 4; is_stale && i < batches.size(); ++i)
     protocol::BatchView::parse(batches[i])->stamp(2 * static_cast<std::int64_t>(i), 1);
@@ -159,7 +159,7 @@ TEST_CASE_METHOD(RefusedLog,
 TEST_CASE_METHOD(RefusedLog,
                  "damaged log: it is not cut after a batch whose leader epoch may have rotted") {
   disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
-  // it was 1, as in the next batch
+  // Change the leader epoch from 1 to 2. The next batch still has epoch 1.
   disk.bytes_of("t-0/" + segment_file_name(0))[batch_bytes + 15] = 2;
   with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
     CHECK_FALSE(damaged.can_cut(inspection));
@@ -171,7 +171,7 @@ TEST_CASE_METHOD(
     "damaged log: a batch after a gap whose base offset has rotted is not kept at that offset") {
   const std::vector<std::uint8_t> good = all_bytes();
   disk.bytes_of(second_segment)[70] ^= 1;
-  disk.bytes_of(second_segment)[batch_bytes + 7] ^= 2;  // 8 becomes 10
+  disk.bytes_of(second_segment)[batch_bytes + 7] ^= 2;  // The base offset 8 becomes 10.
   with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
     REQUIRE(repair(damaged, inspection).has_value());
   });

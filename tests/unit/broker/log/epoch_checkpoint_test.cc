@@ -48,7 +48,7 @@ TEST_CASE("checkpoint: the worked example of docs/internals/formats/checkpoint.m
         "0\ncrc32c 6925d8e9\n");
 }
 
-TEST_CASE("tickets: only what was taken back after the append, and from below its end, is lost") {
+TEST_CASE("tickets: an append is lost only to a later rollback that begins below its end") {
   TakenBack taken;
   const AppendTicket first{10, taken.generation()};
   taken.add(8, Errc::no_space);

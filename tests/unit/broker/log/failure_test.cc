@@ -96,8 +96,8 @@ TEST_CASE_METHOD(LogFixture,
   }
   settle();
   CHECK_FALSE(log->fenced());
-  // The four batches go to the disk in two groups: one for what fits in the segment, three for the
-  // next one.
+  // The four batches are written in two groups. One batch fits into the current segment, and three
+  // go into the next.
   const std::vector<Errc> failed(4, Errc::no_space);
   const std::vector<Errc> one_kept{Errc::none, Errc::no_space, Errc::no_space, Errc::no_space};
   CHECK((outcomes == failed || (space >= 81 && outcomes == one_kept)));
@@ -138,7 +138,7 @@ TEST_CASE_METHOD(LogFixture,
   disk.syncs_pass.reset();
   std::vector<AppendInfo> infos;
   for (int i = 0; i < 3; ++i) {
-    in_fiber([&] { infos.push_back(*append(make_batch())); });  // written, in up to three segments
+    in_fiber([&] { infos.push_back(*append(make_batch())); });  // They span up to three segments.
   }
   disk.fail_next(DiskCall::sync, Errc::no_space);
   disk.syncs_pass.set();
@@ -198,7 +198,7 @@ namespace {
 /// late for that sync. The third is in the next segment, and the fourth has found the disk full.
 struct FullAfterASync : LogFixture {
   FullAfterASync() {
-    config.segment_bytes = 200;  // two batches
+    config.segment_bytes = 200;  // A segment holds two batches.
     REQUIRE(lead(0).has_value());
     disk.syncs_pass.reset();
     for (int i = 0; i < 3; ++i) append_one();
@@ -227,7 +227,7 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(FullAfterASync,
                  "failure: when a sync of what is left finds no space either, that goes, too") {
   disk.drops_after_failed_sync = true;
-  disk.syncs_left = 1;  // that of the first batch
+  disk.syncs_left = 1;  // Only the first batch's sync succeeds.
   disk.syncs_pass.set();
   settle();
   REQUIRE(log->durable_end() == 1);
@@ -289,7 +289,7 @@ TEST_CASE_METHOD(
   const std::vector<std::uint8_t> good = bytes;
   const bool misdirected = GENERATE(false, true);
   if (misdirected) {
-    // batch 0 where batch 2 should be, with its good checksum
+    // Overwrite batch 2 with batch 0, whose checksum is valid.
     std::copy_n(good.begin(), 81, bytes.begin() + 162);
   } else {
     bytes[162 + 65] ^= 4;
@@ -310,7 +310,7 @@ TEST_CASE_METHOD(LogFixture,
   config.index_interval_bytes = 100000;
   REQUIRE(open().has_value());
   for (int i = 0; i < 4; ++i) REQUIRE(append_stable(make_batch()).has_value());
-  // the first batch's offset: the walk to the third begins there
+  // Damage the first batch's offset, where the search for the third batch begins.
   disk.bytes_of("t-0/00000000000000000000.log")[7] ^= 4;
   in_fiber([&] { CHECK(log->truncate_to(2).error() == Errc::corrupt); });
   CHECK(log->fenced());

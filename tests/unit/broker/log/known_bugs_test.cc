@@ -12,7 +12,7 @@ using namespace faultline::testing;
 namespace {
 
 struct KnownBugFixture : LogFixture {
-  /// Whether this run makes the mistake.
+  /// Whether the bug is armed in this run.
   bool wrong = false;
   std::optional<ArmedBugs> armed;
 
@@ -20,7 +20,7 @@ struct KnownBugFixture : LogFixture {
     wrong = GENERATE(false, true);
     if (wrong) armed.emplace(std::vector{&known});
   }
-  /// How many batches are left after a power cut; -1 if the log is refused.
+  /// Returns the log end after a power loss, or -1 if recovery rejects the log.
   std::int64_t left_after_power_loss() { return reopen_after_power_loss() ? log->log_end() : -1; }
 };
 
@@ -37,7 +37,7 @@ TEST_CASE_METHOD(
   REQUIRE(append_stable(make_batch()).has_value());
   CHECK(log->log_end() == 2);
   crash();
-  // Nothing is lost in a file that is whole and synced, unless it cannot be read to its end.
+  // The file is complete and synced, so recovery truncates it only if it cannot be read to its end.
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK((report.cut_bytes != 0) == wrong);
 }
@@ -75,7 +75,7 @@ TEST_CASE_METHOD(
   REQUIRE(append_stable(make_batch()).has_value());
   disk.syncs_pass.reset();
   in_fiber([&] { REQUIRE(append(make_batch()).has_value()); });
-  crash();  // of the process, not of the machine
+  crash();  // Only the process crashes, so the page cache survives.
   disk.syncs_pass.set();
   REQUIRE(open(LogOpen::existing).has_value());
   REQUIRE(log->durable_end() == 2);
@@ -102,10 +102,10 @@ TEST_CASE_METHOD(KnownBugFixture,
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
   disk.syncs_pass.reset();
-  in_fiber([&] { REQUIRE(append(make_batch()).has_value()); });  // its sync begins, and takes long
+  in_fiber([&] { REQUIRE(append(make_batch()).has_value()); });  // This starts a slow sync.
   in_fiber([&] { REQUIRE(append(make_batch()).has_value()); });
   CHECK(log->written_end() == 3);
-  disk.syncs_left = 1;  // the next one takes for ever
+  disk.syncs_left = 1;  // The second sync never ends.
   disk.syncs_pass.set();
   settle();
   CHECK(log->durable_end() == (wrong ? 3 : 2));

@@ -83,7 +83,7 @@ struct LogFixture {
   HandWorld world{stacks};
   LogConfig config;
   RecoveryReport report;
-  std::optional<DurableExtent> known;  // what open() is told
+  std::optional<DurableExtent> known;  // The extent that is passed to open().
   LogContext context{disk, clock, world, trace, buggify};
   std::unique_ptr<PartitionLog> log;
 

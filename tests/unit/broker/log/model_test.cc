@@ -20,8 +20,7 @@ namespace {
 
 /// What the outside world knows of the log.
 struct Model {
-  // Every append that was ever tried at a base offset: its bytes. The last that became stable is
-  // the only right one.
+  // The bytes of every attempted append, by base offset. Only the last to become stable is correct.
   std::map<std::int64_t, std::vector<Slice>> tried;
   std::map<std::int64_t, Slice> stable;
   std::int64_t log_start = 0;
@@ -39,7 +38,7 @@ struct Model {
 struct Plan {
   sim::Options world;
   LogConfig log;
-  bool kills = true;  // some lives end by a kill, not by a power cut
+  bool kills = true;  // Whether some restarts follow a kill instead of a power loss.
   int producers = 3;
 };
 
@@ -148,7 +147,7 @@ class Life {
     }
   }
 
-  /// Returns: whether more can come.
+  /// Returns whether further appends are possible.
   bool append_stable(const Slice& batch) {
     const Result<AppendInfo> info = log_->append(*protocol::BatchView::parse(batch), 0);
     if (!info)
@@ -169,8 +168,8 @@ class Life {
     return true;
   }
 
-  /// As a follower whose leader lacks the end of the log: no fiber appends meanwhile. But what was
-  /// taken back for want of space may be on its way out still.
+  /// Truncates the log as a diverged follower would. No fiber appends meanwhile, but a rollback
+  /// after a full disk may still be in progress.
   void truncate() {
     follows_ = true;
     if (!role_changed_.wait_until([&] { return appending_ == 0; })) return;
@@ -178,8 +177,8 @@ class Life {
     const auto forget = [](auto& batches, std::int64_t end) {
       batches.erase(batches.lower_bound(end), batches.end());
     };
-    // From here on it may be gone or not, whatever ends this life. A batch around `wanted` goes as
-    // a whole.
+    // From here on, the truncated batches may or may not survive a crash. The batch that contains
+    // `wanted` is removed entirely.
     if (wanted < model_.acknowledgeable_end)
       model_.acknowledgeable_end = std::prev(model_.stable.upper_bound(wanted))->first;
     forget(model_.stable, model_.acknowledgeable_end);
@@ -193,7 +192,7 @@ class Life {
     role_changed_.notify_all();
   }
 
-  /// Whatever happens to the log meanwhile, no read reports damage that is not there.
+  /// Checks that concurrent changes to the log never make a read falsely report damage.
   void read() {
     for (int i = 0; i < 300; ++i) {
       if (!sleep_until(after(context_.clock.now(), 500us))) return;
@@ -269,9 +268,7 @@ Plan small_segments(std::uint64_t seed) {
 
 }  // namespace
 
-TEST_CASE(
-    "model: power cuts and kills lose nothing that was stable and bring nothing back that was not "
-    "there") {
+TEST_CASE("model: power cuts and kills neither lose stable batches nor produce unexpected ones") {
   Model total;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     INFO("seed " << seed);
@@ -280,7 +277,7 @@ TEST_CASE(
     total.torn += model.torn;
     total.lives += model.lives;
   }
-  // Fails if the test has become empty.
+  // Check that the test still exercises enough cases.
   CHECK(total.lives > 150 * 10);
   CHECK(total.appended > 10000);
   CHECK(total.torn > 20);
@@ -315,7 +312,7 @@ TEST_CASE("model: a disk that fills up takes back appends and loses nothing that
     Plan plan = small_segments(seed);
     plan.world.disk.capacity_bytes = 60000;
     plan.log.retention_bytes = 30000;
-    plan.producers = 8;  // so that some are written while others are being synced
+    plan.producers = 8;  // Some batches must be written while others are being synced.
     const Model model = run(plan);
     total.taken_back += model.taken_back;
     total.truncated += model.truncated;

@@ -84,8 +84,8 @@ TEST_CASE_METHOD(ProducerFixture,
   append_ok(9, 0, 0);
   in_fiber([&] { REQUIRE(log->write_checkpoint().has_value()); });
   crash();
-  // The power went before the recovery point was written as well, and the second batch is cut
-  // short.
+  // Simulate a power loss that came before the recovery point was written, and tore the second
+  // batch.
   const Slice start = LogCheckpoint{}.encode();
   disk.bytes_of("t-0/log-checkpoint").assign(start.data(), start.data() + start.size());
   disk.bytes_of("t-0/00000000000000000000.log").pop_back();
@@ -116,7 +116,7 @@ TEST_CASE_METHOD(
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(8, 0, 0);
-  append_ok(7, 1, 0);  // at offset 4: a new epoch, which makes the old batches forgotten
+  append_ok(7, 1, 0);  // At offset 4, a new epoch replaces the producer's earlier state.
   append_ok(9, 0, 0);
   in_fiber([&] {
     REQUIRE(log->write_checkpoint().has_value());
@@ -140,7 +140,7 @@ TEST_CASE_METHOD(ProducerFixture,
   append_ok(7, 0, 0);
   append_ok(9, 0, 0);
   in_fiber([&] { REQUIRE(log->write_checkpoint().has_value()); });
-  // Enough for the checkpoint, which is smaller than what is known of producers.
+  // Leave room for the log's checkpoint, but not for the larger producer checkpoint.
   disk.space_left = LogCheckpoint{0, 2, 0, false}.encode().size() + 1;
   in_fiber([&] { REQUIRE(log->truncate_to(2).has_value()); });
   CHECK_FALSE(disk.exists("t-0/" + std::string(producer_file)));
@@ -162,7 +162,7 @@ TEST_CASE_METHOD(ProducerFixture,
   for (int i = 0; i < 40; ++i) append_ok(7, 0, 2 * i);
   in_fiber([&] { REQUIRE(log->write_checkpoint().has_value()); });
   append_ok(7, 0, 80);
-  append_ok(8, 0, 0);  // at offset 84
+  append_ok(8, 0, 0);  // This batch is at offset 84.
   append_ok(9, 0, 2);
   disk.reads = 0;
   in_fiber([&] { REQUIRE(log->truncate_to(84).has_value()); });
@@ -181,7 +181,7 @@ TEST_CASE_METHOD(ProducerFixture,
   append_ok(9, 0, 0);
   pass(10s);
   append_ok(8, 0, 0);
-  append_ok(9, 0, 2);  // its newest batch counts, not its first
+  append_ok(9, 0, 2);  // The idle time counts from the producer's newest batch.
   clock.wall_at_start += 1000h;
   log->expire_producers(11s);
   CHECK(log->producers().entries().size() == 3);
@@ -197,7 +197,7 @@ TEST_CASE_METHOD(
     "producers: a file that is being written while the log is cut does not outlive the cut") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
-  append_ok(9, 0, 0);  // at offset 2
+  append_ok(9, 0, 0);  // This batch is at offset 2.
   disk.syncs_pass.reset();
   world.spawn_root("checkpoint", [&] { static_cast<void>(log->write_checkpoint()); });
   settle();
@@ -207,7 +207,7 @@ TEST_CASE_METHOD(
   disk.syncs_pass.set();
   settle();
   REQUIRE(cut);
-  append_ok(8, 0, 0);  // where 9 was
+  append_ok(8, 0, 0);  // This batch takes the offsets that producer 9 had.
   append_ok(8, 0, 2);
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(is_duplicate(7, 0, 0));
@@ -221,7 +221,7 @@ TEST_CASE_METHOD(
   REQUIRE(open().has_value());
   append_ok(8, 0, 0);
   append_ok(7, 0, 0);
-  append_ok(7, 1, 0);  // at offset 4: a new epoch, which makes the old batch forgotten
+  append_ok(7, 1, 0);  // At offset 4, a new epoch replaces the producer's earlier state.
   disk.hold_next_read = true;
   bool cut = false;
   world.spawn_root("cut", [&] { cut = log->truncate_to(4).has_value(); });

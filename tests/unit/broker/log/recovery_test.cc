@@ -44,7 +44,7 @@ TEST_CASE_METHOD(LogFixture,
     config = strict;
     REQUIRE(reopen_after_power_loss().has_value());
     CHECK(report.damaged == may_lack_something);
-    // It is said until the cluster knows it, and once.
+    // Each recovery reports the damage again until the cluster has learned of it.
     REQUIRE(reopen_after_power_loss().has_value());
     CHECK(report.damaged == may_lack_something);
     in_fiber([&] {
@@ -80,7 +80,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: a log that was closed is not checked aga
   CHECK(log->log_end() == 5);
   CHECK(log->segment_count() == 3);
   CHECK(offsets_from(0).size() == 5);
-  // The note of the clean close does not outlive what is appended after it.
+  // A later append invalidates the clean-shutdown marker.
   REQUIRE(append_stable(make_batch()).has_value());
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(report.verdict == Verdict::recovered);
@@ -122,7 +122,7 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(LogFixture,
                  "recovery: a torn tail is cut at the last whole batch, wherever it is torn") {
   REQUIRE(open().has_value());
-  // an old segment would be closed at the next start
+  // Use a current timestamp, because an old segment would be closed at the next start.
   const std::int64_t today = to_unix_ms(clock.wall_now());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch(1, 20, today)).has_value());
   crash();
@@ -131,12 +131,12 @@ TEST_CASE_METHOD(LogFixture,
   REQUIRE(whole.size() == 3 * 81);
   for (std::size_t length = 0; length <= whole.size(); ++length) {
     bytes.assign(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(length));
-    // one zero is the usual end of a whole batch
+    // Skip the case of a single zero byte, which is how a complete batch usually ends.
     const bool has_zeros = length % 2 == 0 && length % 81 != 80;
     if (has_zeros) bytes.resize(whole.size() + 50);  // lost pages read as zeros
     REQUIRE(open(LogOpen::existing).has_value());
-    // The checkpoint that a repair writes says that what is left is durable: from here on it may
-    // not get shorter.
+    // Recovery writes a checkpoint that marks the remaining bytes as durable, so the log must not
+    // shrink afterwards.
     CHECK(log->log_end() == static_cast<std::int64_t>(length / 81));
     CHECK(bytes.size() == length / 81 * 81);
     CHECK((report.verdict == Verdict::torn_tail) == (length % 81 != 0 || has_zeros));
@@ -295,7 +295,7 @@ TEST_CASE_METHOD(LogFixture,
   REQUIRE(append_stable(make_batch()).has_value());
   disk.fail_next(DiskCall::sync, Errc::io_error);
   CHECK(append_stable(make_batch()).error() == Errc::io_error);
-  crash();  // the process only: the page cache still shows the second batch
+  crash();  // Only the process dies, so the page cache still has the second batch.
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(log->log_end() == 2);
   REQUIRE(reopen_after_power_loss().has_value());
@@ -320,10 +320,10 @@ TEST_CASE_METHOD(
 }
 
 namespace {
-// the lowest of a batch's leader epoch, which no checksum covers
+// The lowest byte of a batch's leader epoch, which no checksum covers.
 constexpr std::size_t epoch_byte = 15;
-constexpr std::size_t base_offset_byte = 7;  // and of its base offset
-constexpr std::size_t one_batch_bytes = 81;  // what make_batch() makes
+constexpr std::size_t base_offset_byte = 7;  // The lowest byte of the base offset.
+constexpr std::size_t one_batch_bytes = 81;  // The size of a default make_batch().
 }  // namespace
 
 TEST_CASE_METHOD(
@@ -363,7 +363,7 @@ TEST_CASE_METHOD(LogFixture,
     REQUIRE(log->append_as_follower(theirs).has_value());
   });
   CHECK(log->written_end() == 1);
-  crash();  // the process only
+  crash();  // Only the process dies.
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(log->log_end() == 1);
   CHECK(log->latest_epoch() == 9);
@@ -380,7 +380,7 @@ TEST_CASE_METHOD(LogFixture, "log: rot in what no checksum covers is found when 
   SECTION(
       "the base offset of the batch that is asked for, where the rotten one still holds the "
       "offset") {
-    // the next read goes on from there without a search
+    // The next read continues from this offset without a search.
     REQUIRE(read(0, {INT64_MAX, 1, true})->next_offset == 4);
     disk.bytes_of(first_segment)[one_batch_bytes + base_offset_byte] = 3;
     CHECK(read(4).error() == Errc::corrupt);

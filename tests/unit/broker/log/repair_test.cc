@@ -11,8 +11,8 @@ namespace {
 
 constexpr std::size_t batch_bytes = 81;
 
-/// Six batches of one record each; the index knows where 0 and 3 begin. Nothing is read from
-/// memory.
+/// A log of six single-record batches, with index entries for batches 0 and 3. All reads go to the
+/// disk.
 struct RepairFixture : LogFixture {
   std::vector<std::uint8_t> good;
 
@@ -31,7 +31,7 @@ struct RepairFixture : LogFixture {
   void rot(std::int64_t offset, std::size_t byte) {
     disk.bytes_of(first_segment)[static_cast<std::size_t>(offset) * batch_bytes + byte] ^= 4;
   }
-  /// What another replica has from batch `first` up to `end`.
+  /// Returns an intact copy of the batches from `first` up to `end`.
   Slice copy(std::size_t first, std::size_t end) const {
     return Slice::copy_of(Bytes(good).subspan(first * batch_bytes, (end - first) * batch_bytes));
   }
@@ -55,7 +55,7 @@ Slice other_batch(std::int64_t offset, std::int32_t epoch, std::size_t body_byte
 
 TEST_CASE_METHOD(RepairFixture,
                  "repair: a batch that has rotted is written again from another copy, durably") {
-  // fields of the header, and the records
+  // These bytes cover the header fields and the records.
   const std::size_t byte = GENERATE(as<std::size_t>(), 0, 7, 8, 11, 15, 16, 17, 21, 26, 35, 60, 80);
   const bool whole_stretch = GENERATE(false, true);
   fill();
@@ -132,12 +132,12 @@ TEST_CASE_METHOD(RepairFixture,
                                             {DiskCall::write, Errc::no_space, false},
                                             {DiskCall::open, Errc::read_only, false}}));
   fill();
-  config.segment_bytes = 100;  // so that the next batch closes this segment
+  config.segment_bytes = 100;  // The next batch will close this segment.
   crash();
   REQUIRE(open(LogOpen::existing).has_value());
   REQUIRE(append_stable(make_batch(), 1).has_value());
   rot(4, 70);
-  REQUIRE(read(4).has_error());  // opens the file to read it
+  REQUIRE(read(4).has_error());  // This opens the file for reading.
   disk.fail_next(call, error);
   CHECK(repair(copy(3, 6)).error() == error);
   CHECK(log->fenced() == fences);
@@ -148,7 +148,7 @@ TEST_CASE_METHOD(RepairFixture,
                  "repair: an index that was made from damaged headers is made again") {
   fill();
   in_fiber([&] { REQUIRE(log->close().has_value()); });
-  rot(4, 36);  // the greatest timestamp of all, as it seems
+  rot(4, 36);  // The batch now appears to have the greatest timestamp.
   crash();
   REQUIRE(open(LogOpen::existing).has_value());
   Result<std::optional<TimestampPosition>> newest = Error(Errc::internal);
@@ -180,7 +180,7 @@ TEST_CASE_METHOD(
 
 TEST_CASE_METHOD(RepairFixture, "repair: damage that only a search by time has met is known, too") {
   fill();
-  rot(4, GENERATE(as<std::size_t>(), 3, 42));  // its offset, or its timestamp
+  rot(4, GENERATE(as<std::size_t>(), 3, 42));  // Corrupt the offset or the timestamp.
   in_fiber([&] { CHECK(log->find_timestamp(1005, 6).error() == Errc::corrupt); });
   const std::optional<LogDamage> damage = log->take_damage();
   REQUIRE(damage.has_value());

@@ -16,7 +16,7 @@ struct ReplicaLogFixture : LogFixture {
     in_fiber([&] { done = log->start_over_at(offset); });
     return done;
   }
-  /// A batch as the leader of epoch 0 wrote it, of `count` records from `offset` on.
+  /// Returns a batch of `count` records at `offset`, as written by the leader of epoch 0.
   Slice led(std::int64_t offset, std::int32_t count = 1) {
     const Slice batch = make_batch(count);
     protocol::BatchView::parse(batch)->stamp(offset, 0);
@@ -56,7 +56,7 @@ TEST_CASE_METHOD(ReplicaLogFixture,
 TEST_CASE_METHOD(ReplicaLogFixture,
                  "log: a power cut anywhere in a start-over leaves a log that can be opened, and "
                  "says what it lacks") {
-  const bool has_checkpoint = GENERATE(false, true);  // of what it held
+  const bool has_checkpoint = GENERATE(false, true);  // A checkpoint of the old content.
   for (int calls = 0; calls < 14; ++calls) {
     ReplicaLogFixture attempt;
     attempt.config.segment_bytes = 200;
@@ -98,8 +98,8 @@ TEST_CASE_METHOD(
 
 namespace {
 
-/// A log that starts at 3, and the batch of its leader that holds this offset, from 1 to 5:
-/// producer 7's first.
+/// A log that starts at offset 3, inside a leader batch that spans offsets 1 to 5. That batch is
+/// the first from producer 7.
 struct InsideFixture : ReplicaLogFixture {
   InsideFixture() {
     REQUIRE(open().has_value());
@@ -154,15 +154,15 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(
     ReplicaLogFixture,
     "log: one that is cut to its start inside of a batch goes on, whatever lay before that batch") {
-  // has that batch, and the file before it could not be removed
+  // If true, the batch has its own file, and removing the previous file fails.
   const bool own_file = GENERATE(false, true);
   const bool power_cut = GENERATE(false, true);
-  const std::int64_t next = GENERATE(2, 4);  // that batch, or another
-  if (own_file) config.segment_bytes = 200;  // two batches
+  const std::int64_t next = GENERATE(2, 4);  // Append the same batch or a different one.
+  if (own_file) config.segment_bytes = 200;  // A segment holds two batches.
   REQUIRE(open().has_value());
   for (std::int64_t i = 0; i < 2; ++i) REQUIRE(follow(led(i)).has_value());
   REQUIRE(follow(led(2, 5)).has_value());
-  // the start is noted by then
+  // The new log start is already saved when this callback runs.
   if (own_file) log->on_progress([&] { disk.fail_next(DiskCall::rename, Errc::io_error); });
   in_fiber([&] { REQUIRE(log->delete_records_before(4, 7).has_value()); });
   log->on_progress({});
@@ -180,7 +180,7 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(
     ReplicaLogFixture,
     "log: where it starts is sure before anything is written, also when that fills two files") {
-  config.segment_bytes = 100;  // one batch
+  config.segment_bytes = 100;  // A segment holds one batch.
   REQUIRE(open().has_value());
   Result<> started;
   disk.syncs_pass.reset();
@@ -244,7 +244,7 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(
     ReplicaLogFixture,
     "log: one that finds no space to start over stays as it is, or empty, and can try again") {
-  // of an empty one nothing is promised that would have to be taken back first
+  // An empty log has no durability claim that must be withdrawn first.
   const std::int64_t before = GENERATE(0, 5);
   REQUIRE(open().has_value());
   for (std::int64_t i = 0; i < before; ++i) REQUIRE(follow(led(i)).has_value());

@@ -22,9 +22,9 @@ enum class DiskCall { open, read, write, sync, truncate, rename, remove, sync_di
 class ScriptedDisk : public Disk {
  public:
   struct Inode {
-    std::vector<std::uint8_t> cached;   // what reads see
-    std::vector<std::uint8_t> durable;  // what a power cut leaves
-    std::size_t dropped_from = 0;       // what a failed sync gave up, and no later one writes
+    std::vector<std::uint8_t> cached;   // The content that reads see.
+    std::vector<std::uint8_t> durable;  // The content that survives a power cut.
+    std::size_t dropped_from = 0;       // A failed sync dropped this range. Later syncs skip it.
     std::size_t dropped_to = 0;
   };
   using InodePtr = std::shared_ptr<Inode>;
@@ -37,7 +37,7 @@ class ScriptedDisk : public Disk {
   }
   /// After this many calls, all further calls fail.
   std::optional<int> calls_left;
-  /// Files can grow by only this many more bytes; a truncation gives nothing back.
+  /// Files can grow by only this many more bytes. Truncation does not free any space.
   std::optional<std::size_t> space_left;
   /// The fsync trap: after a failed sync the pages count as clean, though they are not on the disk.
   bool drops_after_failed_sync = false;
@@ -202,7 +202,7 @@ class ScriptedDisk : public Disk {
     Result<> truncate(std::uint64_t size, Time) override {
       TRY(disk_.maybe_fail(DiskCall::truncate));
       inode_->cached.resize(size);
-      // what is written there now is new
+      // Later writes to the truncated range are new data, which a sync must not skip.
       inode_->dropped_to = std::min<std::size_t>(inode_->dropped_to, size);
       return {};
     }

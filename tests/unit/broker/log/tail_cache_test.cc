@@ -6,8 +6,8 @@
 using namespace faultline;
 
 TEST_CASE(
-    "tail cache: a small batch does not keep the large request alive that it came in, one that is "
-    "most of it is not copied") {
+    "tail cache: a small batch is copied out of a large request, but a batch that fills most of it "
+    "is shared") {
   const Slice request = Buffer(1 << 20).freeze();
   TailCache cache(1 << 20);
   cache.add(0, 1, request.part(100, 200));

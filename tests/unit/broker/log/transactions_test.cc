@@ -1,5 +1,4 @@
-// Tests that a log's transaction state matches its batches through everything that can happen to
-// the log.
+// Tests that a log's transaction state stays consistent with its batches under all log operations.
 #include <catch2/catch.hpp>
 
 #include "base/random.h"
@@ -15,7 +14,7 @@ struct TransactionLog : LogFixture {
     std::int64_t producer;
     Kind kind;
   };
-  std::vector<Written> model;  // by offset
+  std::vector<Written> model;  // Indexed by offset.
   std::int64_t watermark = 0;
 
   void write(std::int64_t producer, Kind kind) {
@@ -39,7 +38,8 @@ struct TransactionLog : LogFixture {
   void compare() {
     REQUIRE(log->log_end() == std::ssize(model));
     std::int64_t stable = watermark;
-    // a cut may forget that, since it reads producers back from what is not deleted
+    // Truncation may forget a transaction that was open at the log start, because it rebuilds
+    // producer state from the remaining records.
     bool open_at_start = false;
     for (std::int64_t offset = 0; offset < std::ssize(model); ++offset) {
       if (at(offset).kind != Kind::data) continue;
@@ -81,7 +81,7 @@ struct TransactionLog : LogFixture {
 }  // namespace
 
 TEST_CASE(
-    "transactions: the last stable offset and the aborted records follow the log through cuts, "
+    "transactions: the last stable offset and aborted records stay correct across truncations, "
     "deletions and power cuts") {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     RandomStream random(seed);
@@ -116,7 +116,8 @@ TEST_CASE_METHOD(TransactionLog,
 }
 
 TEST_CASE(
-    "transactions: aborted ones count against the broker's bound until their markers are deleted") {
+    "transactions: aborted transactions count against the broker's limit until their markers are "
+    "deleted") {
   LogCommons commons;
   commons.aborted_transactions.max = 120;
   TransactionLog fixture;

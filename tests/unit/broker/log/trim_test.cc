@@ -12,7 +12,7 @@ struct TrimFixture : LogFixture {
   TrimFixture() { config.segment_bytes = 200; }
 
   std::int64_t wall_ms() const { return to_unix_ms(clock.wall_now()); }
-  /// Five segments of two batches, each batch dated now.
+  /// Writes five segments of two batches each, all with the current timestamp.
   void fill() {
     REQUIRE(open().has_value());
     for (int i = 0; i < 10; ++i) REQUIRE(append_stable(make_batch(1, 20, wall_ms())).has_value());
@@ -31,7 +31,7 @@ struct TrimFixture : LogFixture {
     Result<> deleted = Error(Errc::internal);
     Result<> truncated = Error(Errc::internal);
   };
-  /// Records below 6 are deleted, and the log cut at 4, while both have to wait for a sync.
+  /// Concurrently deletes the records below 6 and truncates at 4, while syncs are blocked.
   Outcomes at_once() {
     Outcomes outcomes;
     disk.syncs_pass.reset();
@@ -63,7 +63,7 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(
     TrimFixture,
     "retention: with the page cache alone, what does not grow any more is synced, and goes") {
-  config.flush_messages = INT64_MAX;  // as Kafka has it
+  config.flush_messages = INT64_MAX;  // This is Kafka's default.
   config.retention_bytes = 2 * 81;
   fill();
   REQUIRE(log->durable_end() == 0);
@@ -232,7 +232,7 @@ TEST_CASE_METHOD(
     "log: a read under way gives nothing that was cut off, or deleted, before it ended") {
   config.tail_cache_bytes = 0;
   fill();
-  // the next read goes on from there without a search
+  // The next read continues from this offset without a search.
   REQUIRE(read(4, {10, 1, true})->next_offset == 5);
   Result<ReadResult> found = Error(Errc::internal);
   disk.hold_next_read = true;
@@ -375,7 +375,7 @@ TEST_CASE_METHOD(TrimFixture,
   bool done = false;
   disk.syncs_pass.reset();
   world.spawn_root("configure", [&] { done = log->configure(strict).has_value(); });
-  // For as long as it takes, one more batch is written while each sync runs.
+  // Write another batch during each sync until the switch completes.
   for (int i = 0; i < 30; ++i) {
     settle();
     if (done) break;
@@ -418,12 +418,12 @@ TEST_CASE_METHOD(
   }
 }
 
-TEST_CASE("log: a sparse index knows whether its newest entries can be right") {
+TEST_CASE("log: a sparse index detects implausible newest entries") {
   SparseIndex index(10);
   index.add(0, 0, 5);
   index.add(3, 20, 7);
   CHECK(index.ends_below(21));
   CHECK_FALSE(index.ends_below(20));
-  index.add(1, 10, 8);  // as after a cut that left the old entries in
+  index.add(1, 10, 8);  // Simulate a truncation that left stale entries in the index.
   CHECK_FALSE(index.ends_below(100));
 }

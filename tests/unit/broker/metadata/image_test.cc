@@ -50,8 +50,7 @@ ClusterImage image_of(const std::vector<Record>& records) {
   return image;
 }
 
-TEST_CASE(
-    "metadata: records are read back as they were written, and every cut of them is refused") {
+TEST_CASE("metadata: records survive a round trip, and every truncated encoding is rejected") {
   const std::vector<Record> records = a_cluster();
   const Slice bytes = encode(records);
   REQUIRE(decode(bytes).has_value());
@@ -62,7 +61,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("metadata: what earlier builds wrote stays readable: the bytes of each field are these") {
+TEST_CASE("metadata: the encoding of each field stays compatible with earlier builds") {
   BrokerRecord all_of_a_broker = broker(3, 4);
   all_of_a_broker.shutting_down = true;
   all_of_a_broker.features = {{"metadata.version", 1, 2}};
@@ -82,13 +81,11 @@ TEST_CASE("metadata: what earlier builds wrote stays readable: the bytes of each
     records.push_back(std::move(record));
   }
   CHECK(decode(encode(records)).value() == records);
-  // A new field is a tag, or goes into a new type of record. This number does not change.
+  // This checksum must never change. Add new fields as tagged fields or in a new record type.
   CHECK(crc32c(encode(records).bytes()) == 0x1cffda03);
 }
 
-TEST_CASE(
-    "metadata: a quota has the bytes of the format's page, and the image refuses those that no "
-    "controller makes") {
+TEST_CASE("metadata: a quota is encoded as documented, and the image rejects invalid quotas") {
   const ClientQuotaRecord quota{
       QuotaKind::consumer_byte_rate, {{QuotaScope::named, "u"}, {QuotaScope::by_default}}, 1024};
   const std::vector<std::uint8_t> bytes{0, 1, 11, 1,    2,    2, 'u', 0, 1, 1, 0, 0,
@@ -102,7 +99,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "metadata: more than a message of a client may hold is read back, since it is committed") {
+    "metadata: committed records can be read even if they exceed the limits for client messages") {
   PartitionRecord large = partition(0);
   large.replicas.assign(codec::max_array_elements + 1, 1);
   const Result<std::vector<Record>> read = decode(encode(std::vector<Record>{large}));
@@ -148,9 +145,9 @@ TEST_CASE("metadata: a snapshot gives back the same image, and the same count of
   CHECK(restored->config(ConfigScope::broker, "").at("min.insync.replicas") == "2");
 }
 
-TEST_CASE("metadata: a record that does not fit is refused and changes nothing") {
+TEST_CASE("metadata: an inconsistent record is rejected and changes nothing") {
   ClusterImage image = image_of(a_cluster());
-  PartitionRecord stale = partition(0);  // the same partition epoch again
+  PartitionRecord stale = partition(0);  // This repeats the partition epoch.
   PartitionRecord gap = partition(3);
   PartitionRecord back = partition(0);
   back.partition_epoch = 1;
@@ -178,7 +175,7 @@ TEST_CASE("metadata: a record that does not fit is refused and changes nothing")
   }
 }
 
-TEST_CASE("metadata: an image says since when its brokers are as they are") {
+TEST_CASE("metadata: an image records when its brokers last changed") {
   ClusterImage image = image_of(a_cluster());
   const auto moved_by = [&](const Record& record) {
     const std::int64_t before = image.brokers_as_of();
@@ -192,11 +189,11 @@ TEST_CASE("metadata: an image says since when its brokers are as they are") {
   CHECK(image.brokers_as_of() == image.applied());
   CHECK_FALSE(moved_by(RemoveTopicRecord{topic_id}));
   CHECK(moved_by(RemoveBrokerRecord{2}));
-  // A client that knew an earlier image knew it with fewer records, or with the same brokers.
+  // Any earlier image that a client has seen had either fewer records or the same brokers.
   CHECK(ClusterImage::from_snapshot(image.snapshot())->brokers_as_of() == image.applied());
 }
 
-TEST_CASE("metadata: a topic takes its partitions and its configuration with it") {
+TEST_CASE("metadata: removing a topic removes its partitions and configuration") {
   ClusterImage image = image_of(a_cluster());
   REQUIRE(image.apply(RemoveTopicRecord{topic_id}).has_value());
   CHECK(image.topic("orders") == nullptr);
@@ -206,7 +203,7 @@ TEST_CASE("metadata: a topic takes its partitions and its configuration with it"
   CHECK(image.topic("orders")->partitions.empty());
 }
 
-TEST_CASE("metadata: what breaks the rules of a partition is named") {
+TEST_CASE("metadata: violated partition invariants are reported") {
   const auto broken_by = [](auto&& spoil) {
     ClusterImage image = image_of(a_cluster());
     PartitionRecord record = partition(0);
@@ -216,15 +213,15 @@ TEST_CASE("metadata: what breaks the rules of a partition is named") {
     return image.broken_invariants().size();
   };
   CHECK(broken_by([](PartitionRecord&) {}) == 0);
-  CHECK(broken_by([](PartitionRecord& p) { p.isr = {2}; }) == 1);          // without its leader
-  CHECK(broken_by([](PartitionRecord& p) { p.elr = {2}; }) == 1);          // in both
-  CHECK(broken_by([](PartitionRecord& p) { p.adding = {3}; }) == 1);       // no replica
-  CHECK(broken_by([](PartitionRecord& p) { p.recovering = true; }) == 1);  // not alone
+  CHECK(broken_by([](PartitionRecord& p) { p.isr = {2}; }) == 1);     // The ISR lacks the leader.
+  CHECK(broken_by([](PartitionRecord& p) { p.elr = {2}; }) == 1);     // 2 is in the ISR too.
+  CHECK(broken_by([](PartitionRecord& p) { p.adding = {3}; }) == 1);  // 3 is not a replica.
+  CHECK(broken_by([](PartitionRecord& p) { p.recovering = true; }) == 1);  // ISR size > 1.
   CHECK(broken_by([](PartitionRecord& p) { p.replicas = {1, 2, 2}; }) == 1);
   CHECK(broken_by([](PartitionRecord& p) {
           p.isr = {1, 2, 5};
           p.replicas = {1, 2, 5};
-        }) == 1);  // not registered
+        }) == 1);  // Broker 5 is not registered.
 }
 
 }  // namespace

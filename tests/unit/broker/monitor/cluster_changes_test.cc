@@ -59,7 +59,7 @@ struct ChangingCluster {
 
 }  // namespace
 
-TEST_CASE("cluster changes: the failover of 10,000 partitions is three summaries") {
+TEST_CASE("cluster changes: the failover of 10,000 partitions is logged as three summaries") {
   ChangingCluster cluster(10'000);
   std::vector<metadata::Record> records;
   for (std::int32_t index = 0; index < 10'000; ++index)
@@ -83,7 +83,7 @@ TEST_CASE("cluster changes: a broker that has asked to leave is not reported as 
         Counts{{{ChangeKind::broker_leaving, 1}, 1}, {{ChangeKind::broker_left, 1}, 1}});
 }
 
-TEST_CASE("cluster changes: the minimum of in-sync replicas is that of the topic") {
+TEST_CASE("cluster changes: the topic's own min.insync.replicas applies") {
   ChangingCluster cluster(1);
   cluster.commit(
       {metadata::ConfigRecord{metadata::ConfigScope::topic, "t", "min.insync.replicas", "3"}});
@@ -108,7 +108,7 @@ TEST_CASE("cluster changes: an election is unclean if its winner may lack record
   CHECK(cluster.last.unclean_elections == (winner == 3 ? 1 : 0));
 }
 
-TEST_CASE("cluster changes: a replica that is moved away has not fallen behind") {
+TEST_CASE("cluster changes: a replica removed by a reassignment is not reported as lagging") {
   ChangingCluster cluster(1);
   metadata::PartitionRecord moved = cluster.partition(0, 1, {1, 2});
   moved.replicas = {1, 2};

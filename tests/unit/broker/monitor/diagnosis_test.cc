@@ -25,7 +25,7 @@ health::Observation healthy_cluster() {
   return seen;
 }
 
-/// "under_replicated 3; "
+/// Returns the diagnosed problems as text, such as "under_replicated 3; ".
 std::string problems_in(const health::Observation& seen) {
   std::string text;
   for (const health::Problem& problem : health::diagnose(seen)) {
@@ -38,7 +38,7 @@ std::string problems_in(const health::Observation& seen) {
 
 }  // namespace
 
-TEST_CASE("health: a partition is named under its worst state, with the brokers to bring back") {
+TEST_CASE("health: a partition is reported under its worst state, with the brokers to bring back") {
   health::Observation seen = healthy_cluster();
   CHECK(problems_in(seen).empty());
   client::PartitionMetadata& partition = seen.topics["t"].partitions[0];
@@ -52,8 +52,8 @@ TEST_CASE("health: a partition is named under its worst state, with the brokers 
 }
 
 TEST_CASE(
-    "health: a directory that refuses writes is full whatever is free, also one that holds only "
-    "the metadata") {
+    "health: a directory that refuses writes counts as full despite free space, even a "
+    "metadata-only directory") {
   health::Observation seen = healthy_cluster();
   seen.full_directories = {{1, {}}, {2, {"/data"}}, {3, {"/metadata"}}};
   CHECK(problems_in(seen) == "full_directory 2; full_directory 3; ");
@@ -63,7 +63,7 @@ TEST_CASE(
   CHECK(problems_in(seen) == "full_directory 2; full_directory 3; ");
 }
 
-TEST_CASE("health: a failed repair and an open port of the quorum are named with their broker") {
+TEST_CASE("health: a failed repair and an open quorum port are reported with their broker") {
   health::Observation seen = healthy_cluster();
   client::ReplicaSize& replica =
       seen.directories[2].front().replicas.emplace_back(client::ReplicaSize{.partition = {"t", 0}});
@@ -73,16 +73,14 @@ TEST_CASE("health: a failed repair and an open port of the quorum are named with
   CHECK(problems_in(seen) == "failed_repair 2; open_quorum_port 1 3; ");
 }
 
-TEST_CASE("health: a replica that a reassignment adds is not missing") {
+TEST_CASE("health: a replica being added by a reassignment does not count as missing") {
   health::Observation seen = healthy_cluster();
   seen.topics["t"].partitions[0].isr = {1, 2};
   seen.reassignments[{"t", 0}].adding = {3};
   CHECK(problems_in(seen).empty());
 }
 
-TEST_CASE(
-    "health: a broker is missing, fenced, or offered and unreachable; critical problems come "
-    "first") {
+TEST_CASE("health: missing, fenced and unreachable brokers are reported, critical problems first") {
   health::Observation seen = healthy_cluster();
   seen.brokers.erase(3);
   CHECK(problems_in(seen) == "missing_broker 3; ");
@@ -95,7 +93,7 @@ TEST_CASE(
 TEST_CASE("health: a voter lags if it is silent, far behind or unknown to the leader") {
   health::Observation seen = healthy_cluster();
   client::QuorumReplica& voter = seen.quorum->voters[1];
-  // an older Kafka tells no times
+  // Older Kafka versions do not report fetch times.
   voter = {.id = 2, .directory = {}, .log_end_offset = 4'000, .last_fetch_ms = -1};
   CHECK(problems_in(seen).empty());
   SECTION("silent") { voter.last_fetch_ms = 94'000; }
@@ -107,8 +105,8 @@ TEST_CASE("health: a voter lags if it is silent, far behind or unknown to the le
 }
 
 TEST_CASE(
-    "health: a data directory is nearly full, full or offline; one of unknown size is none of "
-    "these") {
+    "health: nearly full, full and offline directories are reported, but not those of unknown "
+    "size") {
   health::Observation seen = healthy_cluster();
   seen.directories[1][0].usable_bytes = 149'999;
   seen.directories[2][0].usable_bytes = 19'999;

@@ -50,8 +50,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "frame: unknown keys and versions are unsupported, but an ApiVersions from the future has a "
-    "header") {
+    "frame: unknown keys and versions are unsupported, but the header of a future ApiVersions is "
+    "parsed") {
   Reader unknown(text("\x03\xe8\x00\x00\x00\x00\x00\x01\xff\xff"sv));
   CHECK(decode_request_header(unknown).error() == Errc::unsupported);
   Reader future_metadata(text("\x00\x03\x00\x63\x00\x00\x00\x01\xff\xff"sv));
@@ -67,7 +67,7 @@ TEST_CASE(
 }
 
 TEST_CASE("codec: an error names the path of the field") {
-  // One topic "t", one partition, whose records claim nine bytes and have none.
+  // A request for one partition of topic "t". Its records field declares nine bytes but is empty.
   const Slice body = text(
       "\xff\xff\x00\x01\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01t"
       "\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x09"sv);
@@ -76,14 +76,14 @@ TEST_CASE("codec: an error names the path of the field") {
   CHECK(error.detail == "topic_data.partition_data.records");
 }
 
-TEST_CASE("codec: a null where none may be, bytes left over, and a negative length are malformed") {
+TEST_CASE("codec: a forbidden null, trailing bytes and a negative length are malformed") {
   CHECK(decode<MetadataRequest>(text("\xff\xff\xff\xff"sv), 0).error() == Errc::malformed);
   CHECK_FALSE(decode<MetadataRequest>(text("\xff\xff\xff\xff"sv), 1).value().topics.has_value());
   CHECK(decode<MetadataRequest>(text("\xff\xff\xff\xff!"sv), 1).error() == Errc::malformed);
   CHECK(decode<MetadataRequest>(text("\xff\xff\xff\xfe"sv), 1).error() == Errc::malformed);
 }
 
-TEST_CASE("codec: what cannot be null in a version is written as empty") {
+TEST_CASE("codec: a null is written as empty in versions that do not allow null") {
   CHECK(as_text(concatenate(request_frame(0, "", 0, MetadataRequest{}))).substr(14) ==
         "\x00\x00\x00\x00"sv);
 }
@@ -117,7 +117,7 @@ TEST_CASE("codec: a tagged field must fill its size exactly") {
   Encoder encoder;
   encode(encoder, request, 12);
   const Slice good = concatenate(std::move(encoder).finish());
-  // ... count 1, tag 0, size 2, compact string "c"
+  // The message ends with tag count 1, tag 0, size 2 and the compact string "c".
   CHECK(as_text(good.from(good.size() - 5)) ==
         "\x01\x00\x02\x02"
         "c"sv);
@@ -174,7 +174,8 @@ TEST_CASE("api: the table is in order and each row makes sense") {
   CHECK(to_string(static_cast<ApiKey>(999)) == "?");
 }
 
-TEST_CASE("codec: a text that is too long for the plain form ends early, between two characters") {
+TEST_CASE(
+    "codec: a string too long for the non-compact encoding is truncated at a character boundary") {
   constexpr Version last_plain = 3;
   constexpr std::size_t letters = 20'000;
   DescribeConfigsResponse response;
@@ -200,7 +201,7 @@ TEST_CASE("error codes: names and the mapping from internal errors") {
   CHECK(error_code_of(Errc::none) == ErrorCode::none);
 }
 
-TEST_CASE("uuid: what is printed is read back, and nothing else is") {
+TEST_CASE("uuid: printed ids parse back, and all other text is rejected") {
   const Uuid id = Uuid::of(0x0123456789abcdefu, 0xfedcba9876543210u);
   CHECK(parse_uuid(to_string(id)).value() == id);
   CHECK(parse_uuid(to_string(Uuid{})).value() == Uuid{});

@@ -28,7 +28,7 @@ std::string noise(std::size_t size) {
 
 }  // namespace
 
-TEST_CASE("compression: what goes in comes out, of any size around a block") {
+TEST_CASE("compression: inputs with sizes near a block boundary survive a round trip") {
   for (const Codec codec : real_codecs) {
     for (const std::size_t size : {0u, 1u, 300u, 32767u, 32768u, 32769u, 65536u, 300000u}) {
       for (const std::string& input : {std::string(size, 'a'), noise(size)}) {
@@ -41,7 +41,7 @@ TEST_CASE("compression: what goes in comes out, of any size around a block") {
   }
 }
 
-TEST_CASE("compression: a few bytes that stand for many are stopped at the limit") {
+TEST_CASE("compression: a decompression bomb is stopped at the limit") {
   const std::string zeros(8 << 20, '\0');
   for (const Codec codec : real_codecs) {
     INFO(to_string(codec));
@@ -50,7 +50,7 @@ TEST_CASE("compression: a few bytes that stand for many are stopped at the limit
   }
 }
 
-TEST_CASE("compression: a cut stream is malformed wherever it is cut") {
+TEST_CASE("compression: a stream truncated at any byte is malformed") {
   const std::string input = noise(200) + std::string(500, 'x');
   for (const Codec codec : real_codecs) {
     const Slice whole = compress(codec, as_bytes(input)).value();
@@ -75,7 +75,7 @@ TEST_CASE("compression: bare snappy is read too, as librdkafka sends it") {
   CHECK(decompress(Codec::snappy, as_bytes(bare), 16).error() == Errc::too_large);
 }
 
-TEST_CASE("compression: a number without a codec is unsupported") {
+TEST_CASE("compression: an unknown codec number is unsupported") {
   CHECK(compress(static_cast<Codec>(5), {}).error() == Errc::unsupported);
   CHECK(decompress(static_cast<Codec>(7), {}, 1).error() == Errc::unsupported);
 }
@@ -99,7 +99,7 @@ TEST_CASE("varint: zigzag keeps small numbers short, and 64 bits are the limit")
   CHECK(read_varint(too_long, too_long + 10, ignored) == nullptr);
 }
 
-TEST_CASE("partitioner: murmur2 is the Java client's") {
+TEST_CASE("partitioner: murmur2 matches the Java client") {
   CHECK(static_cast<std::int32_t>(murmur2(as_bytes("21"))) == -973932308);
   CHECK(static_cast<std::int32_t>(murmur2(as_bytes("foobar"))) == -790332482);
   CHECK(static_cast<std::int32_t>(murmur2(as_bytes("a-little-bit-long-string"))) == -985981536);
@@ -112,7 +112,8 @@ TEST_CASE("partitioner: murmur2 is the Java client's") {
         static_cast<std::int32_t>((-790332482 & 0x7fffffff) % 7));
 }
 
-TEST_CASE("compression: a megabyte of noise is compressed with pauses, and comes back") {
+TEST_CASE(
+    "compression: a megabyte of random data is compressed with pauses and survives a round trip") {
   static int pauses = 0;
   faultline::RandomStream random(1);
   std::string noise((1 << 20) + GENERATE(0U, 1U), ' ');

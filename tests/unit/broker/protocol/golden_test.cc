@@ -99,8 +99,8 @@ TEST_CASE(
   }
   for (const ApiInfo& api : apis) {
     INFO(api.name);
-    const int lines_per_version = 4;  // request and response, without nulls and with
-    // the differential test sends that version
+    const int lines_per_version = 4;  // Request and response, each with and without nulls.
+    // kio lacks the newest TxnOffsetCommit version, which the differential test covers instead.
     const int newer_than_kio = api.key == ApiKey::txn_offset_commit ? 1 : 0;
     CHECK(versions[std::string(api.name)] ==
           lines_per_version * (api.max_version - api.min_version + 1 - newer_than_kio));
@@ -182,7 +182,7 @@ TEST_CASE("golden: an idempotent producer's batch carries id, epoch and sequence
   CHECK_FALSE(batch.is_transactional());
 }
 
-TEST_CASE("golden: what clients ask in their first requests") {
+TEST_CASE("golden: the first requests of real clients decode correctly") {
   const auto versions = golden_message<ApiVersionsRequest>("kcat_ApiVersions_v3");
   CHECK(versions.client_software_name == "librdkafka");
   CHECK(golden_message<MetadataRequest>("kafka-python_Metadata_v0").topics.has_value());
@@ -198,7 +198,7 @@ TEST_CASE("golden: what clients ask in their first requests") {
   CHECK(create.topics.at(0).configs.at(0).name == "retention.ms");
 }
 
-TEST_CASE("golden: what admin clients ask about leaders, replicas and partitions") {
+TEST_CASE("golden: admin requests about leaders, replicas and partitions decode correctly") {
   const auto elect = golden_message<ElectLeadersRequest>("kafka-python-3_ElectLeaders_v2");
   CHECK(elect.election_type == ElectionType::preferred);
   REQUIRE(elect.topic_partitions.has_value());

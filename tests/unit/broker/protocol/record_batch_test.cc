@@ -24,7 +24,7 @@ Slice batch_of(BatchOptions options, int count, std::string_view value = "value"
 
 BatchView view(const Slice& bytes) { return BatchView::parse(bytes).value(); }
 
-/// A copy of `batch` after `change`, its checksum made right again.
+/// Returns a copy of `batch` with `change` applied and the checksum recomputed.
 Slice changed(const Slice& batch, const std::function<void(std::uint8_t*)>& change) {
   const Slice copy = Slice::copy_of(batch);
   std::uint8_t* bytes = copy.writable().data();
@@ -69,7 +69,7 @@ TEST_CASE("record batch: the smallest batch, byte by byte") {
   CHECK(view(batch).crc() == crc32c(batch.bytes().subspan(21)));
 }
 
-TEST_CASE("record batch: records come back through every codec") {
+TEST_CASE("record batch: records survive a round trip through every codec") {
   for (const Codec codec : all_codecs) {
     INFO(to_string(codec));
     BatchBuilder builder({.codec = codec, .base_offset = 100});
@@ -121,7 +121,7 @@ TEST_CASE("record batch: stamping offset and epoch leaves the checksum alone") {
   CHECK(batch.crc_matches());
 }
 
-TEST_CASE("record batch: log append time is the timestamp of every record, and can be taken back") {
+TEST_CASE("record batch: log append time overrides every record's timestamp, and can be reverted") {
   const BatchView batch = view(batch_of({}, 2));
   batch.set_timestamps(TimestampType::log_append_time, 99999);
   CHECK(batch.crc_matches());
@@ -133,7 +133,7 @@ TEST_CASE("record batch: log append time is the timestamp of every record, and c
   CHECK(read_records(batch).value().at(1).timestamp == 1001);
 }
 
-TEST_CASE("record batch: walking over batches ends where the last one is cut") {
+TEST_CASE("record batch: iteration stops at a truncated final batch") {
   const Slice pieces[] = {batch_of({.base_offset = 0}, 2),
                           batch_of({.codec = Codec::lz4, .base_offset = 2}, 3),
                           batch_of({.base_offset = 5}, 1)};
@@ -157,7 +157,7 @@ TEST_CASE("record batch: walking over batches ends where the last one is cut") {
   }
 }
 
-TEST_CASE("record batch: a header that cannot be is an error, not a cut") {
+TEST_CASE("record batch: an impossible header is an error, not a truncation") {
   const Slice batch = batch_of({}, 1);
   const auto error_of = [](const Slice& bytes) { return BatchIterator(bytes).next().error().code; };
   CHECK(error_of(changed(batch, [](std::uint8_t* b) { b[16] = 1; })) == Errc::unsupported);
@@ -168,7 +168,7 @@ TEST_CASE("record batch: a header that cannot be is an error, not a cut") {
   CHECK(BatchView::parse(batch.part(0, 11)).error() == Errc::truncated);
 }
 
-TEST_CASE("produced batch: what a broker refuses, and with which error") {
+TEST_CASE("produced batch: each kind of invalid batch gets the right error") {
   const Slice good = batch_of({}, 3);
   REQUIRE(rejection(good) == Errc::none);
   const auto with = [&](const std::function<void(std::uint8_t*)>& change) {
@@ -203,9 +203,9 @@ TEST_CASE("produced batch: what a broker refuses, and with which error") {
   };
   CHECK(with([&](std::uint8_t* b) { numbered(b, -1); }) == Errc::malformed);
   CHECK(with([&](std::uint8_t* b) { numbered(b, 0); }) == Errc::none);
-  // first record longer than it is
+  // The first record declares a length greater than its real one.
   CHECK(with([](std::uint8_t* b) { b[61] = 0x7e; }) == Errc::malformed);
-  // first record says offset delta 1
+  // The first record has offset delta 1.
   CHECK(with([](std::uint8_t* b) { b[64] = 2; }) == Errc::malformed);
 
   CHECK(rejection(good, {.batch_bytes_max = good.size()}) == Errc::none);
@@ -251,7 +251,7 @@ TEST_CASE("record batch: any byte of a compressed batch may be corrupt, and is h
   }
 }
 
-TEST_CASE("record batch: sequences wrap after the greatest") {
+TEST_CASE("record batch: sequence numbers wrap around at the maximum") {
   CHECK(view(batch_of({.producer_id = 1, .producer_epoch = 0, .base_sequence = INT32_MAX - 1}, 3))
             .last_sequence() == 0);
 }

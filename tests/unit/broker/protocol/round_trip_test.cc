@@ -52,8 +52,8 @@ std::size_t alignment_of(const WireType& type) {
   return alignment;
 }
 
-/// A member that is missing from the table would never reach the wire; it shows as bytes of the
-/// struct that no field covers.
+/// Checks that the field table covers the struct's bytes. A member missing from the table would
+/// never be encoded.
 void check_table_covers(const WireType& type) {
   if (type.element != nullptr) check_table_covers(*type.element);
   if (type.fields.empty()) return;
@@ -116,16 +116,16 @@ TEST_CASE("codec: unknown tagged fields are skipped") {
          version <= api.max_version; ++version) {
       INFO(api.name << " version " << version);
       const Slice plain = kind.encode(kind.make(), version);
-      // The last byte is the number of tagged fields of the outermost struct: none is written while
-      // all have their defaults.
+      // The last byte counts the tagged fields of the outermost struct. It is 0 because default
+      // values are not written.
       REQUIRE(plain[plain.size() - 1] == 0);
       const Slice pieces[] = {plain.part(0, plain.size() - 1),
                               Slice::copy_of("\x02\x63\x03xyz\x64"),
                               Slice::copy_of(std::string_view("\0", 1))};
       const Result<AnyMessage::Object> decoded = decoded_as(kind, concatenate(pieces), version);
       REQUIRE(decoded.has_value());
-      // A null that this version cannot say comes back empty, so the comparison is not with the
-      // default message.
+      // Compare with the decoded message rather than the default one, because a null decodes as
+      // empty in versions that do not allow null.
       REQUIRE(equal_values(kind.type, decoded->get(), decoded_as(kind, plain, version)->get()));
     }
   }

@@ -74,7 +74,7 @@ TEST_CASE(
   }));
 }
 
-TEST_CASE("bucket: no quota and no charge overflows, and no delay exceeds the longest") {
+TEST_CASE("bucket: quotas and charges never overflow, and delays never exceed the maximum") {
   CHECK(rc::check([] {
     TokenBucket bucket;
     Time now = start;
@@ -124,8 +124,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "precedence: of any set of entities the first in Kafka's order wins, and other names do not "
-    "count") {
+    "precedence: the first matching entity in Kafka's order wins, and other names are ignored") {
   const std::vector<QuotaEntity> in_order{
       {named("u"), named("c")}, {named("u"), by_default}, {named("u")},
       {by_default, named("c")}, {by_default, by_default}, {by_default},
@@ -143,7 +142,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("precedence: clients share a budget if they agree in the parts that the entity has") {
+TEST_CASE("precedence: clients share a budget if they match on every part of the entity") {
   const auto share = [](const QuotaEntity& entity, std::string_view user,
                         std::string_view client_id) {
     const QuotaTable quotas{{entity, 1}};
@@ -162,8 +161,7 @@ TEST_CASE("precedence: clients share a budget if they agree in the parts that th
   CHECK(rule_for_address(quotas, "10.0.0.2")->owner != rule_for_address(quotas, "10.0.0.3")->owner);
 }
 
-TEST_CASE(
-    "budgets: invented client ids neither exceed the memory nor make the broker forget a debt") {
+TEST_CASE("budgets: a flood of client ids neither exceeds the memory limit nor erases a debt") {
   CHECK(rc::check([] {
     constexpr std::size_t bytes_max = 5000;
     const QuotaTable quotas{{{{}, by_default}, 1000}};
@@ -185,7 +183,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "budgets: beyond the bound new names share one bucket, until older buckets are full again") {
+    "budgets: once the limit is reached, new names share one bucket until older buckets refill") {
   const QuotaTable quotas{{{{}, by_default}, 1000}};
   const Limit limit = bytes_per_second(1000);
   Budgets budgets(10 * (Budgets::bucket_bytes + 3));
@@ -203,7 +201,7 @@ TEST_CASE(
   CHECK(undelayed_of(200, start + 1h) == 11);
 }
 
-TEST_CASE("address: each address has one spelling, and other texts have none") {
+TEST_CASE("address: each address has one canonical form, and invalid text is rejected") {
   for (const char* text : {"10.0.0.1", "::ffff:10.0.0.1", "0:0:0:0:0:FFFF:a00:1"})
     CHECK(canonical_address(text) == "10.0.0.1");
   for (const char* text : {"2001:db8::1", "2001:0DB8:0:0::0:1"})

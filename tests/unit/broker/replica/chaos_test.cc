@@ -19,8 +19,7 @@ class Chaos {
  public:
   explicit Chaos(std::uint64_t seed) : cluster_(options(seed)), random_(RandomStream(seed)) {
     for (BrokerId id = 1; id <= brokers; ++id) {
-      // Slow, so that a power cut often finds something that is written and not yet synced; and
-      // some fail.
+      // Make syncs slow, so that power cuts often hit unsynced data. Some syncs also fail.
       cluster_.world().disk(cluster_.node(id)).sync_time = {1ms, 20ms, 200ms};
     }
     set_sync_errors({1, 2000});
@@ -79,7 +78,7 @@ class Chaos {
   }
   BrokerId any_broker() { return static_cast<BrokerId>(1 + sample(brokers)); }
 
-  // To the leader in the metadata, or to a broker that may still take itself for the leader.
+  // Produces to the current leader, or to a broker that may wrongly believe that it leads.
   void produce() {
     const auto which = static_cast<std::size_t>(sample(partitions));
     const BrokerId leader = cluster_.at(names_[which]).leader;
@@ -128,7 +127,7 @@ class Chaos {
     });
   }
 
-  // As an operator, or what supervises processes, would.
+  // Restarts failed brokers, as an operator or a process supervisor would.
   void restart_failed() {
     for (BrokerId id = 1; id <= brokers; ++id) {
       if (!cluster_.up(id) || cluster_.world().now() < after(restarted_[id], operator_delay))
@@ -141,8 +140,8 @@ class Chaos {
     }
   }
 
-  // While the others have everything, and are left alone until it has been fetched from them: with
-  // two copies gone, or in doubt, there is no promise left.
+  // Replaces a disk only while the other replicas are complete, and keeps them healthy until the
+  // data is copied back. Durability is not guaranteed if two copies are lost or suspect.
   void replace_disk(BrokerId id) {
     heal();
     for (const TopicIdPartition& name : names_) REQUIRE(settles(name));
@@ -187,9 +186,7 @@ class Chaos {
 
 }  // namespace
 
-TEST_CASE(
-    "chaos: whatever happens to brokers and links, what was acknowledged stays, and the replicas "
-    "agree") {
+TEST_CASE("chaos: acknowledged records survive broker and link faults, and the replicas agree") {
   std::size_t acknowledged = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     INFO("seed " << seed);

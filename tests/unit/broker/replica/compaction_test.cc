@@ -26,7 +26,7 @@ struct CompactingCluster : ReplicaCluster {
     });
     REQUIRE(run_until([&] { return done; }));
   }
-  /// Appends at the leader, and lets followers learn that it is committed.
+  /// Appends the batch at the leader, and lets the followers learn that it is committed.
   void write(const protocol::BatchView& batch) {
     with_replica(at(name).leader, [&](Partition& leader) {
       REQUIRE(leader.log().append(batch, leader.leader_epoch()).has_value());
@@ -34,7 +34,7 @@ struct CompactingCluster : ReplicaCluster {
     run_for(2s);
   }
   void write(const std::string& records) { write(keyed_batch(records)); }
-  /// The second pass purges.
+  /// Runs two compaction passes, because only the second pass purges.
   void compact_twice(BrokerId id) {
     with_replica(id, [](Partition& replica) {
       replica.log().expire_producers(0s);
@@ -82,7 +82,7 @@ TEST_CASE_METHOD(CompactingCluster,
   const auto while_away = [&](const protocol::BatchView& batch) {
     take_away(2);
     write(batch);
-    write("z=1");  // the last record of a log is never purged
+    write("z=1");  // The last record of a log is never purged.
     compact_twice(1);
     run_for(40s);
     CHECK(at(name).isr.size() == 2);

@@ -18,8 +18,8 @@ std::unique_ptr<DataDirectory> formatted(Env& env) {
 }  // namespace
 
 TEST_CASE(
-    "data directory: what was not finished is cleared away, a log that does not say whose it is is "
-    "kept, and told") {
+    "data directory: unfinished logs are removed, and a log without a topic id is kept and "
+    "reported") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     const std::unique_ptr<DataDirectory> directory = formatted(env);
     REQUIRE(env.disk.create_directory("events-0", no_deadline).has_value());
@@ -28,7 +28,7 @@ TEST_CASE(
     REQUIRE(env.disk.create_directory("backup-20250101", no_deadline).has_value());
     REQUIRE(env.disk.create_directory("backup-20250101/orders-0", no_deadline).has_value());
     CHECK(directory->partitions().find_logs()->empty());
-    // not a log: it is left alone
+    // This directory is not a log, so it is left alone.
     CHECK(env.disk.list("backup-20250101/orders-0", no_deadline).has_value());
 
     REQUIRE(directory->partitions()
@@ -37,7 +37,7 @@ TEST_CASE(
                 ->close()
                 .has_value());
     REQUIRE(directory->partitions().find_logs()->size() == 1);
-    // One that holds something has lost its checkpoint, and is refused later, not removed.
+    // A non-empty log without a checkpoint is kept here, and rejected later.
     const std::unique_ptr<File> segment =
         env.disk.open("orders-0/" + segment_file_name(0), OpenMode::create, no_deadline).value();
     const Slice records = Slice::copy_of("records");
@@ -45,7 +45,7 @@ TEST_CASE(
     REQUIRE(env.disk.remove("orders-0/log-checkpoint", no_deadline).has_value());
     REQUIRE(directory->partitions().find_logs()->size() == 1);
     REQUIRE(env.disk.remove("orders-0/partition.metadata", no_deadline).has_value());
-    // restored from its second copy
+    // The topic id is restored from its second copy.
     CHECK(directory->partitions().find_logs()->front().topic_id == Uuid::of(1, 1));
     for (const std::string& copy : {std::string(), "." + to_string(Uuid::of(1, 1))})
       REQUIRE(env.disk.remove("orders-0/partition.metadata" + copy, no_deadline).has_value());
@@ -55,8 +55,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "data directory: no name of a topic is taken for that of a log on its way out, which goes at "
-    "the next start") {
+    "data directory: logs marked for deletion are removed at startup, and no topic name is "
+    "mistaken for that mark") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     const std::unique_ptr<DataDirectory> directory = formatted(env);
     for (const std::string topic : {"deleted.orders", "deleted", "orders"}) {

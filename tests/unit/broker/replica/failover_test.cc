@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int16_t acks_leader = 1;
 
-/// Until the cluster knows that it has to do without this broker.
+/// Runs the cluster until the controller has fenced the broker.
 void wait_until_fenced(ReplicaCluster& cluster, BrokerId id) {
   REQUIRE(cluster.run_until([&] { return !cluster.image().active(id); }));
 }
@@ -17,8 +17,8 @@ bool leads(ReplicaCluster& cluster, BrokerId id, const TopicIdPartition& name) {
   return cluster.has(id, name) && cluster.partition(id, name)->leads();
 }
 
-/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the
-/// broker is down, and has synced both.
+/// Damages the checkpoint of orders-0, and the extents file from which it could be rebuilt.
+/// Requires: the broker is down, and has synced both files.
 void lose_checkpoint(ReplicaCluster& cluster, BrokerId id) {
   REQUIRE(cluster.world().rot(cluster.node(id), "orders-0/log-checkpoint"));
   for (int i = 0; i < 20; ++i) cluster.world().rot(cluster.node(id), extents_file);
@@ -26,14 +26,16 @@ void lose_checkpoint(ReplicaCluster& cluster, BrokerId id) {
 
 }  // namespace
 
-TEST_CASE("failover: what only the old leader had is cut off, what was acknowledged by all stays") {
+TEST_CASE(
+    "failover: unreplicated records of the old leader are truncated, and acks=all records "
+    "survive") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   cluster.cut_link(1, 2);
   cluster.cut_link(1, 3);
   cluster.cut_from_controller(1);
-  // It leads without knowing better, and cannot acknowledge.
+  // Broker 1 still believes that it leads, but it cannot complete an acks=all write.
   CHECK(cluster.produce_now(1, name, "zombie", acks_leader) == ErrorCode::none);
   const auto waits = cluster.produce(1, name, "never", -1, 60s);
   wait_until_fenced(cluster, 1);
@@ -52,15 +54,14 @@ TEST_CASE("failover: what only the old leader had is cut off, what was acknowled
 }
 
 TEST_CASE(
-    "failover: replicas take no records from a leader of an old epoch, and it refuses a fetch of a "
-    "newer one") {
+    "failover: replicas ignore a stale leader, which in turn refuses fetches from a newer epoch") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   cluster.cut_from_controller(1);
   wait_until_fenced(cluster, 1);
   REQUIRE(cluster.run_until([&] { return leads(cluster, 2, name); }));
-  // 3 follows 2 now; 1 still leads in the old epoch, and its links are whole.
+  // Broker 3 now follows broker 2. Broker 1 still leads in the old epoch, and its links are intact.
   CHECK(cluster.produce_now(1, name, "zombie", acks_leader) == ErrorCode::none);
   CHECK(cluster.produce_now(2, name, "b") == ErrorCode::none);
   cluster.run_for(2s);
@@ -75,7 +76,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "failover: a leader that has not heard of a larger minimum yet commits nothing below it") {
+    "failover: a leader that missed an increase of min.insync.replicas commits nothing below it") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -84,7 +85,7 @@ TEST_CASE(
   cluster.cut_link(1, 2);
   const auto waits = cluster.produce(1, name, "b");
   REQUIRE(cluster.run_until([&] { return cluster.at(name).isr == std::vector<BrokerId>{1}; }));
-  // which may lead next, and does not have it
+  // Broker 2 may become the next leader, but it lacks the record.
   REQUIRE(cluster.at(name).elr == std::vector<BrokerId>{2});
   cluster.run_for(1s);
   CHECK(waits->pending());
@@ -114,7 +115,7 @@ TEST_CASE("failover: a restarted leader leads in a new epoch, or not at all") {
   CHECK(cluster.produce_now(cluster.at(name).leader, name, "b") == ErrorCode::none);
 }
 
-TEST_CASE("failover: a follower that was wiped is stripped, fetches everything and joins again") {
+TEST_CASE("failover: a wiped follower loses its status, refetches everything and rejoins") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   for (const char* value : {"a", "b", "c"})
@@ -127,7 +128,7 @@ TEST_CASE("failover: a follower that was wiped is stripped, fetches everything a
   CHECK(cluster.log_of(3, name) == Values{"a", "b", "c"});
 }
 
-TEST_CASE("failover: a log that is refused is kept, and dropped once another replica leads it") {
+TEST_CASE("failover: a rejected log is kept until another replica leads the partition") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -145,9 +146,7 @@ TEST_CASE("failover: a log that is refused is kept, and dropped once another rep
   CHECK(cluster.log_of(1, name) == Values{"a"});
 }
 
-TEST_CASE(
-    "failover: a log that is refused is kept while the leader that the metadata name does not "
-    "respond") {
+TEST_CASE("failover: a rejected log is kept while the current leader does not respond") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {2, 1});
   CHECK(cluster.produce_now(2, name, "a") == ErrorCode::none);
@@ -158,7 +157,7 @@ TEST_CASE(
   lose_checkpoint(cluster, 1);
   cluster.start(1);
   REQUIRE(cluster.run_until([&] { return cluster.image().active(1); }));
-  REQUIRE(cluster.at(name).leader == 2);  // it has a session still
+  REQUIRE(cluster.at(name).leader == 2);  // Its session has not expired yet.
   cluster.run_for(2s);
   CHECK(cluster.replicas(1).offline() == std::vector<TopicIdPartition>{name});
   cluster.start(2);
@@ -168,8 +167,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "failover: a log that only the disk has kept from being opened is not dropped, though another "
-    "replica leads it") {
+    "failover: a log that failed to open because of a disk error is kept, even if another replica "
+    "leads") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -200,8 +199,7 @@ TEST_CASE("failover: the only replica of a partition stays offline if its log is
   CHECK(cluster.replicas(1).log_state(name)->end == controller::no_log);
 }
 
-TEST_CASE(
-    "failover: a disk that fails takes its broker out, and nothing that was acknowledged with it") {
+TEST_CASE("failover: a disk failure takes its broker out without losing acknowledged records") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -209,7 +207,7 @@ TEST_CASE(
   CHECK(cluster.produce_now(1, name, "b") != ErrorCode::none);
   REQUIRE(cluster.run_until([&] { return cluster.replicas(1).disk_failure().has_value(); }));
   CHECK(cluster.replicas(1).disk_failure()->injected);
-  CHECK_FALSE(cluster.replicas(1).log_state(name).has_value());  // what the disk holds is unknown
+  CHECK_FALSE(cluster.replicas(1).log_state(name).has_value());  // The disk's content is unknown.
   wait_until_fenced(cluster, 1);
   const BrokerId leader = cluster.at(name).leader;
   REQUIRE(cluster.run_until([&] { return leads(cluster, leader, name); }));
@@ -217,7 +215,7 @@ TEST_CASE(
   const Values values = cluster.consume(leader, name);
   CHECK(values.front() == "a");
   CHECK(values.back() == "c");
-  // Started again, it is one that a sync has failed: it says so.
+  // After a restart, the broker reports the failed sync.
   cluster.world().kill(cluster.node(1));
   cluster.cut_from_controller(1);
   cluster.start(1);
@@ -229,8 +227,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "failover: a replica that acknowledged from the page cache and lost power is not trusted, "
-    "though the topic syncs by now") {
+    "failover: a replica that lost power in page cache mode is not trusted, even if the topic now "
+    "syncs") {
   ReplicaCluster cluster;
   const TopicIdPartition name =
       cluster.topic("orders", {1, 2}, {{"min.insync.replicas", "2"}, {"flush.messages", "1000"}});
@@ -245,15 +243,15 @@ TEST_CASE(
   cluster.start(2);
   REQUIRE(cluster.run_until([&] { return cluster.image().active(2); }));
   CHECK(cluster.at(name).leader == replication::no_broker);
-  CHECK(cluster.at(name).elr == std::vector<BrokerId>{1});  // which has synced it since
+  CHECK(cluster.at(name).elr == std::vector<BrokerId>{1});  // Broker 1 has synced the record.
   cluster.start(1);
   REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
   CHECK(cluster.log_of(2, name) == Values{"a"});
 }
 
 TEST_CASE(
-    "failover: when a log fails under its leader, requests that wait for it fail at once, and no "
-    "others") {
+    "failover: when a leader's log fails, only the requests waiting for that log fail, and they "
+    "fail at once") {
   ReplicaCluster cluster;
   const TopicIdPartition failing = cluster.topic("orders", {1, 2, 3});
   const TopicIdPartition other = cluster.topic("events", {1, 2, 3});
@@ -274,8 +272,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "failover: followers soon ask a leader again that has not heard of its election, and then less "
-    "and less often") {
+    "failover: followers retry with growing backoff while a new leader is unaware of its "
+    "election") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   cluster.power_loss(1, 100ms);
@@ -290,14 +288,14 @@ TEST_CASE(
     return cluster.partition(id, name)->leader() == 1;
   };
   REQUIRE(cluster.run_until([&] { return follow_the_first(2) && follow_the_first(3); }));
-  // Two followers: the pauses are 5, 10, 20 ms ... and in the end 200 ms.
+  // Each of the two followers backs off for 5, 10, 20 ms and so on, up to 200 ms.
   cluster.run_for(100ms);
   CHECK(cluster.fetches_from[1] >= 4);
   cluster.run_for(900ms);
   CHECK(cluster.fetches_from[1] <= 2 * 11);
 }
 
-TEST_CASE("failover: after a power cut of all brokers everything acknowledged is there") {
+TEST_CASE("failover: all acknowledged records survive a power cut of all brokers") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     ReplicaCluster::Options options;
     options.seed = seed;

@@ -64,8 +64,8 @@ FetchResponse one_record_where(const FetchRequest& request,
   return response;
 }
 
-/// A leader with sessions and without records. It reports a partition only in the first response of
-/// a session.
+/// Acts as a leader that supports fetch sessions and has no records. It reports each partition only
+/// in a session's first response.
 Result<FetchResponse> nothing_new(Env& env, const FetchRequest& request) {
   TRY(sleep_until(after(env.clock.now(), 100ms)));
   FetchResponse response;
@@ -78,8 +78,8 @@ Result<FetchResponse> nothing_new(Env& env, const FetchRequest& request) {
 }  // namespace
 
 TEST_CASE(
-    "fetcher: a partition at rest is not named, leaves the session with its role, and a failure "
-    "begins a new session") {
+    "fetcher: idle partitions are omitted, a role change removes them from the session, and a "
+    "failure starts a new session") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition stays(env, {}, 0);
     LonePartition leaves(env, {}, 1);
@@ -107,8 +107,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "fetcher: on a slow network it asks for less until a response arrives in time, and then for "
-    "more again") {
+    "fetcher: on a slow network, the size limit shrinks until a response is timely, and then grows "
+    "again") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});
     std::int32_t fits = 1 << 20;
@@ -130,7 +130,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("fetcher: what is in sync comes first, unless it took all of the last response") {
+TEST_CASE("fetcher: in-sync partitions come first, unless they filled the last response") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition late(env, {}, 0, {1});
     LonePartition in_sync(env, {}, 1);
@@ -153,9 +153,7 @@ TEST_CASE("fetcher: what is in sync comes first, unless it took all of the last 
   });
 }
 
-TEST_CASE(
-    "fetcher: a partition whose next batch goes only in front has its turn, however busy its "
-    "neighbours are") {
+TEST_CASE("fetcher: a partition whose batch fits only at the start of a response is not starved") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition before(env, {}, 0);
     LonePartition large(env, {}, 1);
@@ -178,9 +176,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "fetcher: a replica counts as catching up while it lacks what is committed, and not when it is "
-    "about to join") {
+TEST_CASE("fetcher: a replica counts as catching up only while it lacks committed records") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition late(env, {}, 0, {1});
     const Slice batch = batch_of("x");

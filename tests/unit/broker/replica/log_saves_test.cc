@@ -9,11 +9,11 @@ using namespace faultline;
 
 namespace {
 
-/// Begins an epoch, gives up after `timeout`, and closes the log. Returns: what came of the
-/// closing, and of opening it again.
+/// Begins an epoch, gives up after `timeout`, and closes the log. Returns: the results of closing
+/// and of reopening the log.
 std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration timeout) {
   sim::Options options{.seed = seed};
-  // So uneven that one operation may overtake another.
+  // Vary the latency enough that one operation can overtake another.
   options.disk.metadata_time = {.min = 100us, .mean_extra = 5ms, .max = 40ms};
   options.disk.write_time = options.disk.metadata_time;
   options.disk.sync_time = options.disk.metadata_time;
@@ -42,9 +42,7 @@ std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration tim
 
 }  // namespace
 
-TEST_CASE(
-    "log: a save may be cancelled at any moment, and the next save finds the files as they should "
-    "be") {
+TEST_CASE("log: a save cancelled at any moment does not break the next save") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     for (Duration timeout = 1ms; timeout < 80ms; timeout += 2ms) {
       const auto [closed, opened] = give_up_and_close(seed, timeout);

@@ -19,14 +19,14 @@ void lead(LonePartition& lone, std::vector<BrokerId> isr) {
   REQUIRE(lone.partition->begin_leading(state).has_value());
 }
 
-/// From now on all that is read comes from the disk.
+/// Disables the tail cache, so that all reads go to the disk.
 void forget_in_memory(LonePartition& lone) {
   LogConfig from_disk = lone.partition->log().config();
   from_disk.tail_cache_bytes = 0;
   REQUIRE(lone.partition->log().configure(from_disk).has_value());
 }
 
-/// Of the one that led before, which has everything up to `offset`.
+/// Returns a fetch from the former leader, which has all records up to `offset`.
 ReplicaFetch fetch_at(std::int64_t offset) {
   ReplicaFetch fetch;
   fetch.follower = {.replica = leader, .fetch_offset = offset};
@@ -37,7 +37,7 @@ ReplicaFetch fetch_at(std::int64_t offset) {
 
 }  // namespace
 
-TEST_CASE("partition: what an ended role was about to cut off stays") {
+TEST_CASE("partition: a pending truncation is abandoned when the role ends") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
     follower.respond(2);
@@ -73,7 +73,7 @@ TEST_CASE("partition: a follower gets nothing from a read that has outlasted the
   });
 }
 
-TEST_CASE("partition: a consumer that waits for a repair is told when the leader's role ends") {
+TEST_CASE("partition: a consumer waiting for a repair is notified when leadership ends") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});
     lone.respond(2);
@@ -94,10 +94,10 @@ TEST_CASE("partition: a consumer that waits for a repair is told when the leader
   });
 }
 
-TEST_CASE("partition: nothing is thrown away by settings that are not the topic's any more") {
+TEST_CASE("partition: outdated retention settings delete nothing") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     TopicConfig config;
-    config.segment_bytes = 300;  // two batches
+    config.segment_bytes = 300;  // A segment holds two batches.
     config.retention_bytes = 0;
     LonePartition follower(env, config);
     follower.respond(6);
@@ -115,8 +115,7 @@ TEST_CASE("partition: nothing is thrown away by settings that are not the topic'
 }
 
 TEST_CASE(
-    "partition: a member that was refused counts on while a copy of the proposal may be on its "
-    "way") {
+    "partition: a rejected ISR member still counts while a copy of the proposal may be in flight") {
   const bool repeated = GENERATE(false, true);
   on_a_node([&](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});

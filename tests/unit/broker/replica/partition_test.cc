@@ -4,11 +4,10 @@
 using namespace faultline;
 using namespace faultline::testing;
 
-TEST_CASE(
-    "partition: with its disk full, a follower asks on only from where what it has is durable") {
+TEST_CASE("partition: a follower with a full disk fetches only from its durable end") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     TopicConfig config;
-    config.segment_bytes = 300;  // two batches
+    config.segment_bytes = 300;  // A segment holds two batches.
     LonePartition follower(env, config);
     follower.respond(1);
     wait(env, 1s);
@@ -16,8 +15,8 @@ TEST_CASE(
     PartitionLog& log = follower.partition->log();
     REQUIRE(log.durable_end() == 1);
 
-    // There is space for the batch that goes into the first segment, not for those of the second;
-    // and the first is still being synced.
+    // The disk has space to finish the first segment but not for the second. It fills up while the
+    // first segment is still being synced.
     world.disk(node).sync_time = {.min = 5s};
     world.disk(node).capacity_bytes = world.disk_used_bytes(node) + 200;
     follower.respond(3);
@@ -52,8 +51,8 @@ TEST_CASE("partition: a disk that does not respond for disk.timeout.ms takes the
 }
 
 TEST_CASE(
-    "partition: with its disk full, a follower that its leader has trimmed past waits for space to "
-    "start over") {
+    "partition: a follower below its leader's log start waits for disk space before it starts "
+    "over") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     LonePartition follower(env, {});
     follower.respond(2);
@@ -81,8 +80,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "partition: a log that a cut has emptied names no epoch before records have come, whatever the "
-    "watermark is") {
+    "partition: a log emptied by truncation reports no epoch until records arrive, regardless of "
+    "the watermark") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
     follower.respond(2);
@@ -100,7 +99,7 @@ TEST_CASE(
     wait(env, 1s);
     REQUIRE(log.log_start() == 100);
     CHECK_FALSE(names_epoch());
-    response.error_code = ErrorCode::none;  // there was no space for records of it
+    response.error_code = ErrorCode::none;  // The response had no room for records.
     response.high_watermark = 200;
     follower.partition->fetched(follower.partition->fetch_position(), response);
     wait(env, 1s);
@@ -113,9 +112,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "partition: a record that was deleted from the front of a batch is not found by its time, but "
-    "the next one is") {
+TEST_CASE("partition: a timestamp search skips records deleted from the front of a batch") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
     const auto dated = [](const std::vector<std::int64_t>& dates) {
@@ -141,8 +138,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "partition: settings that its log could not take over are not in force, and are tried again") {
+TEST_CASE("partition: settings that the log fails to apply do not take effect, and are retried") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
     TopicConfig config;
@@ -157,8 +153,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "partition: a time that never ends, as Kafka's users write it, is as long as a log can count") {
+TEST_CASE("partition: Kafka's value for an unlimited time maps to the log's maximum duration") {
   TopicConfig config;
   config.retention_ms = INT64_MAX;
   config.segment_ms = INT64_MAX;

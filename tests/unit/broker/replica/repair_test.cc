@@ -12,7 +12,7 @@ namespace {
 struct RottenCluster : ReplicaCluster {
   using ReplicaCluster::ReplicaCluster;
 
-  /// Values of the same length, so that batches are, too.
+  /// Creates a topic whose values, and therefore batches, all have the same size.
   TopicIdPartition filled_topic(std::vector<BrokerId> brokers) {
     const TopicIdPartition name = topic("orders", brokers);
     for (const char* value : {"a", "b", "c"})
@@ -48,7 +48,7 @@ struct RottenCluster : ReplicaCluster {
     });
   }
 
-  /// What one read at `offset` finds.
+  /// Returns the values from one read at `offset`.
   Values read(BrokerId id, const TopicIdPartition& name, std::int64_t offset) {
     Values values;
     in_fiber(id, [&, this] {
@@ -71,22 +71,20 @@ struct RottenCluster : ReplicaCluster {
 
 }  // namespace
 
-TEST_CASE(
-    "repair: what has rotted at one replica is read there all the same, and it keeps its "
-    "standing") {
-  const BrokerId id = GENERATE(1, 2);  // the leader, a follower
-  // the value, the offset, the length, the leader epoch
+TEST_CASE("repair: a replica still serves a corrupt record correctly, and keeps its role") {
+  const BrokerId id = GENERATE(1, 2);  // Broker 1 leads and broker 2 follows.
+  // Corrupt the value, the offset, the length or the leader epoch.
   const std::size_t byte = GENERATE(as<std::size_t>(), 0, 3, 10, 13);
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2, 3});
   const metadata::PartitionRecord before = cluster.at(name);
   cluster.rot(id, name, 1, byte);
   CHECK(cluster.read(id, name, 1) == Values{"b", "c"});
-  CHECK(cluster.log_of(id, name) == Values{"a", "b", "c"});  // on its own disk again
+  CHECK(cluster.log_of(id, name) == Values{"a", "b", "c"});  // The local copy is repaired.
   CHECK(cluster.at(name) == before);
 }
 
-TEST_CASE("repair: a follower gets from its leader what has rotted there") {
+TEST_CASE("repair: a follower can fetch a record that was corrupt on the leader") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2, 3});
   cluster.cut_link(1, 3);
@@ -99,8 +97,7 @@ TEST_CASE("repair: a follower gets from its leader what has rotted there") {
 }
 
 TEST_CASE(
-    "repair: a leader that cannot read a record which is not committed gives it up, and the "
-    "followers catch up") {
+    "repair: a leader discards an unreadable uncommitted record, and the followers catch up") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2, 3});
   cluster.set_config("orders", "min.insync.replicas", "2");
@@ -119,8 +116,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "repair: the only eligible replica gives up a record that no other has, unless it knows that "
-    "it was committed") {
+    "repair: the only eligible replica discards an irreparable record, unless it is known to be "
+    "committed") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.set_config("orders", "min.insync.replicas", "2");
@@ -141,8 +138,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "repair: the last replica in sync gets a damaged batch from one that fell behind, and keeps "
-    "what only it has") {
+    "repair: the last in-sync replica repairs a batch from a lagging replica, and keeps its newer "
+    "records") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.world().crash(cluster.node(2));
@@ -155,7 +152,7 @@ TEST_CASE(
   cluster.start(2);
   cluster.run_for(10s);
   if (damaged == 1) CHECK(cluster.log_of(2, name) == Values{"a", "b", "c", "d"});
-  // A committed record of which no copy is left: an operator decides.
+  // No copy of this committed record is left, so an operator must decide.
   if (damaged == 3) CHECK(cluster.at(name).leader == replication::no_broker);
 }
 
@@ -194,7 +191,7 @@ TEST_CASE("repair: two replicas that are damaged at the same position do not wai
   CHECK(cluster.repair_reads == reads);
 }
 
-TEST_CASE("repair: the sole copy of a batch is refused at once") {
+TEST_CASE("repair: a read fails at once if the only copy of a batch is damaged") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1});
   cluster.rot(1, name, 1);
@@ -214,7 +211,7 @@ TEST_CASE("repair: a read that reaches no other replica waits for a while, and i
   CHECK(cluster.read(1, name, 1) == Values{"b", "c"});
 }
 
-TEST_CASE("repair: all reads at the same time share one") {
+TEST_CASE("repair: concurrent reads share one repair") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.rot(1, name, 1);
@@ -239,8 +236,7 @@ TEST_CASE("repair: records that no client reads are scrubbed once in an interval
   CHECK(cluster.log_of(2, name) == Values{"a", "b", "c"});
 }
 
-TEST_CASE(
-    "repair: a log that is written to all the time does not keep the others from being read") {
+TEST_CASE("repair: a constantly growing log does not keep other logs from being scrubbed") {
   ReplicaCluster::Options options;
   options.replicas.scrub_interval = 3s;
   RottenCluster cluster(options);
@@ -259,11 +255,10 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "repair: a log that is cut while it is being read through does not keep the others from being "
-    "read") {
+    "repair: truncating a log during its scrub does not keep other logs from being scrubbed") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     TopicConfig config;
-    config.segment_bytes = 300;  // two batches
+    config.segment_bytes = 300;  // A segment holds two batches.
     LonePartition lone(env, config);
     lone.respond(4);
     wait(env, 1s);
@@ -275,7 +270,7 @@ TEST_CASE(
     });
     TaskGroup tasks(env.tasks);
     tasks.spawn("scrubber", [&] { scrubber.run(); });
-    wait(env, 15s);  // a third of a pass is a segment: the first one has been read
+    wait(env, 15s);  // Each segment takes a third of a pass, so the first one has now been read.
     REQUIRE(lone.partition->log().truncate_to(1).has_value());
     wait(env, 15s);
     CHECK(passes == 2);

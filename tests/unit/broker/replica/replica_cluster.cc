@@ -293,7 +293,7 @@ Peers ReplicaCluster::peers_of(BrokerId id, Env& env) {
   return peers;
 }
 
-/// Shared by both ends, either of which may be gone before the other.
+/// The caller and the callee share this state, because either may end first.
 struct ReplicaCluster::Call {
   FetchRequest request;
   std::optional<FetchResponse> response;

@@ -56,7 +56,7 @@ class ReplicaCluster {
 
   sim::World& world() { return world_; }
   void run_for(Duration time) { world_.run_for(time); }
-  /// Runs until `condition` holds, at most a minute. Returns: whether it does.
+  /// Runs for up to a minute, until `condition` holds. Returns: whether it holds.
   bool run_until(const std::function<bool()>& condition);
 
   // --- the metadata ---
@@ -94,11 +94,11 @@ class ReplicaCluster {
   std::size_t repair_reads = 0;
   std::map<BrokerId, std::size_t> fetches_from;
   std::map<BrokerId, std::size_t> fetched_bytes_by;
-  /// This many of the next AlterPartition responses are lost after the controller has decided.
+  /// The number of upcoming AlterPartition responses to drop after the controller has decided.
   int lose_responses = 0;
 
   // --- clients ---
-  /// Runs on the broker's node, in a fiber of its own.
+  /// Runs `work` in a new fiber on the broker's node.
   void on(BrokerId id, std::function<void()> work);
   std::shared_ptr<Produced> produce(BrokerId id, const TopicIdPartition& name,
                                     const std::string& value, std::int16_t acks = -1,
@@ -120,16 +120,16 @@ class ReplicaCluster {
   struct Call;
   struct Member {
     sim::NodeId node;
-    Replicas* replicas = nullptr;  // while its process runs
+    Replicas* replicas = nullptr;  // Null unless the process is running.
     std::uint64_t incarnation = 0;
     std::uint64_t directory = 0;
     metadata::BrokerEpoch epoch = metadata::no_broker_epoch;
-    metadata::BrokerEpoch previous_epoch = metadata::no_broker_epoch;  // of a clean shutdown
+    metadata::BrokerEpoch previous_epoch = metadata::no_broker_epoch;  // Set by a clean stop.
     bool fenced = true;
     bool cut_off = false;
     bool deaf = false;
     bool stopping = false;
-    std::size_t learned = 0;  // records of records_ that its image has
+    std::size_t learned = 0;  // The number of `records_` applied to `image`.
     ClusterImage image;
     std::deque<std::function<void()>> inbox;
     Event* news = nullptr;
@@ -152,7 +152,7 @@ class ReplicaCluster {
 
   const Options options_;
   Controller controller_;
-  std::vector<metadata::Record> records_;  // committed
+  std::vector<metadata::Record> records_;  // The committed records.
   std::map<BrokerId, Member> members_;
   std::set<std::pair<BrokerId, BrokerId>> cut_links_;
   bool ending_ = false;

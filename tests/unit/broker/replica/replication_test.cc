@@ -4,7 +4,7 @@ using namespace faultline;
 using namespace faultline::testing;
 using Values = std::vector<std::string>;
 
-TEST_CASE("replicas: what is acknowledged by all is on every in-sync replica, durably") {
+TEST_CASE("replicas: a record acknowledged with acks=all is durable on every in-sync replica") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   REQUIRE(cluster.partition(1, name)->leads());
@@ -40,7 +40,7 @@ TEST_CASE(
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   cluster.cut_link(1, 3);
-  CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);  // once the ISR has shrunk
+  CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);  // This waits for the ISR to shrink.
   CHECK(cluster.at(name).isr == std::vector<BrokerId>{1, 2});
   CHECK(cluster.log_of(3, name).empty());
   cluster.cut_link(1, 3, false);
@@ -49,7 +49,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "replicas: below the minimum nothing is accepted with acks=all, and what was appended is not "
+    "replicas: below min.insync.replicas, acks=all writes are refused and pending ones are not "
     "acknowledged") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2}, {{"min.insync.replicas", "2"}});
@@ -67,7 +67,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "replicas: a lost response of AlterPartition is asked for again, and the ISR ends up right") {
+    "replicas: AlterPartition is retried after a lost response, and the ISR ends up correct") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.lose_responses = 2;
@@ -78,8 +78,7 @@ TEST_CASE(
   REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
 }
 
-TEST_CASE(
-    "replicas: what is committed is noted for the next start, by the leader and by followers") {
+TEST_CASE("replicas: the leader and the followers save the high watermark for the next start") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -88,7 +87,7 @@ TEST_CASE(
     CHECK(cluster.partition(id, name)->log().noted_high_watermark() == 1);
 }
 
-TEST_CASE("replicas: a duplicate waits for what its original waits for") {
+TEST_CASE("replicas: a duplicate batch waits for the same acknowledgements as the original") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   protocol::BatchOptions numbered;

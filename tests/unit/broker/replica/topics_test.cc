@@ -26,14 +26,14 @@ TopicIdPartition many(ReplicaCluster& cluster, const std::string& topic, int par
 }  // namespace
 
 TEST_CASE(
-    "topics: one that is deleted goes from every broker, and one of the same name begins empty") {
+    "topics: a deleted topic is removed from every broker, and a recreated topic starts empty") {
   ReplicaCluster cluster;
   const TopicIdPartition first = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, first, "a") == ErrorCode::none);
   const auto waits = cluster.produce(1, first, "b", -1, 60s);
   REQUIRE(cluster.controller().delete_topic(first.topic_id).has_value());
   cluster.commit();
-  // At once, so that the old logs are still there when the new ones are to be made.
+  // Recreate the topic immediately, while the old logs still exist.
   const TopicIdPartition second = cluster.topic("orders", {1, 2});
   REQUIRE(cluster.run_until([&] { return !waits->pending(); }));
   CHECK_FALSE(cluster.has(1, first));
@@ -44,9 +44,7 @@ TEST_CASE(
   CHECK(cluster.log_of(2, second) == Values{"c"});
 }
 
-TEST_CASE(
-    "topics: a broker that was away drops what is gone, but not before it knows that it is up to "
-    "date") {
+TEST_CASE("topics: a returning broker drops deleted logs only once its metadata is up to date") {
   ReplicaCluster cluster;
   const TopicIdPartition gone = cluster.topic("gone", {1, 2});
   const TopicIdPartition kept = cluster.topic("kept", {1, 2});
@@ -71,7 +69,8 @@ TEST_CASE(
   CHECK(cluster.replicas(2).partitions().size() == 1);
 }
 
-TEST_CASE("topics: a broker may lose power at any moment while a log goes that is being written") {
+TEST_CASE(
+    "topics: a broker survives a power loss at any point while an active log is being deleted") {
   const Duration written_for = GENERATE(20us, 60us, 100us, 150us, 200us, 300us, 500us, 900us);
   for (Duration delay = 0us; delay < 2ms; delay += 20us) {
     ReplicaCluster cluster;
@@ -87,7 +86,8 @@ TEST_CASE("topics: a broker may lose power at any moment while a log goes that i
   }
 }
 
-TEST_CASE("topics: a partition that moves is copied to where it goes and dropped where it was") {
+TEST_CASE(
+    "topics: a reassigned partition is copied to its new broker and dropped from the old one") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -104,7 +104,7 @@ TEST_CASE("topics: a partition that moves is copied to where it goes and dropped
 }
 
 TEST_CASE(
-    "topics: a replica that goes and comes back while its leader is silent is fetched for again") {
+    "topics: a replica that is removed and re-added while its leader is silent resumes fetching") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -122,7 +122,7 @@ TEST_CASE(
   CHECK(cluster.log_of(3, name) == Values{"a"});
 }
 
-TEST_CASE("topics: settings reach the logs and the leader's rules while they run") {
+TEST_CASE("topics: setting changes apply to running logs and leaders") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.set_config("orders", "min.insync.replicas", "2");
@@ -137,8 +137,8 @@ TEST_CASE("topics: settings reach the logs and the leader's rules while they run
 }
 
 TEST_CASE(
-    "topics: deleted records are deleted on followers too, and one that was away starts where the "
-    "leader does") {
+    "topics: followers delete records too, and a returning follower adopts the leader's log "
+    "start") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -161,9 +161,7 @@ TEST_CASE(
   CHECK(cluster.produce_now(1, name, "e") == ErrorCode::none);
 }
 
-TEST_CASE(
-    "topics: a deletion is not over before the followers have carried it out, and is not undone by "
-    "the next leader") {
+TEST_CASE("topics: record deletion waits for the followers, and survives a leader change") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   for (const char* value : {"a", "b", "c"})
@@ -197,7 +195,7 @@ TEST_CASE(
   CHECK(cluster.consume(2, name) == Values{"c"});
 }
 
-TEST_CASE("topics: a log of which everything was deleted still says in which epoch it ended") {
+TEST_CASE("topics: a log still reports its last epoch after all its records are deleted") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -208,7 +206,7 @@ TEST_CASE("topics: a log of which everything was deleted still says in which epo
   CHECK(cluster.replicas(1).log_state(name)->end == end);
 }
 
-TEST_CASE("topics: many partitions are made side by side, and cost little while nothing happens") {
+TEST_CASE("topics: many partitions are created concurrently, and cost little while idle") {
   ReplicaCluster cluster;
   const Time begun = cluster.world().now();
   many(cluster, "one", 1, {1, 2, 3});
@@ -224,7 +222,7 @@ TEST_CASE("topics: many partitions are made side by side, and cost little while 
   CHECK(cluster.world().event_count() - events < 5000);
 }
 
-TEST_CASE("topics: a replica that catches up is slowed down as far as was asked for") {
+TEST_CASE("topics: a replica that is catching up is throttled to the configured rate") {
   ReplicaCluster::Options options;
   options.brokers = 2;
   const bool slow = GENERATE(false, true);
@@ -244,8 +242,7 @@ TEST_CASE("topics: a replica that catches up is slowed down as far as was asked 
 }
 
 TEST_CASE(
-    "topics: a replica that has joined the in-sync set is not slowed down any more, whether it "
-    "knows that or not") {
+    "topics: throttling stops when a replica joins the ISR, even before the replica learns of it") {
   ReplicaCluster::Options options;
   options.brokers = 2;
   options.replicas.lag_time_max = 20s;
@@ -258,8 +255,8 @@ TEST_CASE(
   cluster.deafen(2);
   cluster.cut_link(1, 2, false);
   REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 2; }));
-  // 2 has not heard of it yet. With the first of these it has had its share for a minute and a
-  // half.
+  // Broker 2 does not know yet that it is in the ISR. The first record alone would use up 90
+  // seconds of its throttled rate.
   for (int i = 0; i < 2; ++i) {
     const auto waits = cluster.produce(1, name, std::string(18'000, 'x'));
     cluster.run_for(2s);
@@ -267,7 +264,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("topics: a consumer is sent to a replica in its own rack that has what it asks for") {
+TEST_CASE("topics: a consumer is redirected to a same-rack replica that has the requested offset") {
   ReplicaCluster::Options options;
   options.racks = {{1, "a"}, {2, "b"}, {3, "b"}};
   ReplicaCluster cluster(options);

@@ -83,8 +83,7 @@ void Cluster::step() {
     if (network_.size() > network_max || random_.chance({1, 8})) {
       network_.erase(network_.begin() + static_cast<std::ptrdiff_t>(index));
     } else {
-      // A connection gives its peer each byte once: only questions that are asked again are
-      // doubled.
+      // A connection never duplicates bytes, so duplicates arise only from retried requests.
       const bool doubled = random_.chance({1, 8});
       deliver(index, doubled && !std::holds_alternative<Alter>(network_[index]));
     }
@@ -128,7 +127,8 @@ void Cluster::produce(BrokerId id) {
 
 void Cluster::delete_records(Replica& leader) {
   const std::int64_t end = std::min(leader.watermark(), leader.durable_end);
-  // Often everything: where a log is empty its rules have the least to go by.
+  // Often delete everything, because an empty log gives the replication rules the least
+  // information.
   leader.delete_before(random_.chance({1, 2}) ? end
                                               : random_.between(std::min(leader.start, end), end));
   deleted_end_ = std::max(deleted_end_, leader.start);
@@ -140,7 +140,7 @@ void Cluster::sync(Replica& replica) {
     act(replica.leader->isr().committed().leader, replica.leader->log_moved(log_of(replica), now_));
 }
 
-// A follower fetches only what it has synced.
+// A follower fetches only after it has synced its log.
 void Cluster::send_fetch(BrokerId id) {
   Replica& replica = at(id);
   if (!replica.up || !replica.follower || replica.follows == no_broker ||
@@ -210,18 +210,18 @@ void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetc
   if (cut != nullptr || start_over != nullptr) {
     if (cut != nullptr) replica.truncate(cut->offset);
     if (start_over != nullptr) replica.start_over(start_over->offset);
-    const bool note_is_lost = random_.chance({1, 16});  // with a crash, or a full disk
+    const bool note_is_lost = random_.chance({1, 16});  // Simulates a crash or a full disk.
     if (notes_epoch_after_cut(replica.follower_log()) && !note_is_lost) {
       replica.epochs.assign(replica.follower->leader_epoch(), replica.end());
       replica.saved_epochs = replica.epochs;
     }
     replica.follower->truncated(replica.end());
   } else if (std::holds_alternative<AppendRecords>(step) && fetched != nullptr) {
-    // The log takes only what goes on at its end, in an epoch that is not lower.
+    // The log accepts only entries that continue at its end and do not lower the epoch.
     const bool fits =
         fetched->asked.fetch_offset == replica.end() && replica.durable_end == replica.end();
     if (!fits) return;
-    // one that it led without a record of its own
+    // Drop any epoch in which this replica led without writing a record.
     if (!fetched->entries.empty()) replica.epochs.truncate_from(replica.end());
     for (const Entry& entry : fetched->entries) {
       if (entry.epoch < replica.epochs.latest().value_or(0)) return;
@@ -274,7 +274,7 @@ void Cluster::begin_leading(BrokerId id) {
   const std::int64_t watermark = replica.watermark();
   replica.waiting.clear();
   replica.follower.reset();
-  // What it appended as a follower is synced before it serves.
+  // A new leader syncs the entries that it appended as a follower before it serves requests.
   replica.durable_end = replica.end();
   const std::int32_t epoch = replica.metadata.partition.leader_epoch;
   if (!bug(bugs::kafka_7415)) replica.epochs.assign(epoch, replica.end());
@@ -302,8 +302,8 @@ void Cluster::begin_following(BrokerId id) {
   }
 }
 
-// A connection breaks, which counts as a response that tells nothing. The request may be processed
-// all the same, later.
+// Breaks the connection, which leaves the request's outcome unknown. The request may still be
+// processed later.
 void Cluster::lose_response(BrokerId id) {
   Replica& replica = at(id);
   if (!replica.leader || !replica.leader->isr().in_flight()) return;
@@ -331,7 +331,7 @@ void Cluster::crash(BrokerId id) {
   replica.leader.reset();
   replica.follower.reset();
   replica.waiting.clear();
-  // Of what was not synced, a part may have reached the disk.
+  // Some of the unsynced entries may have reached the disk.
   const std::int64_t kept = random_.between(replica.durable_end, replica.end());
   EpochCache saved = replica.saved_epochs;
   replica.truncate(kept);
@@ -355,8 +355,8 @@ void Cluster::restart(BrokerId id) {
 
 void Cluster::heal() {
   fault_free_ = true;
-  // One fault stays: the records that one of the followers needs cannot be read. The others must do
-  // without it.
+  // Sometimes one fault persists: the records that one follower needs are unreadable. The other
+  // replicas must make progress without that follower.
   if (random_.chance({1, 4})) unreadable_for_ = random_broker();
   for (BrokerId id = 0; id < options_.replicas; ++id) {
     if (!at(id).up) restart(id);
@@ -397,8 +397,8 @@ void Cluster::elected_uncleanly(const Replica& leader) {
   lose_what_lacks(leader);
 }
 
-// What this leader lacks, or would lack after a crash, is lost, and replicas that have it must cut
-// it off.
+// Treats every record that is not durable on this leader as lost. Other replicas must truncate such
+// records.
 void Cluster::lose_what_lacks(const Replica& leader) {
   const auto lost = [&](const auto& known) {
     const auto& [offset, entry] = known;
@@ -412,10 +412,11 @@ void Cluster::lose_what_lacks(const Replica& leader) {
 
 void Cluster::check_new_leader(BrokerId id) {
   const Replica& replica = at(id);
-  // News of an old election may come late: its leader is fenced by all other replicas, and
-  // acknowledges nothing more.
+  // A replica may learn of an outdated election late. All other replicas fence such a leader, so it
+  // cannot acknowledge anything.
   if (replica.metadata.partition.leader_epoch != truth_.partition.leader_epoch) return;
-  // Until it heard of its election it followed the leader before, and may have cut its log.
+  // Until the replica learned of its election, it followed the previous leader and may have
+  // truncated its log.
   if (std::exchange(unclean_leader_begins_, false)) lose_what_lacks(replica);
   for (const auto& [offset, entry] : acknowledged_) {
     if (offset < std::min(replica.start, deleted_end_)) continue;

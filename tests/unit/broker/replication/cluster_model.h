@@ -2,8 +2,8 @@
 // runs the cores of broker/replica/replication with vectors as logs and with a minimal controller.
 // The network loses, duplicates and reorders messages, and the disks lose unsynced data.
 //
-// Records are deleted from the front, too, down to an empty log, and a stale replica may be elected
-// where that is allowed.
+// The model also deletes records from the front of a log, sometimes all of them. If unclean
+// elections are allowed, it may elect a stale replica.
 //
 // The model checks two invariants after every step:
 // - Every later leader has each acknowledged record at the same offset, unless the record was
@@ -38,7 +38,7 @@ struct Entry {
   bool operator==(const Entry&) const = default;
 };
 
-/// The metadata as one broker learns them; `version` orders them.
+/// One broker's view of the metadata. A higher `version` is newer.
 struct Metadata {
   std::uint64_t version = 0;
   PartitionState partition;
@@ -53,7 +53,7 @@ struct Fetch {
 };
 struct Fetched {
   BrokerId to = no_broker;
-  std::int64_t broker_epoch = 0;  // of the asker: a response does not outlive its connection
+  std::int64_t broker_epoch = 0;  // The requester's epoch. A restart drops the response.
   FetchPosition asked;
   FetchResult response;
   std::vector<Entry> entries;
@@ -66,7 +66,7 @@ struct Alter {
 struct Altered {
   BrokerId to = no_broker;
   std::int64_t broker_epoch = 0;
-  std::int32_t leader_epoch = 0;  // of the proposal
+  std::int32_t leader_epoch = 0;  // The leader epoch of the proposal.
   IsrResponse response;
 };
 struct News {
@@ -84,9 +84,9 @@ struct Options {
 
 struct Replica {
   // Durable.
-  std::vector<Entry> log;  // by offset; what is below `start` is not there
+  std::vector<Entry> log;  // Indexed by offset. Entries below `start` count as deleted.
   std::int64_t start = 0;
-  std::int64_t durable_end = 0;  // the rest is lost with the process, or not
+  std::int64_t durable_end = 0;  // A crash may lose the entries from this offset on.
   EpochCache saved_epochs;
   std::int64_t saved_watermark = 0;
   // Volatile.
@@ -103,7 +103,7 @@ struct Replica {
   };
   std::vector<Waiting> waiting;
   std::int64_t checked_end = 0;  // The offset up to which the oracle has checked the log.
-  bool parted = false;  // an unclean election has gone another way, and it has not followed since
+  bool parted = false;  // True if it diverged in an unclean election and has not followed since.
 
   std::int64_t end() const { return static_cast<std::int64_t>(log.size()); }
   std::int64_t watermark() const {
@@ -174,21 +174,22 @@ class Cluster {
   const Options options_;
   RandomStream random_;
   Time now_{};
-  bool fault_free_ = false;  // the world has healed
+  bool fault_free_ = false;  // True once the faults have healed.
   BrokerId unreadable_for_ = no_broker;
   std::vector<Replica> replicas_;
   std::deque<Message> network_;
   std::uint64_t values_ = 0;
 
-  Metadata truth_;  // the controller's
+  Metadata truth_;  // The controller's metadata.
   std::int64_t last_broker_epoch_ = 0;
-  std::map<BrokerId, std::uint64_t> registered_at_;  // version
+  std::map<BrokerId, std::uint64_t> registered_at_;  // The values are metadata versions.
 
-  std::map<std::int64_t, Entry> committed_;     // by offset: what any watermark has passed
-  std::map<std::int64_t, Entry> acknowledged_;  // by offset
-  std::int64_t deleted_end_ = 0;                // up to where records were deleted on request
-  bool unclean_leader_begins_ = false;          // when the next leader begins
-  /// of the last unclean election: what older leaders promise since is not kept
+  std::map<std::int64_t, Entry> committed_;     // Entries below any watermark, by offset.
+  std::map<std::int64_t, Entry> acknowledged_;  // Keyed by offset.
+  std::int64_t deleted_end_ = 0;                // Records below this were deleted on request.
+  bool unclean_leader_begins_ = false;          // True until an unclean leader takes over.
+  /// The epoch of the last unclean election. Later acknowledgements by older leaders are not
+  /// binding.
   std::int32_t unclean_epoch_ = 0;
   std::string failure_;
 };

@@ -20,7 +20,7 @@ model::Options options_for(std::uint64_t seed) {
   return options;
 }
 
-/// How the first seed fails that fails with the bug armed. Empty if none does.
+/// Runs seeds with the bug armed. Returns the first failure, or an empty string if all pass.
 std::string found(const Bug& known) {
   const ArmedBugs armed({&known});
   for (std::uint64_t seed = 1; seed <= bug_seeds; ++seed) {
@@ -33,8 +33,8 @@ std::string found(const Bug& known) {
 }  // namespace
 
 TEST_CASE(
-    "replication: nothing acknowledged is lost and no logs part, whatever the network and the "
-    "processes do") {
+    "replication: network and process faults never lose acknowledged records or make logs "
+    "diverge") {
   for (std::uint64_t seed = 1; seed <= right_seeds; ++seed) {
     INFO("seed " << seed);
     const std::string failure = model::Cluster(seed, options_for(seed)).run();
@@ -42,8 +42,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "replication: what is acknowledged after an unclean election is kept like anything else") {
+TEST_CASE("replication: records acknowledged after an unclean election are never lost") {
   for (std::uint64_t seed = 1; seed <= right_seeds; ++seed) {
     INFO("seed " << seed);
     model::Options options = options_for(seed);

@@ -13,7 +13,7 @@ TEST_CASE(
   CHECK(cache.assign(4, 30));
   CHECK_FALSE(cache.assign(4, 40));
   CHECK_FALSE(cache.assign(3, 40));
-  CHECK(cache.assign(5, 30));  // epoch 4 wrote nothing
+  CHECK(cache.assign(5, 30));  // Epoch 4 wrote nothing.
   CHECK(cache.end_offset_for(-1, 100) == EpochEnd{-1, -1});
   CHECK(cache.end_offset_for(1, 100) == EpochEnd{1, 10});
   CHECK(cache.end_offset_for(2, 100) == EpochEnd{2, 30});
@@ -23,7 +23,7 @@ TEST_CASE(
   CHECK(cache.end_offset_for(6, 100) == EpochEnd{-1, -1});
 }
 
-TEST_CASE("epoch cache: cuts at both ends") {
+TEST_CASE("epoch cache: entries can be removed from both ends") {
   EpochCache cache;
   cache.assign(1, 0);
   cache.assign(2, 10);
@@ -49,7 +49,7 @@ TEST_CASE("epoch cache: an offset belongs to the last epoch that starts at or be
   CHECK(cache.epoch_at(30) == 4);
 }
 
-TEST_CASE("epoch cache: the epoch of the last batch is known, also if that has been deleted") {
+TEST_CASE("epoch cache: the epoch of the last batch is known even after the batch is deleted") {
   EpochCache cache;
   cache.assign(2, 10);
   cache.assign(4, 30);
@@ -59,16 +59,16 @@ TEST_CASE("epoch cache: the epoch of the last batch is known, also if that has b
   CHECK_FALSE(cache.last_written(0, 0).has_value());
 }
 
-TEST_CASE(
-    "epoch cache: a note about an epoch without batches never claims a batch of a lower epoch") {
+TEST_CASE("epoch cache: a saved empty epoch never overrides a batch of a lower epoch") {
   EpochCache read;
   read.assign(1, 0);
   read.assign(5, 7);
   EpochCache noted;
-  // led once, from 2 on; then followed a leader whose batches up to 7 are of epoch 1
+  // The replica led epoch 3 from offset 2. It then followed a leader whose batches up to offset 7
+  // have epoch 1.
   noted.assign(3, 2);
-  noted.assign(4, 7);   // led without a batch
-  noted.assign(6, 10);  // led last, without a batch
+  noted.assign(4, 7);   // It led epoch 4 without writing a batch.
+  noted.assign(6, 10);  // It led epoch 6 last, also without a batch.
   read.merge_noted(noted, 10);
   CHECK(read.entries() == std::vector<EpochStart>{{1, 0}, {4, 7}, {5, 7}, {6, 10}});
 }

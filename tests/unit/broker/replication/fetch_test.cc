@@ -27,48 +27,48 @@ FetchResult diverging(std::int32_t epoch, std::int64_t end) {
 }  // namespace
 
 TEST_CASE(
-    "fetch: an older epoch is fenced, a newer one unknown, none is not asked about (KIP-320)") {
+    "fetch: an older epoch is fenced, a newer epoch is unknown, and -1 skips the check (KIP-320)") {
   CHECK(check_epoch(-1, 4) == EpochCheck::current);
   CHECK(check_epoch(4, 4) == EpochCheck::current);
   CHECK(check_epoch(3, 4) == EpochCheck::fenced);
   CHECK(check_epoch(5, 4) == EpochCheck::unknown);
 }
 
-TEST_CASE("fetch: range first, then divergence") {
+TEST_CASE("fetch: the range is checked before divergence") {
   const EpochCache epochs = cache_of({{2, 10}, {4, 20}, {5, 30}});
   using Kind = FetchCheck::Kind;
-  // below the start, whatever its epoch
+  // An offset below the log start is out of range, regardless of the epoch.
   CHECK(check_fetch(9, 7, epochs, 10, 40).kind == Kind::out_of_range);
-  // an epoch without records in this log
+  // The leader's log has no records of this epoch.
   CHECK(check_fetch(35, 7, epochs, 10, 40).kind == Kind::out_of_range);
   CHECK(check_fetch(41, -1, epochs, 10, 40).kind == Kind::out_of_range);
   CHECK(check_fetch(40, 5, epochs, 10, 40) == FetchCheck{});
   CHECK(check_fetch(25, 5, epochs, 10, 40) == FetchCheck{});
   CHECK(check_fetch(41, 5, epochs, 10, 40) == FetchCheck{Kind::diverging, {5, 40}});
-  // its epoch 4 goes on where ours ended
+  // The follower's epoch 4 extends past the end of the leader's.
   CHECK(check_fetch(31, 4, epochs, 10, 40) == FetchCheck{Kind::diverging, {4, 30}});
-  // its epoch 3 is not ours at all
+  // The leader never had the follower's epoch 3.
   CHECK(check_fetch(20, 3, epochs, 10, 40) == FetchCheck{Kind::diverging, {2, 20}});
   CHECK(check_fetch(31, 4, epochs, 10, 31) == FetchCheck{Kind::diverging, {4, 30}});
 }
 
 TEST_CASE(
-    "follower: it cuts where the epochs part, and asks again if it lacks the leader's epoch "
-    "(KIP-101, KIP-279)") {
+    "follower: it truncates where the epochs diverge, and asks again if it lacks the leader's "
+    "epoch (KIP-101, KIP-279)") {
   const EpochCache epochs = cache_of({{1, 0}, {3, 10}, {6, 20}});
   const FollowerLog log{0, 30, epochs};
-  CHECK(truncation_point({6, 25}, log) == 25);  // the leader's epoch 6 ends earlier
-  CHECK(truncation_point({6, 99}, log) == 30);  // ours does
+  CHECK(truncation_point({6, 25}, log) == 25);  // The leader's epoch 6 ends earlier.
+  CHECK(truncation_point({6, 99}, log) == 30);  // The follower's epoch 6 ends earlier.
   CHECK(truncation_point({3, 15}, log) == 15);
   CHECK(truncation_point({3, 25}, log) == 20);
-  // no epoch 5 here: back to the end of 3, and ask again
+  // The follower has no epoch 5, so it truncates to the end of epoch 3 and asks again.
   CHECK(truncation_point({5, 28}, log) == 20);
   CHECK(truncation_point({2, 4}, log) == 10);
 }
 
 TEST_CASE(
-    "follower: a log that was cut to nothing names its leader's epoch, but has nothing of it to "
-    "show") {
+    "follower: a fully truncated log fetches with its leader's epoch, but does not claim to hold "
+    "it") {
   EpochCache epochs;
   const FollowerLog empty{30, 30, epochs};
   CHECK(notes_epoch_after_cut(empty));
@@ -77,21 +77,19 @@ TEST_CASE(
   FetchResult response;
   response.kind = FetchResult::Kind::records;
   response.log_start = 20;
-  // A crash came before the note: nothing tells what its first thirty offsets stood for.
+  // The follower crashed before it saved the epoch, so its first 30 offsets cannot be compared.
   const FollowerStep anew = Follower(8, 0).check({8, 30, -1}, response, empty);
   REQUIRE(std::holds_alternative<StartOver>(anew));
   CHECK(std::get<StartOver>(anew).offset == 20);
   epochs.assign(7, 30);
   CHECK(Follower(8, 0).position(empty) == FetchPosition{8, 30, 7});
   CHECK(epoch_held(empty, 12) == no_epoch);
-  CHECK(epoch_held(empty, 30) == 7);  // all that there was has been deleted
+  CHECK(epoch_held(empty, 30) == 7);  // All records have been deleted.
   epochs.assign(8, 30);
   CHECK(epoch_held({30, 31, epochs}, 12) == 8);
 }
 
-TEST_CASE(
-    "follower: a response counts only for the epoch and the offset that were asked with "
-    "(KAFKA-7786)") {
+TEST_CASE("follower: a response applies only to the epoch and offset of its request (KAFKA-7786)") {
   const EpochCache epochs = cache_of({{1, 0}});
   const FollowerLog log{0, 5, epochs};
   Follower follower(3, 4);
@@ -110,8 +108,7 @@ TEST_CASE(
   CHECK(follower.awaits_metadata());
 }
 
-TEST_CASE(
-    "follower: one of which everything was deleted is compared with its leader all the same") {
+TEST_CASE("follower: divergence is detected even after all records are deleted") {
   const EpochCache epochs = cache_of({{5, 100}});
   const FollowerLog emptied{100, 100, epochs};
   Follower follower(9, 100);
@@ -124,13 +121,12 @@ TEST_CASE(
   const FollowerStep step =
       follower.check(asked, diverging(found.diverging.epoch, found.diverging.end_offset), emptied);
   CHECK(std::get<StartOver>(step).offset == 95);
-  // There never was anything in this one, which has led without a record.
+  // This log has always been empty, because its replica led without writing a record.
   const EpochCache entered = cache_of({{3, 0}});
   CHECK(follower.position({0, 0, entered}).last_fetched_epoch == -1);
 }
 
-TEST_CASE(
-    "follower: its watermark is at most its log end, falls with a cut and with nothing else") {
+TEST_CASE("follower: the watermark never exceeds the log end, and only truncation lowers it") {
   Follower follower(3, 4);
   follower.appended(6, 9);
   CHECK(follower.high_watermark() == 6);
@@ -140,7 +136,9 @@ TEST_CASE(
   CHECK(follower.high_watermark() == 5);
 }
 
-TEST_CASE("follower: out of range, it starts over only if the leader has deleted what it lacks") {
+TEST_CASE(
+    "follower: after an out-of-range error, it starts over only if the leader has deleted the "
+    "missing records") {
   const EpochCache epochs = cache_of({{1, 2}});
   const FollowerLog log{2, 5, epochs};
   Follower follower(3, 4);
@@ -151,23 +149,21 @@ TEST_CASE("follower: out of range, it starts over only if the leader has deleted
   CHECK(std::get<StartOver>(follower.check(asked, response, log)).offset == 9);
   response.log_start = 0;
   CHECK(std::holds_alternative<FetchAgain>(follower.check(asked, response, log)));
-  // Nothing of its log can stay: cutting below its own start is starting over.
+  // The truncation point is below the log start, so the follower starts over.
   CHECK(std::get<StartOver>(follower.check(asked, diverging(1, 1), log)).offset == 1);
   CHECK(std::get<TruncateLog>(follower.check(asked, diverging(1, 3), log)).offset == 3);
 }
 
-TEST_CASE(
-    "follower: where the leader starts inside a batch, one that parted from it before that starts "
-    "over") {
+TEST_CASE("follower: it starts over if it diverged before the leader's mid-batch log start") {
   const EpochCache epochs = cache_of({{0, 0}});
   const FollowerLog longer{0, 54, epochs};
   Follower follower(3, 44);
-  // Epoch 3 began at 48, but the leader has deleted up to 50, and says that epoch 0 ends there.
+  // Epoch 3 began at 48, but the leader has deleted up to 50 and reports that epoch 0 ends there.
   FetchResult parted = diverging(0, 50);
   parted.log_start = 50;
   CHECK(std::get<StartOver>(follower.check(follower.position(longer), parted, longer)).offset ==
         50);
-  // Nothing was deleted that the follower has: it is cut.
+  // This follower has no records below the leader's log start, so it only truncates.
   const FollowerLog trimmed{50, 54, epochs};
   CHECK(std::get<TruncateLog>(follower.check(follower.position(trimmed), parted, trimmed)).offset ==
         50);
@@ -196,7 +192,7 @@ TEST_CASE(
                                           {3, "b", 50, 95, Time(5s)},
                                           {4, "b", 0, 90, Time(9s)}};
   CHECK(preferred_read_replica("b", 60, replicas) == 3);
-  // 3 has deleted it; 4 was caught up later than 2
+  // Replica 3 has deleted this offset, and replica 4 was caught up more recently than replica 2.
   CHECK(preferred_read_replica("b", 40, replicas) == 4);
   CHECK_FALSE(preferred_read_replica("b", 99, replicas).has_value());
   CHECK_FALSE(preferred_read_replica("a", 40, replicas).has_value());

@@ -10,7 +10,8 @@ namespace {
 
 constexpr Duration lag = 30s;
 
-/// Broker 1 leads epoch 7 of a partition on 1, 2, 3; brokers have epochs 11, 12, 13.
+/// Broker 1 leads a partition in epoch 7. The replicas are brokers 1, 2 and 3, with broker epochs
+/// 11, 12 and 13.
 struct Fixture {
   explicit Fixture(std::int32_t min_insync = 2, BrokerIds isr = {1, 2, 3})
       : min_insync_replicas(min_insync),
@@ -40,7 +41,7 @@ struct Fixture {
     return leader.learned(state, min_insync_replicas, now);
   }
 
-  std::int32_t min_insync_replicas;  // as the leader's metadata have it
+  std::int32_t min_insync_replicas;  // The value in the leader's metadata.
   Time now = Time(100s);
   BrokerStatuses brokers{{1, {11, false, false}}, {2, {12, false, false}}, {3, {13, false, false}}};
   LeaderLog log{0, 5, 5};
@@ -62,18 +63,18 @@ TEST_CASE(
     "never falls") {
   Fixture f;
   f.log = {0, 8, 10};
-  CHECK_FALSE(f.fetch(2, 9).watermark_moved);  // 3 has not fetched yet
+  CHECK_FALSE(f.fetch(2, 9).watermark_moved);  // Broker 3 has not fetched yet.
   CHECK(f.leader.high_watermark() == 3);
   CHECK(f.fetch(3, 10).watermark_moved);
-  CHECK(f.leader.high_watermark() == 8);  // its own share is what is durable
+  CHECK(f.leader.high_watermark() == 8);  // The leader counts only its durable records.
   f.log = {0, 10, 10};
   CHECK(f.leader.log_moved(f.log, f.now).watermark_moved);
   CHECK(f.leader.high_watermark() == 9);
-  f.fetch(2, 4);  // a late fetch, from before
+  f.fetch(2, 4);  // An older fetch arrives late.
   CHECK(f.leader.high_watermark() == 9);
 }
 
-TEST_CASE("watermark: it stands while the committed ISR is below the minimum") {
+TEST_CASE("watermark: it does not advance while the committed ISR is below the minimum") {
   Fixture f(2, {1});
   CHECK_FALSE(f.leader.log_moved({0, 9, 9}, f.now).watermark_moved);
   CHECK_FALSE(f.leader.enough_replicas());
@@ -81,14 +82,14 @@ TEST_CASE("watermark: it stands while the committed ISR is below the minimum") {
   CHECK(f.leader.enough_replicas());
 }
 
-TEST_CASE("watermark: a topic that asks for more in-sync replicas than it has gets all of them") {
+TEST_CASE("watermark: min.insync.replicas is capped at the number of replicas") {
   CHECK(effective_min_isr(5, 3) == 3);
   CHECK(effective_min_isr(0, 3) == 1);
   CHECK(effective_min_isr(2, 3) == 2);
 }
 
 TEST_CASE(
-    "watermark: a follower that is caught up and may join holds it back, a fenced one does not") {
+    "watermark: it waits for a caught-up follower that may join, but not for a fenced follower") {
   Fixture f(1, {1, 2});
   f.log = {0, 5, 5};
   f.fetch(3, 5);
@@ -102,8 +103,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "watermark: a replica that is caught up holds it back also while the joining of another is "
-    "still being decided") {
+    "watermark: it waits for a caught-up replica even while another ISR proposal is pending") {
   Fixture f(1, {1});
   CHECK(members(f.fetch(2, 5).propose) == BrokerIds{1, 2});
   CHECK_FALSE(f.fetch(3, 5).propose.has_value());  // one proposal at a time
@@ -117,8 +117,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "low watermark: it is the least log start of the leader, of the ISR and of every broker that "
-    "is alive") {
+    "low watermark: it is the lowest log start among the leader, the ISR and all live brokers") {
   Fixture f(1, {1, 2});
   f.log = {4, 9, 9};
   const auto fetch_from = [&](BrokerId from, std::int64_t offset, std::int64_t start) {
@@ -133,13 +132,13 @@ TEST_CASE(
   f.brokers[3].fenced = true;
   CHECK(f.leader.low_watermark() == 4);
   fetch_from(2, 9, 1);
-  f.brokers[2].fenced = true;  // still a member
+  f.brokers[2].fenced = true;  // Broker 2 is still in the ISR.
   CHECK(f.leader.low_watermark() == 1);
 }
 
 TEST_CASE(
-    "low watermark: with an ISR below the minimum it is that of every replica, for one that has "
-    "left may be eligible still") {
+    "low watermark: below the minimum ISR all replicas count, since former members may be "
+    "elected") {
   Fixture f(2, {1, 2});
   f.log = {4, 9, 9};
   f.leader.fetched({2, 12, 9, 3}, ReadOutcome::done, f.log, f.now);
@@ -147,11 +146,11 @@ TEST_CASE(
   f.brokers[2].fenced = true;
   f.learn({1, 7, 21, {1, 2, 3}, {1}});
   CHECK(f.leader.low_watermark() == 3);
-  f.learn({1, 7, 22, {1, 2, 3}, {1, 3}});  // which ends what 2 was eligible for
+  f.learn({1, 7, 22, {1, 2, 3}, {1, 3}});  // Broker 2 is no longer eligible to lead.
   CHECK(f.leader.low_watermark() == 4);
 }
 
-TEST_CASE("isr: a follower that still has what was deleted on request does not join") {
+TEST_CASE("isr: a follower cannot join while it still has explicitly deleted records") {
   Fixture f(1, {1, 2});
   f.log = {4, 5, 5};
   CHECK_FALSE(f.leader.fetched({3, 13, 5, 3}, ReadOutcome::done, f.log, f.now).propose.has_value());
@@ -159,7 +158,7 @@ TEST_CASE("isr: a follower that still has what was deleted on request does not j
         BrokerIds{1, 2, 3});
 }
 
-TEST_CASE("watermark: a proposed addition counts at once, a proposed removal still") {
+TEST_CASE("watermark: it waits for replicas whose addition or removal is only proposed") {
   Fixture f(1, {1, 2});
   const LeaderEffects joined = f.fetch(3, 5);
   CHECK(members(joined.propose) == BrokerIds{1, 2, 3});
@@ -177,9 +176,7 @@ TEST_CASE("watermark: a proposed addition counts at once, a proposed removal sti
   CHECK(f.leader.high_watermark() == 9);
 }
 
-TEST_CASE(
-    "rest: only a follower in sync that has repeated its position at the committed end is at "
-    "rest") {
+TEST_CASE("rest: only an in-sync follower that repeats its fetch at the committed end is at rest") {
   Fixture f(2, {1, 2});
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 5, 0}));  // it has not fetched yet
   f.fetch(2, 5);
@@ -187,47 +184,45 @@ TEST_CASE(
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 5, 1}));
   CHECK_FALSE(f.leader.is_at_rest({2, 13, 5, 0}));
   f.fetch(3, 5);
-  CHECK_FALSE(f.leader.is_at_rest({3, 13, 5, 0}));  // its fetches make the leader propose it again
+  CHECK_FALSE(f.leader.is_at_rest({3, 13, 5, 0}));  // Its fetches must trigger new proposals.
   f.log = {0, 9, 9};
   f.fetch(2, 9);
-  // its fetches make the leader notice that 3 lags
+  // The leader needs broker 2's fetches to notice that broker 3 lags.
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));
   f.fetch(3, 9);
   CHECK(f.leader.is_at_rest({2, 12, 9, 0}));
-  f.fetch(2, 5);  // a delayed one
+  f.fetch(2, 5);  // An older fetch arrives late.
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));
 }
 
-TEST_CASE(
-    "rest: a follower lags from the last request of its session on, as if each request had named "
-    "the partition") {
+TEST_CASE("rest: the lag of a follower at rest is measured from its session's last request") {
   Fixture f;
   f.fetch(2, 5);
   f.fetch(3, 5);
   f.now += 1h;
   f.leader.rested_until({2, 12, 5, 0}, f.now);
   f.leader.rested_until({3, 13, 5, 0}, f.now - 20s);
-  f.leader.rested_until({3, 13, 4, 0}, f.now);  // not its position
+  f.leader.rested_until({3, 13, 4, 0}, f.now);  // This is not the follower's position.
   f.leader.log_moved({0, 9, 9}, f.now);
   CHECK_FALSE(f.leader.tick(f.now).propose.has_value());
   CHECK(members(f.leader.tick(f.now + 11s).propose) == BrokerIds{1, 2});
 }
 
 TEST_CASE(
-    "ISR: a follower is caught up if it asks for the end as it is, or as it was at its previous "
+    "ISR: a follower is caught up if it reaches the log end as of this fetch or its previous "
     "fetch") {
   Fixture f;
   f.log = {0, 10, 10};
   f.fetch(2, 8);
   f.now += 20s;
   f.log = {0, 20, 20};
-  f.fetch(2, 10);  // the end of 20 s ago: caught up then
+  f.fetch(2, 10);  // This was the log end 20 s ago, so it was caught up as of then.
   CHECK(f.leader.followers().at(2).caught_up_at() == Time(100s));
   f.now += 11s;
   f.fetch(3, 20);
   CHECK(members(f.leader.tick(f.now).propose).empty());  // one proposal at a time
   CHECK_FALSE(f.leader.isr().in_maximal(4));
-  CHECK(f.leader.isr().in_flight().has_value());  // proposed by the fetch of 3: the others lag
+  CHECK(f.leader.isr().in_flight().has_value());  // Broker 3's fetch triggered the proposal.
 }
 
 TEST_CASE("ISR: a follower that lags leaves at the deadline, not before") {
@@ -243,8 +238,8 @@ TEST_CASE("ISR: a follower that lags leaves at the deadline, not before") {
 }
 
 TEST_CASE(
-    "ISR: to join takes the watermark and the epoch's start, and an incarnation that is known, "
-    "unfenced and not stopping") {
+    "ISR: a follower joins only if it has reached the watermark and the epoch start, and its "
+    "incarnation is known and active") {
   Fixture f(1, {1});
   CHECK_FALSE(f.fetch(3, 4).propose.has_value());  // the epoch starts at 5
   f.brokers[3].shutting_down = true;
@@ -256,18 +251,16 @@ TEST_CASE(
   CHECK(f.fetch(3, 5).propose.has_value());
 }
 
-TEST_CASE(
-    "ISR: one that was in sync at the election and was put out comes back no sooner than at the "
-    "epoch's start") {
+TEST_CASE("ISR: a follower removed after the election must reach the epoch start to rejoin") {
   Fixture f;
   f.learn({1, 7, 21, {1, 2, 3}, {1, 2}});
   REQUIRE(f.leader.high_watermark() == 3);
-  // above the watermark that this leader knows of; the true one may be 5
+  // Offset 4 is above this leader's watermark, but the true watermark may be 5.
   CHECK_FALSE(f.fetch(3, 4).propose.has_value());
   CHECK(members(f.fetch(3, 5).propose) == BrokerIds{1, 2, 3});
 }
 
-TEST_CASE("ISR: what an earlier incarnation fetched does not count for the one that runs now") {
+TEST_CASE("ISR: fetches by an earlier incarnation do not count for the current incarnation") {
   Fixture f;
   f.fetch(2, 5);
   f.brokers[2].epoch = 99;
@@ -278,8 +271,8 @@ TEST_CASE("ISR: what an earlier incarnation fetched does not count for the one t
 }
 
 TEST_CASE(
-    "ISR: only INELIGIBLE_REPLICA takes a proposal back; what is refused otherwise counts until "
-    "newer metadata come") {
+    "ISR: only INELIGIBLE_REPLICA withdraws a proposal; after other errors it counts until newer "
+    "metadata arrives") {
   Fixture f(1, {1, 2});
   f.fetch(3, 5);
   SECTION("ineligible") {
@@ -331,14 +324,14 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("fetch: a read that failed says nothing about the follower (KAFKA-8400)") {
+TEST_CASE("fetch: a failed read does not update the follower's state (KAFKA-8400)") {
   Fixture f;
   f.fetch(2, 4);
   f.leader.fetched({2, 12, 5, 0}, ReadOutcome::failed, f.log, f.now + 1s);
   CHECK(f.leader.followers().at(2).log_end() == 4);
 }
 
-TEST_CASE("acks=all: waiting, done, too few replicas by then, or another epoch") {
+TEST_CASE("acks=all: a write waits, succeeds, or fails for too few replicas or a new epoch") {
   Fixture f;
   const std::int32_t epoch = f.leader.leader_epoch();
   CHECK(f.leader.completion_of(epoch, 6) == Completion::waiting);
@@ -353,32 +346,31 @@ TEST_CASE("acks=all: waiting, done, too few replicas by then, or another epoch")
 }
 
 TEST_CASE(
-    "acks=all: the minimum that the controller has decided by holds until the metadata have come "
-    "as far") {
+    "acks=all: the minimum ISR in the controller's response applies until the metadata catches "
+    "up") {
   Fixture f(1);
   f.log = {0, 6, 6};
   f.leader.log_moved(f.log, f.now);
   f.fetch(2, 6);
   f.now += lag + 1s;
-  CHECK(members(f.fetch(2, 6).propose) == BrokerIds{1, 2});  // 3 never came
+  CHECK(members(f.fetch(2, 6).propose) == BrokerIds{1, 2});  // Broker 3 never fetched.
   f.respond(IsrResponse::Kind::accepted, 24, {1, 2}, 3);
   CHECK_FALSE(f.leader.enough_replicas());
-  // The first of two raises arrives; the second is what the decision was made by.
+  // The minimum was raised twice before the controller decided. Only the first change arrives here.
   f.min_insync_replicas = 2;
   f.learn({1, 7, 22, {1, 2, 3}, {1, 2, 3}});
   CHECK_FALSE(f.leader.enough_replicas());
   f.log = {0, 8, 8};
   f.fetch(2, 8);
   CHECK(f.leader.high_watermark() == 3);
-  // It was lowered again since.
+  // The minimum has since been lowered again.
   CHECK(f.learn({1, 7, 24, {1, 2, 3}, {1, 2}}).isr_changed);
   CHECK(f.leader.enough_replicas());
   CHECK(f.leader.high_watermark() == 8);
 }
 
 TEST_CASE(
-    "acks=all: a response that comes after the metadata of its decision says nothing new of the "
-    "minimum") {
+    "acks=all: the minimum ISR in a response is ignored if the metadata has already caught up") {
   Fixture f(2);
   f.now += lag + 1s;
   REQUIRE(members(f.fetch(2, 5).propose) == BrokerIds{1, 2});
@@ -412,7 +404,7 @@ TEST_CASE(
   f.log = {0, 9, 9};
   f.fetch(2, 9);
   CHECK(members(f.leader.cannot_write(3, f.now).propose) == BrokerIds{1, 2});
-  CHECK(f.leader.high_watermark() == 5);  // until the controller has agreed
+  CHECK(f.leader.high_watermark() == 5);  // The controller has not agreed yet.
   f.respond(IsrResponse::Kind::accepted, 21, {1, 2});
   CHECK(f.leader.high_watermark() == 9);
 

@@ -5,7 +5,7 @@
 
 namespace faultline::replication {
 
-TEST_CASE("markers: stale ones are refused, and a copy does not end the next transaction") {
+TEST_CASE("markers: stale markers are refused, and a duplicate does not end the next transaction") {
   ProducerEntry entry;
   entry.epoch = 5;
   entry.last_marker = {3, 40};
@@ -21,12 +21,11 @@ TEST_CASE("markers: stale ones are refused, and a copy does not end the next tra
   CHECK(checked(5, false, {3, 41}) == MarkerVerdict::append);
   entry.transaction_start.reset();
   CHECK(checked(5, true, {3, -1}) == MarkerVerdict::needless);
-  CHECK(checked(5, false, {4, 40}) == MarkerVerdict::append);  // it fences the coordinator before
+  CHECK(checked(5, false, {4, 40}) == MarkerVerdict::append);  // It fences the old coordinator.
 }
 
 TEST_CASE(
-    "markers: an operator can end an open transaction, but neither fence a producer nor make one "
-    "up") {
+    "markers: an operator can end an open transaction, but cannot fence or create a producer") {
   Marker marker{.producer_id = 1, .epoch = 5, .by_operator = true};
   CHECK(check_marker(marker, nullptr) == MarkerVerdict::needless);
   ProducerEntry entry;
@@ -38,7 +37,7 @@ TEST_CASE(
   CHECK(check_marker(marker, &entry) == MarkerVerdict::invalid_producer_epoch);
 }
 
-TEST_CASE("markers: until its marker a producer writes only transactional batches") {
+TEST_CASE("markers: a producer with an open transaction can write only transactional batches") {
   ProducerStates states;
   states.appended({.producer_id = 1,
                    .epoch = 0,

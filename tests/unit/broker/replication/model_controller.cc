@@ -20,7 +20,7 @@ void Cluster::change_leader(BrokerId leader) {
   ++partition.partition_epoch;
 }
 
-// The same leader, in an epoch of its own: what ends a reassignment, for one.
+// Starts a new epoch with the same leader, as happens at the end of a reassignment.
 void Cluster::renew_epoch() {
   if (truth_.partition.leader == no_broker) return;
   ++truth_.partition.leader_epoch;
@@ -60,7 +60,7 @@ void Cluster::fence(BrokerId id) {
   publish();
 }
 
-// An incarnation is new: it leads nothing, and is unfenced once it knows so.
+// Registers a new incarnation. It leads nothing, and stays fenced until it has learned that.
 void Cluster::register_broker(BrokerId id) {
   truth_.brokers[id] = {++last_broker_epoch_, true, false};
   at(id).broker_epoch = last_broker_epoch_;

@@ -54,7 +54,7 @@ constexpr auto fenced = ProducerError::invalid_producer_epoch;
 
 }  // namespace
 
-TEST_CASE("producer: an unknown one may start anywhere (KIP-360)") {
+TEST_CASE("producer: an unknown producer may start at any sequence number (KIP-360)") {
   CHECK(accepted(ProducerStates().check(Log::batch(1, 0, 17))));
 }
 
@@ -85,7 +85,7 @@ TEST_CASE(
     CHECK(std::get<DuplicateBatch>(verdict).original.last_offset == 10 * i + 9);
   }
   CHECK(refused(log.states.check(Log::batch(1, 2, 10, 10))) == out_of_order);
-  // the same start, another length
+  // This batch has the same first sequence number but a different length.
   CHECK(refused(log.states.check(Log::batch(1, 2, 60, 5))) == out_of_order);
   const ArmedBugs armed({&bugs::redpanda_3039});
   CHECK(refused(log.states.check(Log::batch(1, 2, 60, 10))) == out_of_order);
@@ -103,8 +103,8 @@ TEST_CASE("producer: an older epoch is fenced, a newer one starts at zero") {
 }
 
 TEST_CASE(
-    "producer: what follows only a marker of its epoch starts at zero; a marker of the same epoch "
-    "changes no sequence") {
+    "producer: the sequence starts at zero after a marker of a new epoch, and continues after a "
+    "marker of the same epoch") {
   Log log;
   log.append(Log::batch(1, 5, 0));
   log.append(Log::marker(1, 5));
@@ -114,7 +114,7 @@ TEST_CASE(
   CHECK(accepted(log.states.check(Log::batch(1, 6, 0))));
 }
 
-TEST_CASE("producer: idle ones expire, but not with an open transaction") {
+TEST_CASE("producer: an idle producer expires unless it has an open transaction") {
   Log log;
   log.append(Log::batch(1, 0, 0));
   ProducerBatch open = Log::batch(2, 0, 0);
@@ -127,15 +127,13 @@ TEST_CASE("producer: idle ones expire, but not with an open transaction") {
   CHECK(log.states.entries().at(2).transaction_start == 1);
   log.append(Log::marker(2, 0));
   log.states.expire(Time(1s) + 24h, 24h);
-  CHECK(log.states.entries().size() == 1);  // the marker may still be cut off
+  CHECK(log.states.entries().size() == 1);  // The marker could still be truncated.
   log.states.transactions().watermark_reached(3);
   log.states.expire(Time(1s) + 24h, 24h);
   CHECK(log.states.entries().empty());
 }
 
-TEST_CASE(
-    "producer: whatever is appended, taken back or cut off, the state is the one that the log "
-    "says") {
+TEST_CASE("producer: the state matches the log after any appends, rollbacks and truncations") {
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     INFO("seed " << seed);
     RandomStream random = RandomSource(seed).stream("producers");
@@ -166,7 +164,7 @@ TEST_CASE(
         settled = random.between(settled, log.end);
         log.states.settle(settled);
       } else {
-        const bool cut = random.chance({1, 3});  // below what was settled, as a follower does
+        const bool cut = random.chance({1, 3});  // Truncate below `settled`, as a follower may.
         const std::int64_t end = random.between(cut ? 0 : settled, log.end);
         std::erase_if(batches,
                       [&](const ProducerBatch& batch) { return batch.last_offset >= end; });

@@ -28,8 +28,8 @@ TEST_CASE("refused batches: only later batches of the same partition, producer a
 }
 
 TEST_CASE(
-    "refused batches: batches wait until the last refused one is stored, also where the numbers "
-    "wrap") {
+    "refused batches: batches wait until the last refused batch is stored, even across sequence "
+    "wraparound") {
   const std::int32_t first = GENERATE(0, INT32_MAX - 1, INT32_MAX);
   const auto nth = [&](std::uint64_t count) { return sequence_after(first, count); };
   RefusedBatches table;
@@ -43,8 +43,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "refused batches: a batch that keeps coming without its predecessor stops waiting, and no "
-    "other does") {
+    "refused batches: a batch stops waiting only if it keeps arriving without its predecessor") {
   RefusedBatches table;
   table.refused(stream, {0, 0});
   const Time late = start + 1h;
@@ -66,8 +65,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "refused batches: a refusal that is only presumed defers a batch briefly, unless it turns out "
-    "to be real") {
+    "refused batches: a presumed refusal defers a batch only briefly, unless it is confirmed") {
   const bool is_real = GENERATE(false, true);
   RefusedBatches table;
   table.presume_refused(stream, 0);
@@ -82,8 +80,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "refused batches: under any refusals and delays, a client that retries from its oldest batch "
-    "meets no gap") {
+    "refused batches: a client that retries from its oldest batch never gets a sequence gap") {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     RandomStream random(seed);
     RefusedBatches table;

@@ -45,7 +45,7 @@ TEST_CASE("scram: both sides make the messages of RFC 7677, section 3") {
   CHECK(client.check_signature("v=7rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=").has_error());
 }
 
-TEST_CASE("scram: no login survives a changed byte in either message of the client, or a replay") {
+TEST_CASE("scram: a login fails if either client message is modified or replayed") {
   const Mechanism mechanism = GENERATE(Mechanism::scram_sha_256, Mechanism::scram_sha_512);
   const ScramServer fresh = server_for(mechanism, "a,=b", "salt", "server");
   ScramClient client(mechanism, "a,=b", "client");
@@ -66,8 +66,7 @@ TEST_CASE("scram: no login survives a changed byte in either message of the clie
   }
 }
 
-TEST_CASE(
-    "scram: a client does not hash its password cheaply, or for ever, because a peer says so") {
+TEST_CASE("scram: a client rejects iteration counts that are too low or too high") {
   ScramClient client(sha_256, "user", "client");
   for (const char* challenge : {"r=clientx,s=c2FsdA==,i=1", "r=clientx,s=c2FsdA==,i=2000000000",
                                 "r=other,s=c2FsdA==,i=4096"})
@@ -94,7 +93,7 @@ TEST_CASE(
     CHECK(keys.verify(algorithm, "", text, signature).has_error());
 }
 
-TEST_CASE("jaas: options may be quoted or not, and an error quotes no password") {
+TEST_CASE("jaas: quotes around options are optional, and errors never contain a password") {
   CHECK(parse_jaas("a.B required\n user_a=\"x \\\"y\\\";\" b = c d='e' ;").value() ==
         JaasOptions{{"user_a", "x \"y\";"}, {"b", "c"}, {"d", "e"}});
   for (const char* wrong : {"", "a.B;", "a.B required p=\"hidden\"", "a.B required p=\"hidden;",

@@ -117,8 +117,8 @@ TEST_CASE_METHOD(AclWorld,
 }
 
 TEST_CASE(
-    "acls: the controller refuses what a broker lets pass, but creates the coordinators' topic for "
-    "that broker") {
+    "acls: the controller rechecks forwarded requests, but still creates the coordinators' topic "
+    "for the broker") {
   AclWorld world([](BrokerConfig& config) {
     if (config.node_id == 2) config.super_users = "User:ANONYMOUS";
   });

@@ -27,7 +27,7 @@ struct Handshake {
   Slice response;
 };
 
-/// Passes a member's handshake with node 1 on, and keeps its frames.
+/// Relays a member's handshake with node 1, and records its frames.
 Handshake overhear(Env& env) {
   const std::unique_ptr<Listener> listener = *env.network.listen({"localhost", 7000});
   TaskGroup member(env.tasks);
@@ -48,7 +48,7 @@ Handshake overhear(Env& env) {
   return heard;
 }
 
-/// Sends a message in the name of node 99 to a node of the quorum.
+/// Sends a quorum node a message that claims to come from node 99.
 void forge(ClusterWorld& cluster, bool with_key, std::int32_t id, raft::Term term,
            const raft::MessageBody& body) {
   const raft::Message message{replica_key(99, Uuid::of(9, 9)),
@@ -113,8 +113,8 @@ TEST_CASE("authentication: a wrong key fails at both ends, with one line in the 
 }
 
 TEST_CASE(
-    "authentication: a node that has replaced its key resets the connections of the old one, and "
-    "refuses new ones") {
+    "authentication: after a key change, a node resets and refuses connections that use the old "
+    "key") {
   ClusterWorld cluster(brokers);
   const ClusterKey::Secret next{7};
   ClusterKey file = test_key;
@@ -151,9 +151,7 @@ TEST_CASE("authentication: only a member can raise a term") {
   CHECK((cluster.broker(1).quorum().core().term() >= raft::Term(50)) == with_key);
 }
 
-TEST_CASE(
-    "authentication: an unauthenticated peer's fetches in the name of a follower acknowledge "
-    "nothing") {
+TEST_CASE("authentication: fetches that impersonate a follower acknowledge nothing") {
   ClusterWorld cluster(brokers);
   std::int32_t leader = 0;
   cluster.as_client([&](Env& env) {
@@ -202,8 +200,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "authentication: a committed record that does not fit the metadata ends no node, now or at its "
-    "next start") {
+    "authentication: a committed record that conflicts with the metadata stops no node, even after "
+    "a restart") {
   ClusterWorld cluster(brokers);
   cluster.world.run_for(1s);
   const raft::Position last = cluster.broker(1).quorum().core().log().last();

@@ -127,7 +127,7 @@ class BrokerWorld {
   int clients_ = 0;
 
  public:
-  sim::World world;  // after what its fibers use
+  sim::World world;  // Declared after the members that its fibers use.
   const sim::NodeId broker;
 };
 

@@ -7,8 +7,7 @@
 
 namespace faultline {
 
-TEST_CASE(
-    "client: what the producer was told is stored is what the consumer reads, over power cuts") {
+TEST_CASE("client: the consumer reads the acknowledged records, despite power losses") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     sim::Options options;
     options.seed = seed;

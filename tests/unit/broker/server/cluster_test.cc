@@ -14,7 +14,7 @@ Response ask(RawClient& client, const Request& request, Version version = 0) {
   return client.receive<Response>(version);
 }
 
-/// "a:0 a:1 b:0", and where the next page begins: " > b:1".
+/// Formats a page's partitions and its next cursor, as in "a:0 a:1 b:0 > b:1".
 std::string contents(const Page& page) {
   std::string text;
   for (const auto& topic : page.topics) {
@@ -35,7 +35,7 @@ protocol::DescribeTopicPartitionsRequest page_request(const std::vector<std::str
   return request;
 }
 
-/// "t:0=ELECTION_NOT_NEEDED", of each partition.
+/// Formats each partition's result, as in "t:0=ELECTION_NOT_NEEDED".
 std::string outcomes(const protocol::ElectLeadersResponse& response) {
   std::string text;
   for (const auto& topic : response.replica_election_results) {
@@ -50,7 +50,8 @@ std::string outcomes(const protocol::ElectLeadersResponse& response) {
 
 }  // namespace
 
-TEST_CASE("leaders: a healthy sole replica needs no election, of neither kind and in no version") {
+TEST_CASE(
+    "leaders: a healthy sole replica needs no election, for every election type and version") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -85,8 +86,8 @@ TEST_CASE("leaders: an unknown kind of election is refused as a whole") {
 }
 
 TEST_CASE(
-    "reassignments: none is ever under way, none can be cancelled, and only the one broker can be "
-    "asked for") {
+    "reassignments: a single broker is the only valid target, so there is nothing to list or "
+    "cancel") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -171,15 +172,13 @@ TEST_CASE(
     REQUIRE(partition.last_known_elr == std::vector<std::int32_t>{});
     REQUIRE(ask<Page>(client, page_request({"not/legal"}, 10)).topics.at(0).error_code ==
             ErrorCode::invalid_topic_exception);
-    // It never creates what it is asked for.
+    // The request did not create the missing topic.
     REQUIRE(metadata_of(client, {"missing"}).topics.at(0).error_code ==
             ErrorCode::unknown_topic_or_partition);
   });
 }
 
-TEST_CASE(
-    "topic partitions: a cursor must be at one of the topics asked for, and at no negative "
-    "partition") {
+TEST_CASE("topic partitions: a cursor needs a requested topic and a non-negative partition") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

@@ -65,7 +65,7 @@ class ClusterWorld {
     world.restart(node(id), Duration{});
     run_until([&] { return member_of(id).running != nullptr; }, 60s);
   }
-  /// Asks the broker to end.
+  /// Asks the broker to stop, without waiting for it.
   void begin_stop(std::int32_t id) {
     Member& member = member_of(id);
     member.ended.reset();
@@ -169,7 +169,7 @@ class ClusterWorld {
   int clients_ = 0;
 
  public:
-  sim::World world;  // after what its fibers use
+  sim::World world;  // Declared after the members that its fibers use.
 };
 
 }  // namespace faultline

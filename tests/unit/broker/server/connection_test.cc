@@ -31,8 +31,7 @@ bool responds(RawClient& client) {
 }  // namespace
 
 TEST_CASE(
-    "connection: a request over the limit or of negative length ends it, after the responses that "
-    "are due") {
+    "connection: an oversized or negative request length closes it after the pending responses") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 2'000'000;
   for (const std::int32_t length : {2'000'001, INT32_MAX, -1, INT32_MIN}) {
@@ -70,7 +69,8 @@ TEST_CASE("connection: the largest request that is allowed is served") {
 }
 
 TEST_CASE(
-    "connection: one without requests is closed after connections.max.idle.ms, a busy one is not") {
+    "connection: an idle connection is closed after connections.max.idle.ms, but a busy one is "
+    "not") {
   BrokerConfig config = test_config();
   config.connections_max_idle_ms = 10'000;
   BrokerWorld broker(config);
@@ -90,7 +90,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "connection: one that sends a request byte by byte is closed after "
+    "connection: a client that sends byte by byte is disconnected after "
     "request.receive.timeout.ms") {
   BrokerConfig config = test_config();
   config.request_receive_timeout_ms = 5'000;
@@ -113,9 +113,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "connection: beyond max.connections new ones are closed at once, and there is space again when "
-    "one ends") {
+TEST_CASE("connection: at max.connections, new connections are closed until an existing one ends") {
   BrokerConfig config = test_config();
   config.max_connections = 3;
   BrokerWorld broker(config);
@@ -135,8 +133,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "connection: max.connections counts those that are there, however others ended, and never "
-    "those it turned away") {
+    "connection: max.connections counts only open connections, never closed or rejected ones") {
   BrokerConfig config = test_config();
   config.max_connections = 2;
   BrokerWorld broker(config);
@@ -157,7 +154,7 @@ TEST_CASE(
           second->send(fetch_request("none", 0, 0, {.max_wait_ms = INT32_MAX}), fetch_by_name);
           break;
         case 3: second->send_bytes(length_prefix(-1)); break;
-        default: break;  // closed without a word
+        default: break;  // The client closes without sending anything.
       }
       second.reset();
       let_it_end();
@@ -167,8 +164,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "connection: the long poll of a client that has gone ends at once, and its slot is free") {
+TEST_CASE("connection: a disconnect ends the client's long poll at once and frees its slot") {
   for (const bool reset : {false, true}) {
     BrokerConfig config = test_config();
     config.max_connections = 2;
@@ -218,7 +214,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("connection: what ApiVersions lists is served, and nothing else") {
+TEST_CASE("connection: the broker serves exactly the APIs that ApiVersions lists") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -260,7 +256,7 @@ TEST_CASE("connection: responses keep the order of their requests, also after a 
     client.send(fetch_request("t", 0, 0, {.max_wait_ms = 5'000}), fetch_by_name);
     client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     client.send(fetch_request("t", 0, 0), fetch_by_name);
-    // The produce request is started when it arrives, and so ends the poll in front of it.
+    // The produce request starts as soon as it arrives, so it completes the earlier long poll.
     const Time begin = env.clock.now();
     REQUIRE(values_of(client.receive<protocol::FetchResponse>(fetch_by_name)) ==
             std::vector<std::string>{"x"});

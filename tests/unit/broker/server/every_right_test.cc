@@ -15,12 +15,12 @@ namespace {
 using namespace protocol;
 using Right = std::pair<ResourceType, Operation>;
 
-/// What a request can act on. The topic has a record, the group an offset, and the producer an open
-/// transaction in partition 0.
+/// The resources that a request can act on. The topic has a record, the group has an offset, and
+/// the producer has an open transaction in partition 0.
 struct Scene {
-  std::string prefix;  // of both topics
+  std::string prefix;  // The common prefix of both topic names.
   std::string topic;
-  std::string new_topic;  // does not exist
+  std::string new_topic;  // This topic does not exist.
   std::string group;
   std::string transaction;
   Uuid topic_id = {};
@@ -28,15 +28,15 @@ struct Scene {
   std::int16_t epoch = -1;
 };
 
-/// One of `rights` is needed. Without it the response has `error`, or, if that is none, leaves out
-/// `hidden`.
+/// The client needs at least one of `rights`. Otherwise the response contains `error`. If `error`
+/// is `none`, the response omits `hidden` instead.
 struct Need {
   std::vector<Right> rights;
   ErrorCode error;
   std::string Scene::* hidden = nullptr;
 };
 
-enum Effect : std::uint8_t { harmless, changes };  // of the request in a Scene, if it is allowed
+enum Effect : std::uint8_t { harmless, changes };  // Whether an allowed request changes anything.
 
 struct Case {
   ApiKey key;
@@ -75,7 +75,7 @@ Need txn(Operation operation) {
   return on(ResourceType::transactional_id, operation,
             ErrorCode::transactional_id_authorization_failed);
 }
-/// The error is that of `first`.
+/// Returns a `Need` that accepts the rights of either argument, with the error of `first`.
 Need either(Need first, const Need& second) {
   first.rights.insert(first.rights.end(), second.rights.begin(), second.rights.end());
   return first;
@@ -288,8 +288,8 @@ std::vector<Right> every_right() {
   return rights;
 }
 
-/// Tries cases as a client of the broker, or as a broker that forwards them to the controller
-/// without a check of its own.
+/// Runs the cases, either as a client of the broker or by forwarding them unchecked to the
+/// controller.
 class RightsTester {
  public:
   RightsTester(Env& env, AclWorld& world, bool in_envelopes)
@@ -357,8 +357,8 @@ class RightsTester {
     return binding;
   }
 
-  /// All that a request can change: the metadata, the levels of loggers, and the logs, those of the
-  /// coordinators among them.
+  /// Summarizes everything that a request can change: the metadata, the logger levels, and all
+  /// logs, including the coordinators' logs.
   std::string state() {
     std::string text = std::to_string(world_.broker(1).image().applied());
     for (const auto& [logger, level] : world_.broker(2).loggers().levels()) text += " " + level;

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::int32_t spread_partitions = 10;
 
-/// Every broker leads some partitions, and follows every other broker.
+/// Creates a topic in which every broker leads some partitions and follows every other broker.
 void create_spread_topic(ClusterWorld& cluster) {
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -58,7 +58,8 @@ bool pauses_change_metadata(std::uint64_t seed, Duration shortest, Duration long
     cluster.world.run_for(length - 50ms);
     if (other != paused) {
       cluster.world.reset_connections(paused, other);
-      // if it is the controller, it wakes up with the session over and the heartbeat unread
+      // If `other` is the controller, it resumes to find an expired session and an unread
+      // heartbeat.
       cluster.world.pause(other);
     }
     cluster.world.run_for(50ms);
@@ -100,9 +101,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "failover: no broker is fenced for a pause that is shorter than its session, and one is for a "
-    "longer pause") {
+TEST_CASE("failover: a paused broker is fenced only if the pause outlasts its session") {
   const Duration session = std::chrono::milliseconds(BrokerConfig().broker_session_timeout_ms);
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);
@@ -133,8 +132,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "failover: a broker that starts never denies a topic, and serves no client until it has heard "
-    "a controller") {
+    "failover: a starting broker waits for a controller, and never reports an existing topic as "
+    "unknown") {
   const bool has_quorum = GENERATE(true, false);
   ClusterWorld cluster(brokers);
   cluster.crash(3);

@@ -61,8 +61,8 @@ void idle_for(Env& env, Duration time) {
 }
 
 TEST_CASE(
-    "fetch session: a response names only the partitions with news, and a write ends the wait for "
-    "the others") {
+    "fetch session: a response lists only changed partitions, and a write to any partition ends "
+    "the wait") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient writer(env);
@@ -80,20 +80,20 @@ TEST_CASE(
     produce(writer, "t", 1, batch_of({"x"}));
     REQUIRE(values_of(session.receive()) == std::vector<std::string>{"x"});
     REQUIRE(env.clock.now() - begin < 100ms);
-    // the client has not moved on
+    // The client has not advanced its offset, so it gets the record again.
     REQUIRE(values_of(session.fetch()) == std::vector<std::string>{"x"});
     REQUIRE(reported_in(session.name(1, 1).forget(2).fetch()).empty());
     produce(writer, "t", 2, batch_of({"y"}));
     REQUIRE(reported_in(session.fetch()).empty());
 
     REQUIRE(delete_topic(writer, "t") == ErrorCode::none);
-    // an error is repeated
+    // An error is repeated in every response.
     for (int i = 0; i < 2; ++i) REQUIRE(reported_in(session.fetch()) == Indexes{0, 1});
     REQUIRE(session.forget(0).forget(1).fetch().session_id == 0);
   });
 }
 
-TEST_CASE("fetch session: a partition that gave records goes after the others") {
+TEST_CASE("fetch session: a partition that returned records moves to the end of the order") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -110,8 +110,8 @@ TEST_CASE("fetch session: a partition that gave records goes after the others") 
 }
 
 TEST_CASE(
-    "fetch session: wrong ids, epochs and namings get their errors, and a closed session ends the "
-    "request that waits") {
+    "fetch session: a wrong id, epoch or topic naming is an error, and closing a session ends its "
+    "waiting request") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient reader(env);
@@ -138,8 +138,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "fetch session: a full cache serves without a session, until one has been idle for two "
-    "minutes") {
+    "fetch session: a full cache opens no new session until an existing session has been idle for "
+    "two minutes") {
   BrokerConfig config = test_config();
   config.max_incremental_fetch_session_cache_slots = 1;
   BrokerWorld broker(config);
@@ -158,7 +158,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("fetch session: a session cannot grow beyond what one request may name") {
+TEST_CASE("fetch session: a session has the same partition limit as a request") {
   BrokerConfig config = test_config();
   config.max_request_elements = 1000;
   BrokerWorld broker(config);
@@ -173,9 +173,7 @@ TEST_CASE("fetch session: a session cannot grow beyond what one request may name
   });
 }
 
-TEST_CASE(
-    "fetch session: whatever happens, its responses add up to those of requests that name "
-    "everything") {
+TEST_CASE("fetch session: incremental responses always add up to the same result as full fetches") {
   constexpr std::int32_t partitions = 4;
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
@@ -252,8 +250,8 @@ TEST_CASE(
   });
 }
 
-/// A cluster with topic "t", which has one record that all replicas have had for longer than the
-/// lag time.
+/// A cluster with topic "t" and one record. All replicas have been idle for longer than the lag
+/// time.
 struct RestingCluster {
   RestingCluster() {
     cluster.as_client([&](Env& env) {
@@ -275,8 +273,8 @@ struct RestingCluster {
 };
 
 TEST_CASE(
-    "fetch session: the followers of an idle partition are not read for, and stay in sync at the "
-    "next write") {
+    "fetch session: an idle partition causes no reads, and its followers stay in sync at the next "
+    "write") {
   RestingCluster resting;
   const std::int32_t partition_epoch = resting.rules().isr().committed().partition_epoch;
   resting.cluster.as_client([&](Env& env) {
@@ -295,8 +293,7 @@ TEST_CASE(
   REQUIRE(resting.rules().isr().committed().partition_epoch == partition_epoch);
 }
 
-TEST_CASE(
-    "fetch session: a follower's session corrects the position that a delayed fetch has left") {
+TEST_CASE("fetch session: a follower's session corrects a stale position set by a delayed fetch") {
   RestingCluster resting;
   const std::int32_t follower = other_than(resting.leader_id);
   resting.cluster.as_client([&](Env& env) {
@@ -310,8 +307,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "fetch session: a request that does not name a partition acknowledges nothing, and consumers "
-    "cannot send it") {
+    "fetch session: omitting a partition acknowledges nothing, and consumers cannot use a "
+    "follower's session") {
   RestingCluster resting;
   const std::int32_t follower = other_than(resting.leader_id);
   resting.cluster.crash(follower);

@@ -39,7 +39,7 @@ TEST_CASE("fetch: without data a long poll returns empty after max_wait") {
   });
 }
 
-TEST_CASE("fetch: min_bytes are waited for, and never more than max_bytes of them") {
+TEST_CASE("fetch: a fetch waits for min_bytes, capped at max_bytes") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient reader(env);
@@ -83,9 +83,7 @@ TEST_CASE("fetch: partition_max_bytes and max_bytes end a response at a whole ba
   });
 }
 
-TEST_CASE(
-    "fetch: a first batch above all limits is returned, of the first partition that has one and "
-    "only there") {
+TEST_CASE("fetch: only the first batch of the first partition with data may exceed the limits") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -106,8 +104,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "fetch: no partition is served after one whose next batch does not fit, so that this one can "
-    "come first next time") {
+    "fetch: a response stops at a partition whose next batch does not fit, so it can go first next "
+    "time") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -147,7 +145,7 @@ TEST_CASE("fetch: an offset inside a batch gets the whole batch") {
 }
 
 TEST_CASE(
-    "fetch: above the watermark and up to the log end there is nothing yet, which is no error") {
+    "fetch: an offset between the watermark and the log end returns no records and no error") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient writer(env);
@@ -232,9 +230,7 @@ TEST_CASE("fetch: a request without partitions gets its response at once") {
   });
 }
 
-TEST_CASE(
-    "fetch: a consumer that does not read its response cannot keep the memory from others for "
-    "longer than some seconds") {
+TEST_CASE("fetch: an unread response blocks other clients' memory for only a few seconds") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 1'100'000;
   config.topic_defaults.max_message_bytes = 1'000'000;
@@ -249,7 +245,7 @@ TEST_CASE(
             ErrorCode::none);
     const Time begin = env.clock.now();
     slow.send(fetch_request("t", 0, 0, all), fetch_by_name);
-    // No other client needs the memory: this one may take its time.
+    // No other client needs the memory, so the slow client stays connected.
     REQUIRE(sleep_until(begin + 60s).has_value());
     REQUIRE(broker.server().connection_count() == 1);
     RawClient other(env);
@@ -259,9 +255,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "fetch: requests after a fetch do not hold their memory for as long as the fetch asks to "
-    "wait") {
+TEST_CASE("fetch: requests queued after a long poll do not hold their memory for its whole wait") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 1'100'000;
   config.topic_defaults.max_message_bytes = 1'000'000;
@@ -282,9 +276,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "fetch: a consumer that reads slowly has its response whole while no other client waits for "
-    "the memory") {
+TEST_CASE("fetch: a slow consumer gets its whole response if no other client needs the memory") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

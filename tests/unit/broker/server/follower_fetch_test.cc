@@ -9,7 +9,8 @@ namespace {
 void in_racks(BrokerConfig& config) { config.rack = "rack-" + std::to_string(config.node_id); }
 
 TEST_CASE(
-    "cluster: a consumer is sent to the replica in its rack, and finds there what is committed") {
+    "cluster: a consumer is redirected to the replica in its rack, which serves committed "
+    "records") {
   ClusterWorld cluster(brokers, in_racks);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -39,8 +40,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "cluster: followers wait for records and for the watermark with one fetch, and have both at "
-    "once when they come") {
+    "cluster: a follower's waiting fetch returns promptly with new records or a new watermark") {
   ClusterWorld cluster(brokers, in_racks);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -48,8 +48,7 @@ TEST_CASE(
     const std::int32_t leader_id = partition_of(any, "t").leader_id;
     RawClient leader(env, ClusterWorld::address(leader_id));
     produce_to_leader(env, leader, "t", "first");
-    // Much shorter than replica.fetch.wait.max.ms, which is what a follower waits for if nothing
-    // comes.
+    // This is much shorter than replica.fetch.wait.max.ms, the wait of an idle follower.
     constexpr Duration soon = 100ms;
     RawClient replica(env, ClusterWorld::address(other_than(leader_id)));
     for (std::int64_t offset = 1; offset <= 5; ++offset) {
@@ -77,7 +76,7 @@ struct Understudy {
   }
 };
 
-/// Of a topic "t" with one record.
+/// Creates topic "t" with one record, and stops one of its followers.
 Understudy stop_a_follower(ClusterWorld& cluster) {
   Understudy understudy;
   cluster.as_client([&](Env& env) {
@@ -93,8 +92,7 @@ Understudy stop_a_follower(ClusterWorld& cluster) {
 }
 
 TEST_CASE(
-    "cluster: the watermark alone waits a little for records to go with, and goes without them if "
-    "none come") {
+    "cluster: a watermark update waits briefly for records, and is sent alone if none arrive") {
   ClusterWorld cluster(brokers, in_racks);
   const Understudy understudy = stop_a_follower(cluster);
   cluster.as_client([&](Env& env) {
@@ -103,7 +101,8 @@ TEST_CASE(
     const auto fetch_from = [&](std::int64_t offset) {
       return understudy.fetch_from(offset, 10'000);
     };
-    // It is in sync still, and what is produced is committed as soon as it says that it has it.
+    // The stopped follower is still in sync, so records are committed once its fetches confirm
+    // them.
     REQUIRE(produce(leader, "t", 0, batch_of({"x"}), 1).error_code == ErrorCode::none);
     REQUIRE(values_of(replica.call(fetch_from(1), fetch_by_name)) == std::vector<std::string>{"x"});
     REQUIRE(sleep_until(env.clock.now() + 100ms).has_value());  // the other follower has it by now
@@ -125,7 +124,7 @@ TEST_CASE(
     REQUIRE(values_of(both) == std::vector<std::string>{"z"});
     REQUIRE(only(both).high_watermark == 3);
 
-    // What was about to be said when the connection broke has not been said.
+    // An update does not count as sent if its connection broke first.
     REQUIRE(sleep_until(env.clock.now() + 100ms).has_value());
     for (int i = 0; i < 3; ++i) {
       RawClient cut_off(ClusterWorld::connect_as_member(env, understudy.leader_id));
@@ -140,8 +139,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "cluster: a follower to which no consumer is sent hears of the watermark when its wait ends, "
-    "and of a log start at once") {
+    "cluster: a follower that serves no consumers learns the watermark when its wait ends, but a "
+    "new log start at once") {
   ClusterWorld cluster(brokers);
   const Understudy understudy = stop_a_follower(cluster);
   cluster.as_client([&](Env& env) {
@@ -166,7 +165,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("cluster: leader and followers sync a record side by side, not one after the other") {
+TEST_CASE("cluster: the leader and its followers sync a record concurrently") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -183,9 +182,7 @@ TEST_CASE("cluster: leader and followers sync a record side by side, not one aft
   });
 }
 
-TEST_CASE(
-    "cluster: producers that fill all memory for requests do not keep out the fetches that they "
-    "wait for") {
+TEST_CASE("cluster: producers that fill the request memory do not block follower fetches") {
   constexpr std::size_t value_bytes = 1'200'000;
   constexpr int producers = 20;
   ClusterWorld cluster(brokers, [](BrokerConfig& config) {

@@ -28,7 +28,7 @@ Slice filling() {
 
 void pass_time(Env& env, Duration time) { sleep_until(after(env.clock.now(), time)).value(); }
 
-/// Produces until it is refused. Returns: how many records were taken.
+/// Produces until the broker refuses a record. Returns: the number of accepted records.
 std::int64_t fill_up(RawClient& client, const std::string& topic) {
   for (std::int64_t taken = 0;; ++taken) {
     REQUIRE(static_cast<std::uint64_t>(taken) * filling_bytes < small_disk_bytes);
@@ -40,7 +40,7 @@ std::int64_t fill_up(RawClient& client, const std::string& topic) {
   }
 }
 
-/// Another program takes all that is free.
+/// Simulates another program that uses up all free space.
 void take_the_rest(sim::World& world, sim::NodeId node) {
   world.disk(node).capacity_bytes = world.disk_used_bytes(node);
 }
@@ -56,7 +56,7 @@ ErrorCode commit_as_new_group(Env& env, RawClient& client) {
 
 }  // namespace
 
-TEST_CASE("full disk: the reserve follows the size of the disk, unless it is stated") {
+TEST_CASE("full disk: the reserve scales with the disk size, unless it is configured") {
   const auto numbers = [](std::uint64_t total, std::int64_t setting = -1) {
     const DiskBudget budget = plan_disk_budget(total, setting);
     return std::vector{budget.headroom_bytes, budget.reserve_bytes, budget.segment_bytes_max};
@@ -103,8 +103,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "full disk: the only segment of a log is given up when all its records are deleted, or "
-    "compacted") {
+    "full disk: a log's only segment is freed when all its records are deleted or compacted away") {
   const bool compacts = GENERATE(false, true);
   SmallBroker broker;
   broker.as_client([&](Env& env) {
@@ -122,8 +121,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "full disk: a broker whose disk another program has filled starts again and again, and deletes "
-    "a topic") {
+    "full disk: a broker can restart repeatedly and delete a topic after another program fills its "
+    "disk") {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     CAPTURE(seed);
     SmallBroker broker(seed);
@@ -140,8 +139,7 @@ TEST_CASE(
       take_the_rest(broker.world, broker.broker);
       broker.start();
     }
-    // The volume has shrunk, and so does the reserve's file. The other program takes what that
-    // frees.
+    // The reserve file shrinks with the volume, and the other program takes the freed space.
     broker.world.run_for(2s);
     take_the_rest(broker.world, broker.broker);
     broker.world.run_for(2s);
@@ -155,12 +153,12 @@ TEST_CASE(
       REQUIRE(create_topic(client, "after") == ErrorCode::none);
       CHECK(produce(client, "after", 0, batch_of({"x"})).error_code == ErrorCode::none);
     });
-    // The reserve is whole again: a tenth of what the disk had at the last start.
+    // The reserve is back to its full size, a tenth of the disk's capacity at the last start.
     CHECK(broker.world.disk_used_bytes(broker.broker) > 48'000);
   }
 }
 
-TEST_CASE("full disk: the reserve's file follows a lower setting") {
+TEST_CASE("full disk: the reserve file shrinks when its setting is lowered") {
   const std::int64_t setting = GENERATE(0, 20'000);
   SmallBroker broker;
   REQUIRE(broker.world.disk_used_bytes(broker.broker) > small_disk_bytes / 10);
@@ -172,7 +170,7 @@ TEST_CASE("full disk: the reserve's file follows a lower setting") {
 }
 
 TEST_CASE(
-    "full disk: without a reserve a broker that starts waits for space, or for the order to stop") {
+    "full disk: without a reserve, a starting broker waits for space and can still be stopped") {
   BrokerWorld broker;
   broker.world.crash(broker.broker);
   take_the_rest(broker.world, broker.broker);
@@ -192,7 +190,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "full disk: a follower stops short of its reserve while its leader goes on, and follows a "
+    "full disk: a follower stops replicating before it reaches its reserve, but still applies a "
     "deletion") {
   const auto edit = [](BrokerConfig& config) {
     config.replica_lag_time_max_ms = 1000;
@@ -221,7 +219,7 @@ TEST_CASE(
       REQUIRE(produce(client, "t", 0, filling()).error_code == ErrorCode::none);
     CHECK(in_sync() == 2);
     CHECK(cluster.world.disk_used_bytes(follower) < half - 3 * filling_bytes);
-    // The new start lies inside the follower's log, which is still behind.
+    // The new log start is inside the lagging follower's log.
     protocol::DeleteRecordsRequest deletion;
     deletion.topics = {{"t", {{0, 33}}}};
     deletion.timeout_ms = 5000;

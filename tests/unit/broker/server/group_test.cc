@@ -5,7 +5,7 @@
 namespace faultline {
 namespace {
 
-/// A broker with a topic "t" that coordinates all groups.
+/// A single broker that coordinates all groups and has a topic "t".
 struct GroupWorld : BrokerWorld {
   GroupWorld() {
     config().offsets_topic_num_partitions = 2;
@@ -49,7 +49,7 @@ TEST_CASE_METHOD(
     RawClient client(std::move(*stream));
     const protocol::OffsetFetchRequest fetch{
         "g", std::vector<protocol::OffsetFetchRequest::Topic>{{"t", {0}}}, {}};
-    // until the broker leads again
+    // Wait until the broker leads again.
     while (client.call(fetch, 7).error_code == ErrorCode::not_coordinator) continue;
     client.send(protocol::HeartbeatRequest{"g", 1, member, {}}, 4);
     client.send(fetch, 1);

@@ -11,8 +11,8 @@ struct Stopped {
   Duration without_controller{};
 };
 
-/// Asks it to end. Returns: how long that took, and how long there was no active controller until a
-/// second after it.
+/// Stops node `id`. Returns how long the stop took, and how long the cluster had no active
+/// controller. The latter is measured until one second after the stop.
 Stopped watch_stop(ClusterWorld& cluster, std::int32_t id) {
   constexpr Duration step = 1ms;
   Stopped stopped;
@@ -47,7 +47,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("stop: the active controller does not wait for long for a successor that cannot be") {
+TEST_CASE("stop: the active controller does not wait long if no successor is available") {
   ClusterWorld cluster(controllers,
                        [](BrokerConfig& config) { config.process_roles = "controller"; });
   cluster.run_until([&] { return cluster.active_controller().has_value(); }, 10s);

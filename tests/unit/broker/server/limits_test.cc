@@ -75,8 +75,7 @@ TEST_CASE("limits: a request with too many elements, or too much text, closes it
 }
 
 TEST_CASE(
-    "limits: a request that stops before its end keeps its memory only until another one needs "
-    "it") {
+    "limits: a stalled partial request keeps its memory only until another request needs it") {
   BrokerConfig config = test_config();
   config.queued_max_request_bytes = config.socket_request_max_bytes = 2'000'000;
   BrokerWorld broker(config);
@@ -97,7 +96,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "limits: the logs of a broker share cache, queue and segments, and give back what they took") {
+    "limits: a broker's logs share the cache, queue and segment budgets, and release their "
+    "shares") {
   BrokerWorld machine;
   machine.as_client([](Env& env) {
     LogCommons commons;
@@ -119,7 +119,7 @@ TEST_CASE(
       REQUIRE(log.wait_acknowledgeable(log.ticket_up_to(log.log_end()), no_deadline).has_value());
       REQUIRE(log.read(0, {.upper_bound = log.log_end(), .max_bytes = 1}).value().next_offset == 1);
     }
-    CHECK(commons.segments.count == 6);  // every log has one
+    CHECK(commons.segments.count == 6);  // Every log has one segment.
     logs.clear();
     CHECK(commons.cached_bytes.count + commons.unwritten_bytes.count + commons.segments.count +
               commons.closing_segments.count ==

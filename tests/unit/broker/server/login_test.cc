@@ -27,7 +27,7 @@ TEST_CASE("login: a flood gets its share of the time, and delays another host by
     CHECK(budget.spend("attacker", 1ms, after(env.clock.now(), 100ms)).error() == Errc::timed_out);
   });
   world.run_for(4s);
-  CHECK(flood_steps > 950);  // a quarter of three seconds, and of the one that was saved up
+  CHECK(flood_steps > 950);  // The budget is a quarter of 3 s, plus a quarter of 1 s saved up.
   CHECK(flood_steps < 1050);
   CHECK(other_waited <= 8ms);
 }

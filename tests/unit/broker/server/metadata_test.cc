@@ -113,7 +113,7 @@ TEST_CASE("metadata: topics and resources that a request names many times are de
     REQUIRE(client.call(topics, 12).topics.size() == 1);
     const auto described = client.call(configs, 4);
     REQUIRE(described.results.size() == 1);
-    configs.resources.front().configuration_keys.emplace();  // none: all, as with null
+    configs.resources.front().configuration_keys.emplace();  // Empty means all keys, like null.
     REQUIRE(client.call(configs, 4).results.front().configs.size() ==
             described.results.front().configs.size());
   });
@@ -132,7 +132,7 @@ TEST_CASE("metadata: the response has authorized operations only if the request 
     request.include_topic_authorized_operations = true;
     request.include_cluster_authorized_operations = true;
     const auto told = client.call(request, 10);
-    // as a Kafka without an authorizer says
+    // Kafka returns the same values when it has no authorizer.
     REQUIRE(told.topics.at(0).topic_authorized_operations == 0b1101'1111'1000);
     REQUIRE(told.cluster_authorized_operations == 0b1'1111'1010'0000);
   });
@@ -185,7 +185,9 @@ TEST_CASE("offsets: latest, earliest, by time, and of the greatest timestamp") {
   });
 }
 
-TEST_CASE("epochs: each start leads in a later one, and tells where the older ones ended") {
+TEST_CASE(
+    "epochs: each restart begins a new leader epoch, and the broker reports where older epochs "
+    "ended") {
   BrokerWorld broker;
   const auto epoch_now = [](RawClient& client) {
     return metadata_of(client, {"t"}).topics.at(0).partitions.at(0).leader_epoch;
@@ -219,7 +221,7 @@ TEST_CASE("epochs: each start leads in a later one, and tells where the older on
   });
 }
 
-TEST_CASE("epochs: a client that is behind or ahead of the leader's epoch is told so") {
+TEST_CASE("epochs: a client with an older or newer epoch than the leader gets the matching error") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -248,8 +250,7 @@ TEST_CASE("epochs: a client that is behind or ahead of the leader's epoch is tol
   });
 }
 
-TEST_CASE(
-    "configs: two clients that change different settings of a topic at once both have their way") {
+TEST_CASE("configs: concurrent changes to different settings of a topic both take effect") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient one(env);
@@ -289,8 +290,8 @@ TEST_CASE("configs: an unknown key or a bad value changes nothing") {
 }
 
 TEST_CASE(
-    "topics: one that a request names twice is refused once, INVALID_REQUEST, and left alone; the "
-    "others are served") {
+    "topics: a topic listed twice gets one INVALID_REQUEST and is unchanged, while the others are "
+    "served") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

@@ -22,7 +22,7 @@ ErrorCode produce_values(RawClient& client, const std::string& topic, std::int32
   return ErrorCode::none;
 }
 
-/// Every partition that is there takes records.
+/// Checks that every existing partition accepts records.
 void use_all(RawClient& client) {
   for (const auto& topic : client.call(protocol::MetadataRequest{}, 12).topics) {
     for (const auto& partition : topic.partitions) {
@@ -65,7 +65,7 @@ void survives_power_loss(const std::function<void(RawClient&)>& prepare,
     const sim::NodeId changer = broker.spawn_client([&](Env& env) {
       RawClient client(env);
       for (const Step& step : steps) {
-        const ErrorCode code = step(client);  // not inside of REQUIRE: it may be unwound
+        const ErrorCode code = step(client);  // Outside REQUIRE, because a kill may unwind it.
         REQUIRE(code == ErrorCode::none);
         ++acknowledged;
       }
@@ -86,7 +86,7 @@ void survives_power_loss(const std::function<void(RawClient&)>& prepare,
       use_all(client);
     });
   }
-  // Crashes came before the first step and after the last.
+  // The crashes must range from before the first step to after the last.
   REQUIRE(seen.front() > 0);
   REQUIRE(seen.back() > 0);
 }
@@ -111,11 +111,11 @@ void prepare_topic(RawClient& client) {
 
 }  // namespace
 
-TEST_CASE("power loss: a new topic is there whole or not at all") {
+TEST_CASE("power loss: topic creation is atomic") {
   survives_power_loss([](RawClient&) {}, {creates("t", 3)}, 120);
 }
 
-TEST_CASE("power loss: a deleted topic is gone whole or not at all") {
+TEST_CASE("power loss: topic deletion is atomic") {
   survives_power_loss(prepare_topic, {deletes("t")}, 60);
 }
 
@@ -145,8 +145,7 @@ TEST_CASE("power loss: a topic that was deleted and made again never shows old r
 }
 
 TEST_CASE(
-    "power loss: DeleteRecords removes whole segments, and the crash right after its response "
-    "takes none of it back") {
+    "power loss: a crash right after DeleteRecords responds does not bring back removed segments") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::Options options;
     options.seed = seed;
@@ -170,7 +169,7 @@ TEST_CASE(
       REQUIRE(only(client.call(fetch_request("t", 0, 10), fetch_by_name)).error_code ==
               ErrorCode::offset_out_of_range);
       std::int64_t next = 11;
-      while (next < 20) {  // a response ends with its segment
+      while (next < 20) {  // A response covers at most one segment.
         const std::vector<std::string> values =
             values_of(client.call(fetch_request("t", 0, next), fetch_by_name));
         REQUIRE_FALSE(values.empty());

@@ -40,7 +40,8 @@ TEST_CASE(
     }
   });
   REQUIRE(sequential >= batch_count * 20ms);
-  // The first sync takes what was there when it began, the second nearly all of the rest.
+  // The first sync covers the batches written before it began. The second covers nearly all the
+  // rest.
   REQUIRE(pipelined <= 4 * 20ms);
 }
 
@@ -65,8 +66,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE(
-    "produce: an acknowledgement is not given before the sync, and what has none is not read") {
+TEST_CASE("produce: a record is neither acknowledged nor readable before its sync") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -124,9 +124,7 @@ TEST_CASE("produce: with acks=0 no response is sent, and a failure closes the co
   });
 }
 
-TEST_CASE(
-    "produce: min.insync.replicas above the number of replicas asks for all of them, and not for "
-    "more") {
+TEST_CASE("produce: min.insync.replicas is capped at the number of replicas") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -149,7 +147,7 @@ TEST_CASE("produce: zstd from a client that is too old to know it is refused") {
 }
 
 TEST_CASE(
-    "produce: a damaged batch, a too large one and none at all are refused, and the log goes on") {
+    "produce: corrupt, oversized and missing batches are refused, and the log keeps working") {
   BrokerConfig config = test_config();
   config.topic_defaults.max_message_bytes = 1000;
   BrokerWorld broker(config);
@@ -196,9 +194,7 @@ TEST_CASE("produce: with acks=0 a client cannot send faster than the disk writes
   });
 }
 
-TEST_CASE(
-    "produce: a name that makes an error response longer than the protocol can say it is refused "
-    "all the same") {
+TEST_CASE("produce: a name too long to fit in an error message is still refused") {
   constexpr Version last_plain = 8;
   BrokerWorld broker;
   broker.as_client([&](Env& env) {

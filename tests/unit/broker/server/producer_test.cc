@@ -27,13 +27,13 @@ std::int64_t new_producer_id(RawClient& client) {
 
 }  // namespace
 
-TEST_CASE("producer ids: none is given twice, by one broker after the other on a directory") {
+TEST_CASE("producer ids: no id is issued twice, even across restarts") {
   BrokerWorld broker;
   std::set<std::int64_t> ids;
   for (int incarnation = 0; incarnation < 3; ++incarnation) {
     broker.as_client([&](Env& env) {
       RawClient client(env);
-      // More than a block.
+      // Request more ids than one block holds.
       for (int i = 0; i < 1100; ++i) REQUIRE(ids.insert(new_producer_id(client)).second);
     });
     broker.crash_and_restart();
@@ -41,8 +41,7 @@ TEST_CASE("producer ids: none is given twice, by one broker after the other on a
 }
 
 TEST_CASE(
-    "producer ids: those that were not given out are refused, also the neighbours of one that "
-    "was") {
+    "producer ids: an id that was never issued is refused, even if it is next to an issued id") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {
     RawClient client(env);
@@ -57,8 +56,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "producer ids: those from before the secret stay valid, and so are those of a block that is "
-    "not heard of yet") {
+    "producer ids: ids that predate the secret are valid, as are ids from a block not yet known") {
   const metadata::ProducerIdsRecord ids{
       .next_producer_id = 3000, .secret = Uuid::of(7, 8), .hidden_from = 2000};
   CHECK(is_given_out(ids, 1999));
@@ -68,8 +66,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "produce: at a limit on producers the known ones go on, and a new one gets in when others have "
-    "been idle") {
+    "produce: at the producer limit, known producers continue, and a new one is admitted once "
+    "others are idle") {
   BrokerConfig config = test_config();
   (GENERATE(true, false) ? config.max_producers_per_partition : config.max_producers_per_broker) =
       20;
@@ -95,7 +93,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("producer ids: a transactional id has to be brought to its coordinator") {
+TEST_CASE("producer ids: a request with a transactional id must go to its coordinator") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {
     RawClient client(env);
@@ -108,8 +106,8 @@ TEST_CASE("producer ids: a transactional id has to be brought to its coordinator
 }
 
 TEST_CASE(
-    "produce: a batch that comes again gets the same response as the first time and is in the log "
-    "once, also after a power loss") {
+    "produce: a resent batch gets the original response and is stored once, even after a power "
+    "loss") {
   BrokerWorld broker;
   std::int64_t id = -1;
   broker.as_client([&](Env& env) {
@@ -178,7 +176,7 @@ TEST_CASE("produce: a duplicate is not acknowledged before its original is safe"
   });
 }
 
-TEST_CASE("produce: a duplicate tells the append time of its original") {
+TEST_CASE("produce: the response to a duplicate has the original's append time") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {
     RawClient client(env);

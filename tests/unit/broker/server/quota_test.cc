@@ -213,7 +213,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("quota: connections beyond their rate wait, and are closed if a second is not enough") {
+TEST_CASE("quota: connections over the rate limit wait up to a second, and are otherwise closed") {
   const bool is_of_address = GENERATE(false, true);
   BrokerConfig config = test_config();
   if (!is_of_address) config.max_connection_creation_rate = 2;

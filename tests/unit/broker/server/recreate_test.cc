@@ -31,7 +31,7 @@ void recreate_during(const std::function<void(RawClient&)>& start_work) {
       REQUIRE(create_topic(client, "t", 1, small_segments) == ErrorCode::none);
       for (const std::string& value : fresh)
         REQUIRE(produce(client, "t", 0, batch_of({value})).error_code == ErrorCode::none);
-      // What the old log put off has happened by then.
+      // Wait until the old log's deferred work has run.
       REQUIRE(sleep_until(env.clock.now() + 30s).has_value());
       REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == fresh);
     });
@@ -62,7 +62,7 @@ TEST_CASE("re-create: DeleteRecords that is under way shortens the old topic") {
   });
 }
 
-TEST_CASE("re-create: a change of settings that is under way is the old topic's") {
+TEST_CASE("re-create: a settings change in progress applies only to the old topic") {
   recreate_during([](RawClient& busy) {
     protocol::IncrementalAlterConfigsRequest request;
     request.resources = {{2, "t", {{"retention.ms", 0, "1"}}}};

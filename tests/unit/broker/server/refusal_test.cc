@@ -88,8 +88,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "refusal: a batch that the log takes back keeps its turn, even if its request waits for no "
-    "response") {
+    "refusal: a rolled-back batch is not overtaken, even if its request expects no response") {
   BrokerConfig config = test_config();
   config.disk_reserve_bytes = 0;
   BrokerWorld broker(config);
@@ -115,8 +114,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "refusal: a first batch that came before its topic is not overtaken, unless the broker is to "
-    "be like Kafka") {
+    "refusal: a first batch sent before its topic existed is not overtaken, unless the broker "
+    "emulates Kafka") {
   BrokerConfig config = test_config();
   config.own.defers_after_refusal = GENERATE(true, false);
   const bool has_other_records = GENERATE(true, false);
@@ -138,8 +137,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "refusal: a producer goes on with its sequence in a topic that was made again, and after its "
-    "records were deleted") {
+    "refusal: a producer continues its sequence after its topic is recreated or its records are "
+    "deleted") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -151,7 +150,7 @@ TEST_CASE(
 
     REQUIRE(delete_records(client, "t", 1).error_code == ErrorCode::none);
     CHECK(producer.send(client, 41) == ErrorCode::none);
-    // as one whose state has expired
+    // This producer looks like one whose state has expired.
     CHECK(NumberingProducer(client).send(client, 7) == ErrorCode::none);
   });
 }
@@ -178,8 +177,8 @@ TEST_CASE("refusal: batches keep their order after too few in-sync replicas") {
 }
 
 TEST_CASE(
-    "refusal: a new leader waits for the batches that it has refused, and for a first one that "
-    "went to the old leader") {
+    "refusal: a new leader waits for batches that it refused, and for a first batch sent to the "
+    "old leader") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient old_leader(env, ClusterWorld::address(1));

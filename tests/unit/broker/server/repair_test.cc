@@ -6,10 +6,10 @@
 namespace faultline {
 
 TEST_CASE(
-    "repair: a consumer gets from a damaged replica what another one has, a broker that repairs is "
-    "refused") {
+    "repair: a damaged replica serves a consumer from another replica's copy, but refuses repair "
+    "reads") {
   ClusterWorld cluster(brokers);
-  // so that the flipped bit is in it, and not in what recovery looks at
+  // The value is large so that the flipped bit lands in it, where recovery does not look.
   const std::string value(10'000, 'x');
   std::int32_t damaged = 0;
   Uuid topic_id;
@@ -28,7 +28,7 @@ TEST_CASE(
     RawClient client(env, ClusterWorld::address(leader));
     REQUIRE(produce(client, "t", 0, batch_of({value})).error_code == ErrorCode::none);
   });
-  cluster.world.run_for(1s);  // the follower hears of the watermark
+  cluster.world.run_for(1s);  // The follower learns the watermark.
   REQUIRE(cluster.stop(damaged).has_value());
   REQUIRE(cluster.world.rot(cluster.node(damaged), "t-0/00000000000000000000.log"));
   cluster.start(damaged);

@@ -19,7 +19,7 @@ std::vector<std::int32_t> sorted(std::vector<std::int32_t> ids) {
   return ids;
 }
 
-/// Waits until `holds()`, asking every now and then.
+/// Polls until `holds()` returns true.
 void eventually(Env& env, const std::function<bool()>& holds, Duration limit = 60s) {
   const Time end = after(env.clock.now(), limit);
   for (;;) {
@@ -44,7 +44,7 @@ protocol::DescribeConfigsResponse::Resource::Config described(RawClient& client,
 
 }  // namespace
 
-TEST_CASE("cluster: whichever broker is asked for a change, it shows it with its next response") {
+TEST_CASE("cluster: any broker reflects a requested change in its next response") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     for (std::int32_t id = 1; id <= brokers; ++id) {
@@ -118,8 +118,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "cluster: an old consumer reads from the leader only; one that knows an old epoch is told who "
-    "leads now") {
+    "cluster: an old consumer reads only from the leader, and a stale epoch gets the current "
+    "leader") {
   ClusterWorld cluster(brokers);
   std::int32_t old_leader = 0;
   cluster.as_client([&](Env& env) {
@@ -159,7 +159,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "cluster: a new leader does not tell where the log ends before it knows what has been told "
+    "cluster: a new leader does not report the latest offset until its watermark has caught up "
     "(KIP-207)") {
   constexpr std::int32_t many = 5;
   ClusterWorld cluster(many);
@@ -208,7 +208,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "cluster: a broker that is gone is not listed, what it held is offline, and acks=all needs "
+    "cluster: a dead broker is not listed, its replicas are offline, and acks=all needs "
     "min.insync.replicas") {
   ClusterWorld cluster(brokers);
   std::int32_t gone = 0;
@@ -263,15 +263,15 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "cluster: a broker that ends since a log has failed responds to requests that wait for another "
-    "of its partitions") {
+    "cluster: a broker stopping after a log failure responds to requests waiting on its other "
+    "partitions") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(1));
     protocol::CreateTopicsRequest request;
     auto& wanted = request.topics.emplace_back();
     wanted.name = "t";
-    wanted.num_partitions = brokers + 1;  // one of them leads two
+    wanted.num_partitions = brokers + 1;  // One broker leads two partitions.
     wanted.replication_factor = brokers;
     REQUIRE(client.call(request, 7).topics.at(0).error_code == ErrorCode::none);
     std::map<std::int32_t, std::vector<std::int32_t>> led;
@@ -307,8 +307,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "cluster: a default that is set for all brokers is in force on each of them, and one for a "
-    "broker only there") {
+    "cluster: a cluster-wide default applies to every broker, and a per-broker default only to "
+    "that broker") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(1));
@@ -381,7 +381,7 @@ TEST_CASE("cluster: a broker that waits for a decision of the controller is not 
     RawClient waits(env, ClusterWorld::address(other_than(controller)));
     protocol::AddRaftVoterRequest request;
     request.timeout_ms = 20'000;
-    request.voter_id = 9;  // does not exist: the controller waits for it to come
+    request.voter_id = 9;  // This node does not exist, so the controller keeps waiting.
     request.voter_directory_id = Uuid::of(9, 9);
     request.listeners = {{"CONTROLLER", "broker-9", 9093}};
     const Time begin = env.clock.now();
@@ -416,7 +416,8 @@ TEST_CASE(
     REQUIRE(env.clock.now() - begin < 5s);
     REQUIRE(metadata_of(client, {"t"}).topics.at(0).error_code ==
             ErrorCode::unknown_topic_or_partition);
-    // Clients ask again after this, and give up what they have for the topic after most others.
+    // Clients retry after the error expected here. After most other errors, they discard their data
+    // for the topic.
     protocol::MetadataRequest creating;
     creating.topics.emplace().push_back({{}, "on-demand"});
     creating.allow_auto_topic_creation = true;

@@ -7,8 +7,8 @@
 namespace faultline {
 namespace {
 
-/// Three brokers, the topic "t", and one partition of offsets. Each call is one request of a new
-/// client.
+/// A cluster with three brokers, the topic "t", and a single-partition offsets topic. Each method
+/// sends one request from a new client.
 struct ShardWorld {
   explicit ShardWorld(std::int32_t replicas = 3)
       : cluster(3, [replicas](BrokerConfig& config) {
@@ -54,7 +54,7 @@ TEST_CASE("coordinator: a key's partition follows Java's hash of its UTF-16 unit
   constexpr std::size_t all = INT32_MAX;
   CHECK(coordinator::partition_of_key("hello", all) == 99162322);
   CHECK(coordinator::partition_of_key("Hello World", all) == 862545276);  // negative in Java
-  CHECK(coordinator::partition_of_key("polygenelubricants", 50) == 0);    // the least 32-bit number
+  CHECK(coordinator::partition_of_key("polygenelubricants", 50) == 0);    // The hash is INT32_MIN.
   CHECK(coordinator::partition_of_key("\U0001F600", all) == 0xD83D * 31 + 0xDE00);
   CHECK(coordinator::partition_of_key("\xC3z", all) == 0xFFFD * 31 + 'z');
 }
@@ -67,8 +67,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "coordinator: one that is cut off neither commits nor serves old offsets, and its successor "
-    "has all") {
+    "coordinator: an isolated coordinator neither commits nor serves stale offsets, and its "
+    "successor has all offsets") {
   ShardWorld shards;
   ClusterWorld& cluster = shards.cluster;
   const std::int32_t first = shards.find(1).node_id;
@@ -90,7 +90,7 @@ TEST_CASE(
   CHECK(shards.committed(second) == 2);
 }
 
-TEST_CASE("coordinator: a commit that a full disk takes back is forgotten") {
+TEST_CASE("coordinator: a commit rolled back by a full disk is forgotten") {
   ShardWorld shards(1);
   const std::int32_t broker = shards.find(1).node_id;
   sim::World& world = shards.cluster.world;
@@ -104,7 +104,7 @@ TEST_CASE("coordinator: a commit that a full disk takes back is forgotten") {
   CHECK(shards.committed(broker) == 1);
 }
 
-TEST_CASE("produce: version 13 finds a topic by its id, and not the way into an internal one") {
+TEST_CASE("produce: version 13 finds a topic by id, but cannot write to an internal topic") {
   ShardWorld shards;
   shards.find(1);
   const metadata::ClusterImage& image = shards.cluster.broker(1).image();

@@ -27,8 +27,8 @@ TEST_CASE(
     for (int i = 0; i < requests; ++i)
       client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     for (int i = 0; i < requests; ++i) {
-      // Its leadership ends before its log is synced: then it is not known yet what becomes of the
-      // record.
+      // The broker may lose leadership before its log is synced. The record's outcome is then
+      // unknown.
       const ErrorCode code =
           only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code;
       REQUIRE((code == ErrorCode::none || code == ErrorCode::not_leader_or_follower));
@@ -51,8 +51,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "stop: the last response is followed by the end, and what was acknowledged with an offset is "
-    "there") {
+    "stop: the connection closes cleanly after the last response, and acknowledged records "
+    "survive") {
   constexpr int sent = 200;
   BrokerWorld broker;
   int responded = 0;
@@ -92,7 +92,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("stop: neither idle connections nor long polls hold it up") {
+TEST_CASE("stop: neither idle connections nor long polls delay shutdown") {
   BrokerWorld broker;
   bool poll_has_response = false;
   broker.as_client([&](Env& env) {
@@ -123,7 +123,7 @@ TEST_CASE("stop: neither idle connections nor long polls hold it up") {
   REQUIRE(poll_has_response);
 }
 
-TEST_CASE("stop: a client that does not read its response holds it up for some seconds only") {
+TEST_CASE("stop: a client that does not read its response delays shutdown by only a few seconds") {
   BrokerWorld broker;
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
@@ -137,7 +137,7 @@ TEST_CASE("stop: a client that does not read its response holds it up for some s
   REQUIRE(broker.stop(8s).has_value());
 }
 
-TEST_CASE("stop: a connection that arrives in the same moment does not hold it up") {
+TEST_CASE("stop: a connection that arrives at the same moment does not delay shutdown") {
   const auto connect = [](Env& env) {
     const Result<std::unique_ptr<Stream>> stream = env.network.connect(broker_address, no_deadline);
     (void)sleep_until(env.clock.now() + 1h);
@@ -149,7 +149,7 @@ TEST_CASE("stop: a connection that arrives in the same moment does not hold it u
     broker.spawn_client(connect);
     for (; broker.server().connection_count() == 0; arrival += step) broker.world.run_for(step);
   }
-  // The seed repeats the arrival to the nanosecond.
+  // With the same seed, the connection arrives at exactly the same time.
   for (Duration moment = arrival - 2 * step; moment <= arrival; moment += 1ns) {
     BrokerWorld broker;
     broker.spawn_client(connect);
@@ -174,12 +174,10 @@ TEST_CASE("stop: a process that was killed loses nothing that was written") {
   });
 }
 
-TEST_CASE(
-    "start: a broker that is a cluster of its own serves as soon as its disk lets it, without a "
-    "pause on the way") {
+TEST_CASE("start: a single-node cluster waits only for its disk before it serves") {
   BrokerWorld broker;
-  // What it waits for: some twenty syncs and renames, a handful of milliseconds here. A pause
-  // between two questions is 50 ms.
+  // Startup needs about twenty syncs and renames, which take a few milliseconds here. A single
+  // pause between retries would add 50 ms.
   REQUIRE(broker.world.now() < Time{} + 50ms);
   const Time before = broker.world.now();
   broker.crash_and_restart();
@@ -187,8 +185,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "failure: a disk that fails a sync ends the broker at once, not with its next heartbeat, and a "
-    "restart brings it back") {
+    "failure: a failed sync stops the broker without waiting for a heartbeat, and a restart "
+    "recovers it") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -304,7 +302,7 @@ TEST_CASE(
 
 namespace {
 
-/// What the metadata say of two topics, as a client sees it.
+/// Returns a client's view of the metadata of the topics "t" and "new".
 std::string topics_of(RawClient& client) {
   std::string text;
   for (const char* name : {"t", "new"}) {
@@ -357,8 +355,8 @@ std::optional<ErrorCode> try_configure(RawClient& client) {
 }  // namespace
 
 TEST_CASE(
-    "failure: a change under which a sync fails is made or not; it is if that was acknowledged, "
-    "and the next start goes on") {
+    "failure: a change is atomic despite a failed sync, survives if acknowledged, and allows a "
+    "restart") {
   using Change = std::optional<ErrorCode> (*)(RawClient& client);
   for (const Change change : {try_create, try_delete, try_grow, try_configure}) {
     std::string before;

@@ -51,12 +51,12 @@ std::uint64_t fail_over_with_tls() {
   });
   cluster.world.tap().on_write = {};
   CHECK(wire.size() > 10'000);
-  // each message of the quorum has the cluster's id
+  // Every quorum message contains the cluster id, so the id would reveal any plain text.
   CHECK(wire.find("cluster-under-test") == std::string::npos);
   return cluster.world.hash();
 }
 
-TEST_CASE("tls: a cluster fails over without a byte in plain text, and the same way twice") {
+TEST_CASE("tls: a cluster fails over deterministically, and sends no plain text") {
   CHECK(fail_over_with_tls() == fail_over_with_tls());
 }
 

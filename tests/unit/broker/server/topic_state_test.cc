@@ -30,8 +30,8 @@ TopicState state_of(ClusterWorld& cluster, std::int32_t bootstrap) {
 }  // namespace
 
 TEST_CASE(
-    "admin: the state of a topic comes at once when a leader has died, and names its successor as "
-    "soon as there is one") {
+    "admin: describing a topic does not wait for a dead leader, and reports the new leader once "
+    "elected") {
   ClusterWorld cluster(brokers);
   cluster.as_client([](Env& env) {
     Admin admin(env, through(1));

@@ -14,7 +14,7 @@ void with_one_coordinator(BrokerConfig& config) {
   config.default_replication_factor = 1;  // a partition is offline while its broker is down
 }
 
-/// A producer with a transactional id, at its coordinator.
+/// A transactional producer that is connected to its coordinator.
 struct Transactor {
   Transactor(Env& world, const Endpoint& any)
       : env(world), node(find(env, any)), client(env, {node.host, 9092}) {
@@ -109,7 +109,7 @@ TEST_CASE(
     CHECK(producer.client.call(offsets, 8).topics.at(0).partitions.at(0).offset == 0);
 
     REQUIRE(producer.end(false) == ErrorCode::none);
-    // at once: it waits for the marker inside the broker
+    // The next write needs no retry, because the broker holds it until the marker is written.
     REQUIRE(producer.write(0) == ErrorCode::none);
     REQUIRE(producer.end(true) == ErrorCode::none);
     const auto second = producer.read_committed(2);
@@ -167,7 +167,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "transactions: a consumer does not see where compaction has purged, and damage keeps its wrong "
+    "transactions: consumers do not see the purged flag, and a corrupt batch keeps its wrong "
     "checksum") {
   const auto seen = [](const protocol::BatchView& stored) {
     return protocol::as_clients_see(stored.bytes()).joined();
@@ -182,7 +182,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "transactions: one without partitions can be committed, and a batch of one needs the "
+    "transactions: an empty transaction can be committed, and a transactional batch needs the "
     "transactional id") {
   on_one_broker([](Transactor& producer) {
     CHECK(producer.add({}).empty());
@@ -194,10 +194,10 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("transactions: a batch does not overtake a first one that has to be sent again") {
+TEST_CASE("transactions: a later batch does not overtake a first batch that must be resent") {
   on_one_broker([](Transactor& producer) {
     CHECK(producer.write(1) == ErrorCode::out_of_order_sequence_number);
-    // markers are larger, and pass
+    // Markers exceed this limit, but it does not apply to them.
     REQUIRE(set_config(producer.client, "t", "max.message.bytes", "70") == ErrorCode::none);
     REQUIRE(producer.end(false, 4) == ErrorCode::none);
     CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code ==
@@ -210,8 +210,8 @@ TEST_CASE("transactions: a batch does not overtake a first one that has to be se
 }
 
 TEST_CASE(
-    "transactions: a timeout or a successor aborts and fences, with the code that each version "
-    "knows") {
+    "transactions: a timeout or a new producer aborts and fences, with the right error for each "
+    "version") {
   const bool by_timeout = GENERATE(false, true);
   on_one_broker([&](Transactor& producer) {
     REQUIRE(producer.write(0) == ErrorCode::none);
@@ -224,7 +224,8 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("transactions: an operator finds a hanging one and aborts it, and cannot commit it") {
+TEST_CASE(
+    "transactions: an operator can find and abort a hanging transaction, but cannot commit it") {
   const auto body = [](Transactor& producer) {
     REQUIRE(producer.write(0, 11) == ErrorCode::none);
     const auto in_partition = [&] {
@@ -266,8 +267,8 @@ TEST_CASE("transactions: a large pattern is not matched against a very long id")
 }
 
 TEST_CASE(
-    "transactions: they are listed by state, producer, age and name, and end also if their topic "
-    "is gone") {
+    "transactions: they can be listed by state, producer, age and name, and end even if their "
+    "topic is deleted") {
   on_one_broker([](Transactor& producer) {
     REQUIRE(producer.write(0) == ErrorCode::none);
     REQUIRE(producer.client
@@ -295,7 +296,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "transactions: pipelined writes keep their order while a coordinator elsewhere is asked, and "
+    "transactions: pipelined writes stay in order during a call to a remote coordinator, and "
     "markers wait for a leader") {
   ClusterWorld cluster(brokers, with_one_coordinator);
   protocol::MetadataResponse::Topic::Partition far;

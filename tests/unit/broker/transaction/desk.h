@@ -1,4 +1,5 @@
-// A transaction coordinator's machine with a log in memory and a clock that the test moves.
+// A test fixture for the transaction coordinator's state machine, with an in-memory log and a
+// manual clock.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -18,7 +19,7 @@ struct Desk {
   Commons commons{.timeout_max = 1h, .id_expiration = 24h};
   metadata::ClusterImage image;
   RandomStream random{1};
-  /// its records are the whole log
+  /// `step.records` serves as the whole log.
   Step step{.now = Time(1h), .wall_ms = 1'000'000, .image = image, .random = random};
   std::unique_ptr<TransactionMachine> machine = std::make_unique<TransactionMachine>(commons);
   std::string id = "payments";

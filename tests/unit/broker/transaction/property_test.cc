@@ -82,8 +82,8 @@ bool all_histories_hold() {
 }  // namespace
 
 TEST_CASE(
-    "txn: each transaction gets its markers once, on all of its partitions, and they say what its "
-    "client was told") {
+    "txn: each partition of a transaction gets one marker, which matches the outcome sent to the "
+    "client") {
   CHECK(all_histories_hold());
   for (const Bug* known :
        {&bugs::kafka_6119, &bugs::kafka_17754, &bugs::redpanda_6018, &bugs::prepare_not_resumed}) {

@@ -70,10 +70,10 @@ TEST_CASE_METHOD(
   CHECK(code_of(end(producer, false, 1)) == ErrorCode::invalid_txn_state);
 }
 
-TEST_CASE(
-    "txn: version 2 responds to an end without an ongoing transaction by the table of KIP-890") {
+TEST_CASE("txn: in version 2, EndTxn without an ongoing transaction follows the table in KIP-890") {
   using enum protocol::ErrorCode;
-  // Commit and abort in the present epoch, then in the one before.
+  // The columns are commit and abort in the current epoch, then commit and abort in the previous
+  // epoch.
   const std::map<State, std::vector<ErrorCode>> table{
       {State::empty, {invalid_txn_state, none, producer_fenced, producer_fenced}},
       {State::complete_commit, {invalid_txn_state, none, none, invalid_txn_state}},

@@ -15,8 +15,8 @@ using enum EventType;
 constexpr SessionId me = 7;
 constexpr std::string_view valid = "valid";
 
-/// Each change is a transaction, from zxid 1 on. The one session connects, and then has these
-/// steps.
+/// Builds a history with one transaction per change, starting at zxid 1. A single session connects
+/// and then performs `steps`.
 History history_of(const std::vector<Change>& changes, const std::vector<Step>& steps = {}) {
   History history;
   for (const Change& change : changes)
@@ -66,8 +66,7 @@ TEST_CASE("an ephemeral znode ends with its session") {
   CHECK(verdict(history) == anomaly::ephemeral_outlives_session);
 }
 
-TEST_CASE(
-    "a session expires no sooner than its timeout after a request that has reached the quorum") {
+TEST_CASE("a session lasts at least one timeout after any request that reached the quorum") {
   const auto expiring = [](Duration at, const std::vector<Step>& steps) {
     History history = history_of({}, steps);
     history.transactions.push_back({.zxid = 1, .at = Time(at), .ended = me, .is_expiry = true});
@@ -78,7 +77,7 @@ TEST_CASE(
 
   const Step ping{.sent = Time(1s), .at = Time(1001ms)};
   const Step later_ping{.sent = Time(2500ms), .at = Time(2501ms)};
-  CHECK(verdict(expiring(3s, {ping})) == valid);  // the leader may not have heard of it
+  CHECK(verdict(expiring(3s, {ping})) == valid);  // The leader may not know of the ping yet.
   CHECK(verdict(expiring(3s, {ping, later_ping})) == anomaly::session_expired_early);
   CHECK(verdict(expiring(4s, {ping, later_ping})) == valid);
 
@@ -168,7 +167,7 @@ TEST_CASE("a restored watch catches up, unless its znode has come and gone") {
                 {read(0, "/a", {}, Watch::exists), connected(), restored(2)}) == valid);
 }
 
-TEST_CASE("the holders of a lock follow each other") {
+TEST_CASE("the holders of a lock never overlap") {
   const auto writing = [](const std::vector<GuardedWrite>& writes) {
     History history =
         history_of({{created, "/lock-1"}, {created, "/lock-2"}, {deleted, "/lock-1"}});

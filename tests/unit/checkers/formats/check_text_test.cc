@@ -20,8 +20,8 @@ std::string json_call(std::string_view f, std::string_view asked, std::string_vi
 }
 
 TEST_CASE(
-    "check_text: a lost message has its impact, and its witness counts failed operations but no "
-    "faults") {
+    "check_text: a lost message is counted as impact, and witness numbers include failed "
+    "operations but not faults") {
   const std::string text = json_call("publish", R"("0-0")", "null", "fail") +
                            R"({"process":"nemesis","type":"info","f":"kill"})" + "\n" +
                            json_call("publish", R"("0-1")", "null") +
@@ -53,7 +53,8 @@ TEST_CASE("check_text: no checker finds an empty history valid") {
   }
 }
 
-TEST_CASE("check_text: a stale read breaks the linearizable set, and not Jepsen's") {
+TEST_CASE(
+    "check_text: a stale read fails the linearizable set checker, but not Jepsen's set checker") {
   const std::string stale = json_call("add", "1", "1") + json_call("read", "null", "[]") +
                             json_call("read", "null", "[1]");
   CHECK(check_text("set", stale, {})->outcome == Decided::valid);

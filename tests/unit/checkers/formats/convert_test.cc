@@ -63,8 +63,7 @@ std::string error_of(std::string_view text, Model model) {
 }  // namespace
 
 TEST_CASE(
-    "checking: a Jepsen register written by hand is invalid, and the read that is too old is "
-    "named") {
+    "checking: a hand-written Jepsen register history is invalid, and its stale read is reported") {
   const std::string text = file("jepsen-register.edn");
   CHECK(detect_format(text) == Format::edn);
   CHECK(guess_workload(Format::edn, text, true).workload ==
@@ -102,7 +101,7 @@ TEST_CASE(
   CHECK(result.outcome == checkers::Verdict::Outcome::invalid);
 }
 
-TEST_CASE("operations: values that are no numbers come back in the checker's words") {
+TEST_CASE("operations: non-numeric values appear in the checker's messages") {
   const ReadOperations read = operations_of(
       "{:process 0 :type :invoke :f :write :key \"lamp\" :value :red}{:process 0 :type :ok :f "
       ":write :key \"lamp\" :value :red}"
@@ -142,8 +141,7 @@ TEST_CASE(
         "h:1:42: the value of a cas is a pair: [expected new]");
 }
 
-TEST_CASE(
-    "transactions: what an operation wrote is known without its completion, what it read is not") {
+TEST_CASE("transactions: an incomplete operation has known writes but unknown reads") {
   const ReadTransactions read = transactions_of(
       "{:process 0 :type :invoke :value [[:append :x 1] [:r :x nil]]}{:process 1 :type :invoke "
       ":value [[:append :x 2] [:r :y nil]]}"
@@ -168,8 +166,7 @@ TEST_CASE("transactions: completions without invocations say nothing about real 
   CHECK(check_transactions(read.history, {}).verdict.outcome == checkers::Verdict::Outcome::valid);
 }
 
-TEST_CASE(
-    "transactions: a session's read of 0, which no transaction wrote, is of the initial value") {
+TEST_CASE("transactions: a session's read of 0 means the initial value if no transaction wrote 0") {
   using transactions::nil;
   CHECK(transactions_of("r(1,0,0,0)\nw(2,0,0,1)\nr(2,0,0,2)\n", false)
             .history.operations_of(0)[0]
@@ -179,7 +176,7 @@ TEST_CASE(
             .value() == transactions::Value(0));
 }
 
-TEST_CASE("workloads: the guess follows what operations do, and says so when it cannot tell") {
+TEST_CASE("workloads: the workload is guessed from the operations, or reported as unclear") {
   const auto guess = [](std::string_view text) {
     const Guess result = guess_workload(*detect_format(text), text, true);
     return result.workload ? std::string(to_string(*result.workload)) : "? " + result.reason;

@@ -68,8 +68,8 @@ TEST_CASE("history: the names of clients and senders are kept") {
 }
 
 TEST_CASE(
-    "history: what a recorder recorded survives the round trip, odd names and open operations "
-    "included") {
+    "history: a recorded history survives the round trip, including odd names and open "
+    "operations") {
   Script script;
   script.partition(1);
   script.begin_send(-7, {{no_offset, std::numeric_limits<std::int64_t>::min()}, {no_offset, 1}});
@@ -178,7 +178,7 @@ TEST_CASE("history: a completion must fit its invocation") {
         "h.jsonl:3:53: the completion of a send must repeat its records");
 }
 
-TEST_CASE("history: transactions, groups and what is known of records survive the round trip") {
+TEST_CASE("history: transactions, groups and record details survive the round trip") {
   HistoryRecorder recorder;
   const PartitionIndex p = recorder.partition("t-0");
   Time now{};

@@ -46,7 +46,7 @@ using Lines = std::vector<std::string>;
 
 }  // namespace
 
-TEST_CASE("merging: events come by time, and a call before a return of the same time") {
+TEST_CASE("merging: events are sorted by time, with calls before returns on a tie") {
   CHECK(
       merged(
           Format::json,
@@ -56,7 +56,7 @@ TEST_CASE("merging: events come by time, and a call before a return of the same 
       Lines{"1 2 invoke", "5 0 invoke", "6 -1 info", "9 1 invoke", "9 0 ok", "20 1 ok"});
 }
 
-TEST_CASE("merging: an order that the clock does not tell is not guessed") {
+TEST_CASE("merging: an order that the timestamps leave ambiguous is not guessed") {
   const Lines lines = merged(
       Format::json,
       {R"({"process":0,"type":"invoke","time":1}{"process":0,"type":"ok","time":5})",
@@ -70,7 +70,7 @@ TEST_CASE("merging: an order that the clock does not tell is not guessed") {
         Lines{"5 1 ok", "5 1 invoke"});
 }
 
-TEST_CASE("merging: what does not belong together is refused, with the location") {
+TEST_CASE("merging: incompatible inputs are refused, with the location") {
   CHECK(merged(Format::json, {R"({"process":7,"type":"invoke","time":1})",
                               R"({"process":7,"type":"invoke","time":2})"})
             .back() ==
@@ -89,7 +89,7 @@ TEST_CASE("merging: what does not belong together is refused, with the location"
             .back() == "b:1:57: the model in its header differs from that of a");
 }
 
-TEST_CASE("merging: the operations of files that count for themselves are told apart") {
+TEST_CASE("merging: operations stay distinct when each file has its own numbering") {
   CHECK(
       merged(
           Format::json,
@@ -98,7 +98,7 @@ TEST_CASE("merging: the operations of files that count for themselves are told a
       Lines{"5 0 invoke op 0", "6 1 invoke op 1", "7 1 ok op 1", "9 0 ok op 0"});
 }
 
-TEST_CASE("merging: logs of our own format become one log, whose partitions are those of all") {
+TEST_CASE("merging: logs in Faultline's format merge into one log with all their partitions") {
   const Merge merge(
       Format::jsonl,
       {"{\"format\":\"faultline-history\",\"version\":1,\"partitions\":[\"t\"]}\n"
@@ -120,7 +120,7 @@ TEST_CASE("merging: logs of our own format become one log, whose partitions are 
   CHECK(history->operations[0].process == 1);
   CHECK(history->operations[1].invoke_index == 1);
   CHECK(history->operations[1].completion_index == 3);
-  // One event of its own file had happened: the second of all.
+  // The decision followed the first event of its own file, which is the second event after merging.
   CHECK(history->details_of(history->operations[1]).decided_at == 2);
   CHECK(history->faults.size() == 1);
 }

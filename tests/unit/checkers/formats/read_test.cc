@@ -42,7 +42,7 @@ std::vector<std::string> events_of(std::string_view text) {
   return events_of(input, *format);
 }
 
-// The same text a few bytes at a time: nothing may depend on where a chunk ends.
+// Parses the text a few bytes at a time. The result must not depend on chunk boundaries.
 std::vector<std::string> events_in_pieces(std::string_view text, Format format, std::size_t piece) {
   TextInput input(
       [text, piece](std::span<char> span) mutable -> Result<std::size_t> {
@@ -59,7 +59,7 @@ using Lines = std::vector<std::string>;
 
 }  // namespace
 
-TEST_CASE("edn: a vector, a list and one operation a line are the same history") {
+TEST_CASE("edn: a vector, a list and one operation per line give the same history") {
   const std::string a = "{:process 0, :type :invoke, :f :read, :value nil, :index 0, :time 5}";
   const std::string b = "#jepsen.history.Op{:process 0 :type :ok :f :read :value 3 :index 1}";
   const Lines expected{"0 invoke read nil", "0 ok read 3"};
@@ -72,13 +72,13 @@ TEST_CASE(
     "edn: comments, discarded forms, sets, tagged literals, characters, ratios and metadata are "
     "understood") {
   CHECK(events_of("#_ {:no event} ; one\n{:type :ok #_ #_ :process 1 :f :read ^{:line 3} :value "
-                  "[#{1 2} #inst \"2024-01-01\" \\a \\newline 2/3 1.5M "
-                  "12N ##Inf \"a\\\"\\u00e9\\n\" (x/y) -7 +8]}") ==
+                  "[#{1 2} #inst \"2024-01-01\" \\a \\newline 2/3 1.5M 12N ##Inf "
+                  "\"a\\\"\\u00e9\\n\" (x/y) -7 +8]}") ==
         Lines{"? ok read [#{1 2} #inst \"2024-01-01\" \\a \\newline 2/3 1.5M 12 ##Inf "
               "\"a\\\"\xc3\xa9\\n\" (x/y) -7 8]"});
 }
 
-TEST_CASE("edn: processes that are no clients are told apart, and what is missing is missing") {
+TEST_CASE("edn: non-client processes are recognized, and missing fields stay unset") {
   CHECK(events_of("{:type :info :process :nemesis :f :start-partition :value {\"n1\" "
                   "#{\"n2\"}}}\n{:type :invoke :value [[:r 1 nil]]}") ==
         Lines{"nemesis info start-partition {\"n1\" #{\"n2\"}}", "? invoke  [[:r 1 nil]]"});
@@ -117,8 +117,7 @@ TEST_CASE("json: events without a header, in lines and in an array") {
   CHECK(events_of("[" + a + "," + b + "]") == expected);
 }
 
-TEST_CASE(
-    "jepsen logs: events are found at the end of lines of any make, and the rest is passed over") {
+TEST_CASE("jepsen logs: events are found after any line prefix, and other lines are skipped") {
   CHECK(events_of(
             "INFO  jepsen.core - running\n"
             "INFO  jepsen.util - 4\t:invoke\t:cas\t[1 2]\n"
@@ -168,7 +167,9 @@ TEST_CASE("porcupine: an error names the operation") {
         "error: h:1:1: an operation returns before it is called");
 }
 
-TEST_CASE("sessions: lines of a transaction become one event, aborted writes one each") {
+TEST_CASE(
+    "sessions: a transaction's lines become one event, and each aborted write becomes its own "
+    "event") {
   CHECK(events_of("w(1,2,0,0)\nr(3, 0, 0, 0)\n\nr(1,2,1,1)\r\nw(4,5,1,-1)\nw(4,6,1,-1)\n") ==
         Lines{"0 ok txn [[:w 1 2] [:r 3 0]]", "1 ok txn [[:r 1 2]]", "1 fail txn [[:w 4 5]]",
               "1 fail txn [[:w 4 6]]"});
@@ -182,7 +183,7 @@ TEST_CASE("sessions: lines of a transaction become one event, aborted writes one
       "error: h:2:1: expected r(key,value,session,txn) or w(key,value,session,txn), all integers");
 }
 
-TEST_CASE("reading: what comes in pieces is read as if it came at once") {
+TEST_CASE("reading: chunked input gives the same result as contiguous input") {
   const std::string edn =
       "; c\n[{:process 0 :type :invoke :f :cas #_ skip :value [1 2]}\n#jepsen.history.Op{:process "
       "0, :type :ok, :f :cas, :value \"a\\\"b\"} ;\n]\n";
@@ -242,7 +243,7 @@ TEST_CASE(
   CHECK(more.error().detail == "endless:1:12: this event is longer than the limit of 64 MiB");
 }
 
-TEST_CASE("detection: a format is told by its first event") {
+TEST_CASE("detection: the first event determines the format") {
   CHECK(detect_format("{\"format\":\"faultline-history\",\"version\":1}\n") == Format::jsonl);
   CHECK(detect_format("[{:type :ok}") == Format::edn);
   CHECK(detect_format("[{\"type\":\"ok\"}") == Format::json);
@@ -290,8 +291,7 @@ TEST_CASE("kafka: the operations of Jepsen's workload become a log history") {
   CHECK(history->faults[0].end.time_since_epoch().count() == 10);
 }
 
-TEST_CASE(
-    "formats: the reports of etcd's robustness tests are told apart from what they look like") {
+TEST_CASE("formats: etcd robustness reports are distinguished from similar formats") {
   const Lines lines = events_of(
       R"({"ClientId":1,"Input":{"Type":"range","Range":{"Start":"a"},"Txn":null},"Call":1,"Output":{"Revision":2},"Return":5})");
   REQUIRE(lines.size() == 1);

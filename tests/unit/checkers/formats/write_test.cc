@@ -59,7 +59,7 @@ std::string feed(EventReader& reader, Converter& converter) {
 template <class M, class Operation>
 std::string operations_text(const M& model, const ReadOperations& read,
                             const std::vector<Operation>& operations) {
-  // Events are ranked: a format without failed operations has fewer of them.
+  // Compare events by rank rather than by index, because some formats omit failed operations.
   std::map<std::uint32_t, std::size_t> rank;
   for (const Operation& operation : operations) {
     rank[operation.invoke_index] = 0;
@@ -134,7 +134,8 @@ std::string mop_text(const transactions::TransactionHistory& history,
   return text + "]";
 }
 
-// By session. Without time (`timed`) what did not commit is only its writes, one by one.
+// Formats the transactions by session. Unless `timed` is set, an uncommitted transaction is reduced
+// to its individual writes.
 std::string transactions_text(EventReader& reader, bool lists, bool timed) {
   TransactionConverter converter(lists);
   const std::string problem = feed(reader, converter);
@@ -194,18 +195,18 @@ std::string meaning(std::string_view text, Format format, const Workload& worklo
   return "";
 }
 
-// A random history, as EDN. Each step is of a process, which begins an operation if it has none
-// under way, and else ends it.
+// One step in generating a random EDN history. The process ends its running operation, or begins an
+// operation if it has none.
 struct Step {
   std::uint8_t process = 0;
-  std::uint8_t choice = 0;  // of a function, or of an outcome
-  std::uint8_t detail = 0;  // of what a value looks like
+  std::uint8_t choice = 0;  // Selects the function or the outcome.
+  std::uint8_t detail = 0;  // Selects the form of the value.
   std::int8_t number = 0;
 };
 
 using Steps = std::vector<std::tuple<std::uint8_t, std::uint8_t, std::uint8_t, std::int8_t>>;
 
-// What values may be: numbers, texts with all that needs an escape, keywords, and nothing.
+// Returns a number, a string that needs escaping, a keyword or nil.
 std::string value_text(const Step& step) {
   switch (step.detail % 6) {
     case 0: return R"("a \"quoted\" \\ line\n")";
@@ -219,7 +220,7 @@ std::string value_text(const Step& step) {
 struct Grammar {
   std::string f;
   std::string asked;
-  std::string responded;  // empty: as asked
+  std::string responded;  // If empty, the response repeats the request.
 };
 
 // Returns the request and the possible results of an operation of `workload`.
@@ -237,7 +238,8 @@ Grammar grammar_of(const Workload& workload, const Step& step) {
                   "[[:r 3 []] [:append 3 " + value + "]]"}});
   }
   if (workload.kind == WorkloadKind::rw_register) {
-    // The session notation knows no texts, and 0 is special to it: both are to be rare.
+    // Strings and 0 should be rare, because the session notation has no strings and treats 0
+    // specially.
     const std::string odd = step.detail % 16 == 0 ? value : std::to_string(step.number | 1);
     return pick(
         {{"txn", "[[:w 1 " + odd + "] [:r 2 nil]]", "[[:w 1 " + odd + "] [:r 2 " + odd + "]]"},
@@ -317,7 +319,7 @@ std::string history_text(const Workload& workload, const Steps& steps) {
   return text;
 }
 
-// JSON has no keywords: a text is what comes nearest.
+// Replaces keywords with strings, because JSON has no keywords.
 std::string without_keywords(std::string text) {
   for (std::size_t at = text.find(":word"); at != std::string::npos; at = text.find(":word", at))
     text.replace(at, 5, "\"word\"");
@@ -337,8 +339,7 @@ const std::vector<Workload>& workloads() {
 }  // namespace
 
 TEST_CASE(
-    "writing: a random history of any kind, written in any format and read again, is the same or "
-    "was refused") {
+    "writing: a random history either survives a round trip through each format or is refused") {
   std::map<std::string, int> written;
   for (const Workload& workload : workloads()) {
     for (const Format to : all_formats()) {
@@ -354,14 +355,14 @@ TEST_CASE(
         const bool has_keywords = to == Format::edn || to == Format::jepsen_log;
         RC_ASSERT(meaning(result.text, to, workload, timed) ==
                   (has_keywords ? wanted : without_keywords(wanted)));
-        // And back: what came out is as good a source as any.
+        // Converting the output again must also preserve the history.
         const Converted back = converted(result.text, to, Format::jsonl, workload);
         RC_ASSERT(back.error == "");
         RC_ASSERT(meaning(back.text, Format::jsonl, workload, timed) == without_keywords(wanted));
       }));
     }
   }
-  // What a format can express at all, it did.
+  // Check that the supported conversions were not simply refused.
   for (const Workload& workload : workloads()) {
     for (const Format to : {Format::jsonl, Format::json, Format::edn, Format::jepsen_log})
       CHECK(written[fmt::format("{} as {}", to_string(workload), to_string(to))] > 90);
@@ -370,12 +371,11 @@ TEST_CASE(
        {"register as porcupine", "kv as porcupine", "set as porcupine", "queue as porcupine",
         "mutex as porcupine", "multi-register as porcupine"})
     CHECK(written[name] > 90);
-  CHECK(written["elle-register as sessions"] > 0);  // few histories are what sessions can say
+  CHECK(written["elle-register as sessions"] > 0);  // This format can express few histories.
 }
 
 TEST_CASE(
-    "writing: every history of the corpus, in every format that can express it, is the same "
-    "history") {
+    "writing: every corpus history survives a round trip through each format that can express it") {
   const std::filesystem::path corpus =
       std::filesystem::path(FAULTLINE_TESTDATA) / "../../checkers/corpus";
   std::map<Format, int> written;
@@ -388,8 +388,8 @@ TEST_CASE(
     const std::optional<Format> from = detect_format(text);
     REQUIRE(from.has_value());
     const Guess guess = guess_workload(*from, text, true);
-    if (!guess.workload) continue;  // the manifest says what it is about
-    // it is there as bad input
+    if (!guess.workload) continue;  // Only the manifest gives this file's workload.
+    // Skip the files that are deliberately malformed.
     if (meaning(text, *from, *guess.workload).starts_with("error: ")) continue;
     for (const Format to : all_formats()) {
       const Converted result = converted(text, *from, to, *guess.workload);
@@ -462,7 +462,7 @@ TEST_CASE("writing: each format looks as its users expect") {
         "{\"process\":1,\"type\":\"ok\",\"f\":\"txn\",\"value\":[[\"w\",2,0]]}\n");
 }
 
-TEST_CASE("writing: what a format cannot say is refused where it stands, or left out on demand") {
+TEST_CASE("writing: unsupported content is refused with its location, or omitted on request") {
   const auto error = [](std::string_view text, Format from, Format to, const Workload& workload) {
     return converted(text, from, to, workload).error;
   };

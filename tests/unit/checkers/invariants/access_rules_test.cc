@@ -19,8 +19,8 @@ const Right granted_and_revoked{"Write", {Time(1s), Time(2s)}, {Time(5s), Time(6
 }  // namespace
 
 TEST_CASE(
-    "access: a request passes neither before its right is asked for, nor when the server must know "
-    "that it is revoked") {
+    "access: a request must not pass before the grant begins, or once the server must know of the "
+    "revocation") {
   CHECK(access_verdict({"Delete"}, 0s, 9s, true) == "unauthorized-access/never-granted");
   CHECK(access_verdict(granted_and_revoked, 0s, 900ms, true) ==
         "unauthorized-access/never-granted");
@@ -34,8 +34,8 @@ TEST_CASE("access: a request is not refused while the server must know of its ri
 }
 
 TEST_CASE(
-    "access: a server may go either way on a change that is under way, unacknowledged, or that it "
-    "need not know yet") {
+    "access: either outcome is allowed if a change is in progress, unacknowledged or possibly "
+    "unknown to the server") {
   const bool passed = GENERATE(false, true);
   CHECK(access_verdict(granted_and_revoked, 1500ms, 1600ms, passed) == "valid");
   CHECK(access_verdict(granted_and_revoked, 3s, 5500ms, passed) == "valid");
@@ -44,7 +44,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "access: a server knows what came before its start, and before any right that it has "
+    "access: a server must know all changes that precede its start or a grant that it has "
     "honoured") {
   ServerKnowledge servers;
   servers.started(1, Time(500ms));

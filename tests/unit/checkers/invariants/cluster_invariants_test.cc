@@ -24,7 +24,7 @@ ReplicaSnapshot replica(std::int32_t id, std::vector<RecordAt> records,
 }  // namespace
 
 TEST_CASE(
-    "quorum invariants: logs with an entry of one index and term agree on everything before it") {
+    "quorum invariants: logs that share an entry's index and term agree on all earlier entries") {
   const QuorumSnapshot a = node(1, 2, {{1, 10}, {2, 20}});
   has_only(check_quorum(std::vector{a, node(2, 2, {{1, 11}, {2, 20}})}),
            anomaly::logs_do_not_match);
@@ -34,7 +34,7 @@ TEST_CASE(
   CHECK(check_quorum(std::vector{a, compacted}).empty());
 }
 
-TEST_CASE("quorum invariants: what two nodes hold for committed is the same") {
+TEST_CASE("quorum invariants: nodes agree on their committed entries") {
   const QuorumSnapshot a = node(1, 3, {{1, 10}, {2, 20}}, 2);
   has_only(check_quorum(std::vector{a, node(2, 3, {{1, 10}, {3, 30}}, 2)}),
            anomaly::committed_differs);
@@ -46,13 +46,13 @@ TEST_CASE("quorum invariants: a leader has what was committed in terms up to its
   QuorumSnapshot leader = node(2, 3, {{1, 10}});
   leader.leader = true;
   has_only(check_quorum(std::vector{follower, leader}), anomaly::leader_lacks_committed);
-  leader.term = 2;  // of an older term: it may have been deposed before
+  leader.term = 2;  // A leader of an older term may already be deposed.
   CHECK(check_quorum(std::vector{follower, leader}).empty());
 }
 
 TEST_CASE(
-    "quorum invariants: terms never go back, the commit index not in one incarnation, what is "
-    "committed stays") {
+    "quorum invariants: terms never decrease, the commit index decreases only on restart, and "
+    "committed entries stay") {
   const QuorumSnapshot before = node(1, 3, {{1, 10}, {2, 20}}, 1);
   QuorumSnapshot after = before;
   after.entries[1] = {3, 30};
@@ -114,8 +114,7 @@ TEST_CASE("cluster invariants: leader epochs never go back, and a new leader has
 }
 
 TEST_CASE(
-    "cluster invariants: what lies below the watermark is on every member of ISR and ELR, and "
-    "durable") {
+    "cluster invariants: records below the watermark are durable on every ISR and ELR member") {
   const std::vector<RecordAt> two{{0, 10}, {1, 11}};
   const ReplicaSnapshot leader = replica(1, two, 1);
   CHECK(
@@ -157,24 +156,26 @@ TEST_CASE(
   CHECK(check_replication(alone, retained, {}).empty());
 }
 
-TEST_CASE("cluster invariants: what is acknowledged is committed, and is what was acknowledged") {
+TEST_CASE("cluster invariants: acknowledged records are committed and unchanged") {
   const std::vector<ReplicaSnapshot> replicas{replica(1, {{0, 10}, {1, 11}}, 1)};
   CHECK(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 10}}).empty());
   has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 10}, {1, 11}}),
            anomaly::acknowledged_not_committed);
   has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 99}}),
            anomaly::acknowledged_not_committed);
-  // The leader, which is not here, had a higher watermark.
+  // The leader had a higher watermark, but has no snapshot here.
   CHECK(check_acknowledged_committed(view, 2, replicas, std::vector<RecordAt>{{0, 10}, {1, 11}})
             .empty());
-  // That another replica has it is no excuse for the one that is furthest.
+  // The most advanced replica must have the record, even if another replica has it.
   const std::vector<ReplicaSnapshot> lost{replica(1, {{0, 10}}, 2),
                                           replica(2, {{0, 10}, {1, 11}}, 1)};
   has_only(check_acknowledged_committed(view, 2, lost, std::vector<RecordAt>{{0, 10}, {1, 11}}),
            anomaly::acknowledged_not_committed);
 }
 
-TEST_CASE("cluster invariants: one leader in a leader epoch, one incarnation with a broker epoch") {
+TEST_CASE(
+    "cluster invariants: each leader epoch has one leader, and each broker epoch has one "
+    "incarnation") {
   ClusterWatch watch;
   ReplicaSnapshot first = replica(1, {}, 0);
   first.leads = true;
@@ -189,8 +190,7 @@ TEST_CASE("cluster invariants: one leader in a leader epoch, one incarnation wit
   has_only(watch.observe_broker(2, 1, 101), anomaly::broker_epoch_reused);
 }
 
-TEST_CASE(
-    "cluster invariants: metadata that are called carried out have ended roles and set settings") {
+TEST_CASE("cluster invariants: a replica's role and settings match the applied metadata") {
   CarriedOut replica;
   replica.partition = "t-0";
   replica.decided = CarriedOut::Role{1, 7};
@@ -218,7 +218,8 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("cluster invariants: a broker is unfenced when it has carried out its own registration") {
+TEST_CASE(
+    "cluster invariants: a broker is unfenced only after it has applied its own registration") {
   CHECK(check_unfenced(2, 40, 41).empty());
   has_only(check_unfenced(2, 40, 40), anomaly::unfenced_too_early);
 }

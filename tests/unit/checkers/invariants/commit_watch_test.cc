@@ -33,16 +33,16 @@ std::vector<Finding> observed(const std::vector<ReplicaMarks>& replicas,
 
 }  // namespace
 
-TEST_CASE(
-    "commit watch: a replica that could be elected has everything that was committed, safely") {
+TEST_CASE("commit watch: an electable replica has safely stored all committed records") {
   CHECK(observed({leader(10, 10), member(2, 10, 9)}).empty());
   has_only(observed({leader(10, 10), member(2, 9, 9)}), anomaly::member_lacks_committed);
-  // eligible
+  // Node 3 is in the ELR.
   has_only(observed({leader(10, 10), member(3, 9, 9)}), anomaly::member_lacks_committed);
   has_only(observed({leader(10, 8), member(2, 9, 8)}, 10), anomaly::member_lacks_committed);
 }
 
-TEST_CASE("commit watch: what is committed stays so when no broker that knows it is running") {
+TEST_CASE(
+    "commit watch: records stay committed while the brokers that know of the commit are down") {
   CommitWatch watch;
   CHECK(watch.observe(view, std::vector{leader(10, 10)}, 0).empty());
   has_only(watch.observe(view, std::vector{member(2, 9, 9)}, 0), anomaly::member_lacks_committed);
@@ -51,8 +51,8 @@ TEST_CASE("commit watch: what is committed stays so when no broker that knows it
 }
 
 TEST_CASE(
-    "commit watch: an incarnation that the controller does not know yet, and one that is in "
-    "neither set, need not have any record") {
+    "commit watch: a replica may lack records if it is unregistered or outside the ISR and the "
+    "ELR") {
   ReplicaMarks newcomer = member(2, 0, 0);
   newcomer.registered = false;
   CHECK(observed({leader(10, 10), newcomer}).empty());
@@ -60,8 +60,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "commit watch: a leader of the present epoch has all that is committed, one of an earlier "
-    "epoch need not") {
+    "commit watch: the current leader must have all committed records, but a deposed leader need "
+    "not") {
   PartitionView elsewhere = view;
   elsewhere.isr = {2};
   ReplicaMarks behind = leader(9, 9);
@@ -83,13 +83,13 @@ TEST_CASE("commit watch: a leader's watermark is not beyond its own durable end"
            anomaly::committed_beyond_durable);
 }
 
-TEST_CASE("commit watch: a leader has entered its epoch") {
+TEST_CASE("commit watch: a leader's log contains its leader epoch") {
   ReplicaMarks marks = leader(10, 10);
   marks.epochs = {{1, 0}};
   has_only(observed({marks}), anomaly::leader_without_its_epoch);
 }
 
-TEST_CASE("commit watch: what is committed is of one leader epoch everywhere") {
+TEST_CASE("commit watch: a committed offset has the same leader epoch on all replicas") {
   ReplicaMarks other = member(2, 10, 9);
   other.epochs = {{1, 0}, {3, 9}};
   has_only(observed({leader(10, 10), other}), anomaly::epochs_differ);
@@ -103,7 +103,7 @@ TEST_CASE("commit watch: what is committed is of one leader epoch everywhere") {
   other = member(2, 12, 8);
   other.epochs = {{1, 0}, {2, 10}};
   ReplicaMarks longer = leader(12, 8);
-  CHECK(observed({longer, other}, 8).empty());  // where they part, nothing is committed
+  CHECK(observed({longer, other}, 8).empty());  // The logs diverge only at uncommitted offsets.
 }
 
 TEST_CASE(
@@ -118,11 +118,11 @@ TEST_CASE(
   has_only(watch.observe(joined, std::vector{leader(10, 5), member(2, 7, 5)}, 5),
            anomaly::joined_too_early);
   CHECK(watch.observe(joined, std::vector{leader(10, 5), member(2, 8, 5)}, 5).empty());
-  // A replica that was in sync when the epoch began is held to what was committed alone.
+  // A replica that was in sync when the epoch began needs only the committed records.
   CHECK(observed({leader(10, 5), member(2, 7, 5)}, 5).empty());
 }
 
-TEST_CASE("commit watch: a replica that could be elected has let go of what was deleted") {
+TEST_CASE("commit watch: an electable replica no longer has deleted records") {
   const auto observed_after_deletion = [](std::int64_t log_start, std::int32_t node) {
     ReplicaMarks other = member(node, 10, 10);
     other.log_start = log_start;
@@ -135,7 +135,7 @@ TEST_CASE("commit watch: a replica that could be elected has let go of what was 
   has_only(observed_after_deletion(3, 3), anomaly::member_keeps_deleted);  // eligible
 }
 
-TEST_CASE("commit watch: replicas with the same committed log know the same of its producers") {
+TEST_CASE("commit watch: replicas with the same committed log have the same producer state") {
   ReplicaMarks a = leader(10, 10);
   ReplicaMarks b = member(2, 10, 10);
   const ProducerMark seven{.producer = 7, .last_offset = 9, .batches = {{{4, 9}, {3, 6}}}};
@@ -144,19 +144,19 @@ TEST_CASE("commit watch: replicas with the same committed log know the same of i
   b.producers = a.producers;
   CHECK(observed({a, b}).empty());
   b.producers[0].batches[0].last_sequence = 3;
-  CHECK(observed({a, b}).size() == 2);  // said from either side
+  CHECK(observed({a, b}).size() == 2);  // The mismatch is reported for each replica.
   CHECK(observed({a, b})[0].anomaly == anomaly::producers_differ);
   b.producers = a.producers;
-  b.producers[0].batches[1] = {};  // its newest batch alone does not tell a repeated one before it
+  b.producers[0].batches[1] = {};  // A retry of this older batch would go undetected.
   CHECK(observed({a, b}).size() == 2);
-  b.log_start = 7;  // but here that one is gone
+  b.log_start = 7;  // Now the older batch is below the log start.
   CHECK(observed({a, b}).empty());
   b.log_start = 0;
   b.producers = {eight};
   has_only(observed({a, b}), anomaly::producers_differ);
-  b.log_start = 10;  // of the other producer, too, nothing is left
+  b.log_start = 10;  // Now the missing producer has no batches left.
   CHECK(observed({a, b}).empty());
   b = member(2, 11, 10);
   b.producers = {{.producer = 8, .last_offset = 10}};
-  CHECK(observed({a, b}).empty());  // it has more, which is not committed
+  CHECK(observed({a, b}).empty());  // Replica b also has an uncommitted record.
 }

@@ -7,8 +7,8 @@ using namespace faultline;
 using namespace faultline::checkers;
 
 TEST_CASE(
-    "compacted replicas: only superseded and aborted records, and tombstones, may be gone from one "
-    "of them") {
+    "compacted replicas: a replica may lack only superseded records, aborted records and "
+    "tombstones") {
   const std::vector<KeyedRecord> all{
       {0, 'a', 1}, {1, 'b', 1}, {2, 'a', 2}, {3, 'b', 0, true}, {4, 'a', 3, false, true}};
   std::vector<CompactedReplica> replicas{{0, 0, 6, all}, {1, 0, 6, {all[2]}}};

@@ -59,7 +59,7 @@ TEST_CASE("decision watch: every change has a partition epoch of its own") {
 }
 
 TEST_CASE(
-    "decision watch: an elected replica had all records, or is said to be elected uncleanly") {
+    "decision watch: an elected replica has all records, or the election is marked as unclean") {
   CHECK(decided(leaderless(), elected(2, leaderless())).empty());
   PartitionView longest = elected(1, leaderless());
   has_only(decided(leaderless(), longest), anomaly::elected_unheard);
@@ -68,8 +68,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "decision watch: the longest log is chosen once all its possible holders are back, unless "
-    "elections may be unclean") {
+    "decision watch: without unclean elections, choosing the longest log waits for all candidates "
+    "to return") {
   PartitionView longest = elected(1, leaderless());
   longest.recovering = true;
   DecisionWatch::Brokers brokers = all_there;
@@ -79,7 +79,7 @@ TEST_CASE(
   CHECK(DecisionWatch().decided(leaderless(), longest, brokers, true).empty());
 }
 
-TEST_CASE("decision watch: a replica that joins the ISR is there, on the word of a leader") {
+TEST_CASE("decision watch: only a live replica joins the ISR, at a leader's request") {
   PartitionView after = next_of(led);
   after.isr = {1, 2, 3};
   after.elr = {};
@@ -112,7 +112,9 @@ TEST_CASE("decision watch: a leader epoch belongs to one incarnation of one brok
   has_only(watch.decided(after, next_of(after), brokers, false), anomaly::led_twice);
 }
 
-TEST_CASE("decision watch: a new incarnation leads nothing, and on another disk counts nowhere") {
+TEST_CASE(
+    "decision watch: a new incarnation loses its leaderships, and with a new disk also its "
+    "eligibility") {
   const BrokerView before{.node = 2, .epoch = 12, .disk = 5};
   const BrokerView after{.node = 2, .epoch = 20, .disk = 5};
   PartitionView partition = led;
@@ -125,8 +127,7 @@ TEST_CASE("decision watch: a new incarnation leads nothing, and on another disk 
            anomaly::incarnation_kept);
 }
 
-TEST_CASE(
-    "decision watch: whose log was damaged has nothing that counts until it has caught up again") {
+TEST_CASE("decision watch: a replica with a damaged log is ineligible until it has caught up") {
   has_only(DecisionWatch::reported_damage(2, 20, led), anomaly::damage_kept_standing);
   has_only(DecisionWatch::reported_damage(3, 20, led), anomaly::damage_kept_standing);
   PartitionView without = led;
@@ -134,7 +135,8 @@ TEST_CASE(
   CHECK(DecisionWatch::reported_damage(3, 20, without).empty());
 }
 
-TEST_CASE("decision watch: what a leader believes of a partition epoch is what was decided") {
+TEST_CASE(
+    "decision watch: a leader's view of a partition epoch matches the controller's decision") {
   DecisionWatch watch;
   PartitionView after = next_of(led);
   after.isr = {1};
@@ -143,12 +145,12 @@ TEST_CASE("decision watch: what a leader believes of a partition epoch is what w
   PartitionView belief = after;
   belief.isr = {1, 2};
   has_only(watch.believed(1, belief), anomaly::leader_misinformed);
-  // it may have been decided, and not been seen yet
+  // A newer epoch is allowed, because the watch may not have seen its decision yet.
   belief.partition_epoch = after.partition_epoch + 1;
   CHECK(watch.believed(1, belief).empty());
 }
 
-TEST_CASE("decision watch: broker epochs grow, and producer ids are given away once") {
+TEST_CASE("decision watch: broker epochs increase, and producer ids are allocated only once") {
   DecisionWatch watch;
   CHECK(watch.registered(nullptr, {.node = 2, .epoch = 20}, {}).empty());
   has_only(watch.registered(nullptr, {.node = 3, .epoch = 20}, {}),

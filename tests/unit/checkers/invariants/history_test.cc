@@ -9,7 +9,8 @@ using namespace faultline;
 using namespace faultline::checkers;
 
 TEST_CASE(
-    "history: what a transaction sent and polled are neighbours, whatever was recorded meanwhile") {
+    "history: a transaction's sent and polled records stay adjacent despite interleaved "
+    "operations") {
   HistoryRecorder recorder;
   const PartitionIndex t0 = recorder.partition("t-0");
   const std::vector<LogRecord> sent{{t0, no_offset, 7}, {t0, no_offset, 8}};
@@ -36,8 +37,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "history: a rebalance lists at its end what it brought, a commit at its beginning what it asks "
-    "for") {
+    "history: a rebalance lists its partitions on completion, and a commit lists its offsets on "
+    "invocation") {
   HistoryRecorder recorder;
   const PartitionIndex t0 = recorder.partition("t-0");
   const std::vector<LogRecord> position{{t0, 5}};

@@ -107,7 +107,7 @@ Plan sample_plan(RandomStream& random) {
     if (random.chance({1, 2})) plan.effect = plan.invoke + random.below(2 * moments);
   }
   plan.exact = random.chance({1, 2});
-  // a broken system: effect outside the operation
+  // Simulate a broken system, in which the effect may fall outside the operation's interval.
   if (random.chance({1, 6})) plan.effect = random.below(moments);
   if (random.chance({1, 40})) plan.takes_effect = !plan.takes_effect;
   return plan;
@@ -219,8 +219,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "linearizability: batches that appear at once agree with the search on 200,000 small random "
-    "histories") {
+    "linearizability: with atomic batches, the sweep agrees with the search on 200,000 small "
+    "random histories") {
   LinearizabilityRules rules;
   rules.atomic_batches = true;
   constexpr std::uint64_t histories = 200000;
@@ -265,7 +265,8 @@ TEST_CASE("linearizability: no exact read ends inside a batch") {
   }
 }
 
-TEST_CASE("linearizability: a partial poll is a lower bound, it does not hold later appends back") {
+TEST_CASE(
+    "linearizability: a partial poll is only a lower bound, and does not constrain later appends") {
   Script script;
   script.send(1, {0, 10});
   const OperationId late = script.begin_send(1, {{1, 11}});
@@ -284,8 +285,8 @@ TEST_CASE("linearizability: a partial poll is a lower bound, it does not hold la
 }
 
 TEST_CASE(
-    "linearizability: an indefinite append may never happen, or fill a hole, but only if it began "
-    "in time") {
+    "linearizability: an indefinite append is optional, and can fill a hole only if it began in "
+    "time") {
   Script never;
   never.send(1, {no_offset, 10}, Outcome::indefinite);
   never.final_poll(2, {}, 0);
@@ -325,7 +326,7 @@ TEST_CASE("linearizability: without offsets of acknowledged sends there is no ve
   CHECK(verdict.reason == "op 0 was acknowledged, but its offset is not known");
 }
 
-TEST_CASE("linearizability: partitions are checked apart") {
+TEST_CASE("linearizability: partitions are checked separately") {
   Script script;
   script.send(1, {0, 10});
   script.send(1, {0, 11}, Outcome::ok, 1);

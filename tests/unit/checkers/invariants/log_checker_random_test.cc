@@ -91,8 +91,8 @@ TEST_CASE("log checker: one planted anomaly in a sound history is found under it
 }
 
 TEST_CASE(
-    "log checker: other names for the values, an unrelated partition, and a failed send less "
-    "change no count") {
+    "log checker: renaming values, adding an unrelated partition or removing a failed send changes "
+    "no count") {
   for (std::uint64_t seed = 0; seed < 5000; ++seed) {
     INFO("seed " << seed);
     RandomStream random = RandomSource(seed).stream("metamorphic");

@@ -91,7 +91,7 @@ TEST_CASE("log checker: lost-write: an indefinite send counts once any of its va
   is_valid(never_seen);
 }
 
-TEST_CASE("log checker: lost-write: a value that is also further on is not lost yet") {
+TEST_CASE("log checker: lost-write: a value with a copy at a later offset is not lost yet") {
   Script twin;
   twin.send(1, {0, 10});
   twin.send(2, {1, 11});
@@ -102,7 +102,7 @@ TEST_CASE("log checker: lost-write: a value that is also further on is not lost 
   CHECK(verdict.count(anomaly::duplicate) == 1);
 }
 
-TEST_CASE("log checker: lost-write: what retention or DeleteRecords took is not lost") {
+TEST_CASE("log checker: lost-write: records removed by retention or DeleteRecords are not lost") {
   Script script;
   const PartitionIndex partition = script.partition(0);
   script.send(1, {0, 10});
@@ -138,8 +138,8 @@ TEST_CASE("log checker: unseen: the final read reached the end without an acknow
 }
 
 TEST_CASE(
-    "log checker: without a final read the verdict is unknown where the rules ask for one, but a "
-    "failure stays a failure") {
+    "log checker: a missing required final read makes the verdict unknown, but does not hide a "
+    "failure") {
   LogPromises rules;
   rules.require_final_reads = true;
   Script script;
@@ -305,7 +305,9 @@ TEST_CASE("log checker: poll-skip: a poll that failed half-way makes the positio
   is_valid(script);
 }
 
-TEST_CASE("log checker: nonmonotonic-poll: a process is given again what it had, or older") {
+TEST_CASE(
+    "log checker: nonmonotonic-poll: a process receives the same record again, or an older "
+    "record") {
   Script again;
   again.send_all(1, {{0, 10}, {1, 11}});
   again.poll(2, {{0, 10}, {1, 11}});
@@ -324,8 +326,8 @@ TEST_CASE("log checker: nonmonotonic-poll: a process is given again what it had,
 }
 
 TEST_CASE(
-    "log checker: int-poll-skip and int-nonmonotonic-poll: the same inside one poll, but not "
-    "across a rebalance") {
+    "log checker: int-poll-skip and int-nonmonotonic-poll: apply within one poll, unless it had a "
+    "rebalance") {
   Script skip;
   skip.send_all(1, {{0, 10}, {1, 11}, {2, 12}});
   skip.poll(3, {{0, 10}, {1, 11}, {2, 12}});
@@ -353,8 +355,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log checker: a rebalance in a poll makes earlier positions meaningless, the poll's own last "
-    "record counts") {
+    "log checker: after a rebalance during a poll, only that poll's last record sets the "
+    "position") {
   Script script;
   script.send_all(1, {{0, 10}, {1, 11}, {2, 12}, {3, 13}});
   script.poll(3, {{0, 10}, {1, 11}, {2, 12}, {3, 13}});
@@ -386,7 +388,7 @@ TEST_CASE("log checker: nonmonotonic-send: a later send of one process lies earl
   is_valid(overlapping);
 }
 
-TEST_CASE("log checker: int-nonmonotonic-send fails, int-send-skip is only told") {
+TEST_CASE("log checker: int-nonmonotonic-send is a failure, while int-send-skip is only reported") {
   Script back;
   back.send_all(1, {{1, 10}, {0, 11}});
   has_only(back, anomaly::int_nonmonotonic_send, {0});
@@ -411,7 +413,7 @@ TEST_CASE(
         "value 10 of t-0 was sent by op 0 and by op 1; values must be unique in a partition");
 }
 
-TEST_CASE("log checker: of many findings of one kind a few are spelled out and all are counted") {
+TEST_CASE("log checker: all findings of a kind are counted, but only a few are reported in full") {
   Script script;
   for (std::int64_t i = 0; i < 100; ++i) script.send(1, {i, i});
   script.send(1, {100, 100});
@@ -423,9 +425,7 @@ TEST_CASE("log checker: of many findings of one kind a few are spelled out and a
   CHECK(verdict.findings.size() == 3);
 }
 
-TEST_CASE(
-    "log checker: precommitted-read: a transaction polls what it sent itself, not what another "
-    "sent") {
+TEST_CASE("log checker: precommitted-read: applies only when a transaction polls its own records") {
   Script script;
   const PartitionIndex partition = script.partition(0);
   const std::vector<LogRecord> sent{{partition, no_offset, 11}};
@@ -445,8 +445,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log checker: a loss is excused after more faults at once than are claimed to be survived, and "
-    "in compacted partitions") {
+    "log checker: a loss is excused if concurrent faults exceed the claim, or the partition is "
+    "compacted") {
   const auto lossy = [](Time second_crash) {
     Script script;
     script.send(1, {0, 10});

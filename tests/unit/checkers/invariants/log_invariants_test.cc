@@ -44,7 +44,8 @@ using Records = std::vector<RecordAt>;
 
 }  // namespace
 
-TEST_CASE("log invariants: one state: bounds in order, batches contiguous, epochs not going back") {
+TEST_CASE(
+    "log invariants: a snapshot has ordered bounds, contiguous batches and non-decreasing epochs") {
   using S = PartitionSnapshot;
   CHECK(snapshot_with([](S&) {}) == "nothing");
   CHECK(snapshot_with([](S& s) { s.log_start = 6; }) == anomaly::bounds_out_of_order);
@@ -71,8 +72,8 @@ TEST_CASE("log invariants: one state: bounds in order, batches contiguous, epoch
 }
 
 TEST_CASE(
-    "log invariants: two states: the watermark may go back only over a restart, what is below it "
-    "never changes") {
+    "log invariants: the watermark decreases only across a restart, and records below it never "
+    "change") {
   using S = PartitionSnapshot;
   CHECK(progress_with([](S&) {}) == "nothing");
   CHECK(progress_with([](S& s) { s.high_watermark = 4; }) == anomaly::watermark_went_back);

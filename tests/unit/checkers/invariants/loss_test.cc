@@ -21,7 +21,7 @@ LogPromises deleting_below(std::int64_t offset) {
   return promises;
 }
 
-TEST_CASE("loss: what acks=1 has lost is counted, and is a failure only if it is not tolerated") {
+TEST_CASE("loss: lost acks=1 records are counted, and are a failure unless tolerated") {
   Script script;
   send_with(Acks::leader, script, {{0, 10}, {1, 11}});  // the next leader has the first one only
   send_with(Acks::leader, script, {{2, 12}});
@@ -44,7 +44,7 @@ TEST_CASE("loss: what acks=1 has lost is counted, and is a failure only if it is
   CHECK(failed.counts.size() == 1);
 }
 
-TEST_CASE("loss: records of acks=0 count as sent, beside those that were acknowledged") {
+TEST_CASE("loss: acks=0 records are counted separately from acknowledged records") {
   Script script;
   send_with(Acks::none, script, {{no_offset, 10}, {no_offset, 11}});
   script.send(2, {1, 20});
@@ -73,8 +73,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "loss: what may have been deleted is not gone, unless the history shows that it was lost "
-    "before") {
+    "loss: a record that may have been deleted counts as lost only if the history proves an "
+    "earlier loss") {
   Script script;
   send_with(Acks::none, script, {{no_offset, 10}});
   send_with(Acks::leader, script, {{1, 11}});
@@ -126,7 +126,7 @@ TEST_CASE("loss: a record beyond the last stable offset is gone only if a later 
 }
 
 TEST_CASE(
-    "loss: a final reader that had no response to a poll may have had a record, until it starts "
+    "loss: a final poll without a response may have consumed a record, unless the reader starts "
     "over") {
   Script script;
   send_with(Acks::leader, script, {{0, 10}});
@@ -143,9 +143,7 @@ TEST_CASE(
   CHECK(check_run_log(script.history()).impact.any() == starts_over);
 }
 
-TEST_CASE(
-    "loss: acks=1 acknowledges in time for the bounds on writes, and does not hide a stall of "
-    "acks=all") {
+TEST_CASE("loss: acks=1 sends can meet the write bounds, but do not hide a stall of acks=all") {
   LogPromises promises;
   promises.write_bound = promises.produce_p99 = 5ms;
   Script script;

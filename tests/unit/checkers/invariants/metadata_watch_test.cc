@@ -5,7 +5,9 @@
 
 using namespace faultline::checkers;
 
-TEST_CASE("metadata watch: two processes that have taken in as many records hold the same") {
+TEST_CASE(
+    "metadata watch: processes that have applied the same number of records have the same "
+    "metadata") {
   MetadataWatch watch;
   CHECK_FALSE(watch.knows(5));
   CHECK(watch.observe({.node = 1, .applied = 5, .digest = 50}).empty());
@@ -17,7 +19,7 @@ TEST_CASE("metadata watch: two processes that have taken in as many records hold
   CHECK(findings[0].anomaly == anomaly::metadata_differ);
 }
 
-TEST_CASE("metadata watch: metadata break no rule, and come out of their own snapshot unchanged") {
+TEST_CASE("metadata watch: the metadata is valid, and survives a snapshot round trip") {
   const MetadataSnapshot now{.node = 1, .applied = 5, .digest = 50};
   CHECK(check_metadata(now, {}, 50).empty());
   const std::vector<Finding> broken = check_metadata(now, {"t-0: has no replicas"}, 50);

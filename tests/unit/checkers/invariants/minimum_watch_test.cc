@@ -7,7 +7,8 @@
 using namespace faultline::checkers;
 
 TEST_CASE(
-    "minimum watch: the watermark stands still while the ISR is too small, from the creation on") {
+    "minimum watch: the watermark must not advance while the ISR is too small, even in a new "
+    "partition") {
   MinimumWatch watch;
   const auto observe = [&](std::int32_t epoch, std::size_t in_sync, std::int64_t watermark,
                            std::size_t minimum = 2) {
@@ -22,7 +23,7 @@ TEST_CASE(
   SECTION("at the first look") { has_only(observe(0, 1, 1), anomaly::committed_below_minimum); }
   SECTION("later") {
     CHECK(observe(0, 1, 0).empty());
-    CHECK(observe(2, 1, 5).empty());  // in epoch 1 there may have been enough
+    CHECK(observe(2, 1, 5).empty());  // The ISR may have been large enough in epoch 1.
     CHECK(observe(2, 1, 5).empty());
     has_only(observe(2, 1, 6), anomaly::committed_below_minimum);
   }

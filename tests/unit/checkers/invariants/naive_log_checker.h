@@ -47,7 +47,7 @@ class NaiveLogChecker {
   }
 
  private:
-  /// partition and value, or partition and offset
+  /// A (partition, value) or (partition, offset) pair.
   using Key = std::pair<std::uint32_t, std::int64_t>;
 
   void count(std::string_view name, bool happened) {

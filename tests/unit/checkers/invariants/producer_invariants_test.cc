@@ -49,14 +49,15 @@ TEST_CASE("producer invariants: the last five batches of each producer are remem
         "in the log, and is not remembered");
 }
 
-TEST_CASE("producer invariants: a new epoch ends what was remembered of the one before") {
+TEST_CASE(
+    "producer invariants: a new epoch clears the batches remembered from the previous epoch") {
   std::vector<NumberedBatch> logged = batches(0, 3);
   logged.push_back(batch(0, 1));
   CHECK(check(logged, {batch(0, 1)}).empty());
   CHECK(check(logged, batches(0, 3)).size() == 1);
 }
 
-TEST_CASE("producer invariants: what is remembered lies in the log, or was deleted from it") {
+TEST_CASE("producer invariants: a remembered batch is in the log, or was deleted from it") {
   CHECK(check(batches(3, 4), batches(0, 4), 706).empty());
   const std::vector<Finding> gone = check(batches(0, 3), batches(0, 4));
   REQUIRE(gone.size() == 1);
@@ -67,7 +68,7 @@ TEST_CASE("producer invariants: what is remembered lies in the log, or was delet
   CHECK(check(batches(0, 4), {batch(0), batch(1), batch(2), batch(3), elsewhere}).size() == 2);
 }
 
-TEST_CASE("producer invariants: a batch that is remembered must not be called out of order") {
+TEST_CASE("producer invariants: a remembered batch must not be refused as out of order") {
   NumberedBatch again = batch(3);
   again.base_offset = again.last_offset = -1;
   const std::optional<Finding> finding = check_refusal(1, "t-0", again, batches(0, 4));
@@ -79,8 +80,8 @@ TEST_CASE("producer invariants: a batch that is remembered must not be called ou
 }
 
 TEST_CASE(
-    "producer invariants: a marker is not remembered, and one of a later epoch ends the memory of "
-    "the batches before") {
+    "producer invariants: markers are not remembered, and a marker with a later epoch clears "
+    "earlier batches") {
   CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {batch(0)}).empty());
   CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {}).size() == 1);
   CHECK(check({batch(0), {.producer_id = 7, .epoch = 1}}, {}).empty());

@@ -32,7 +32,7 @@ std::vector<LogRecord> nonsense_records(RandomStream& random, std::uint64_t valu
   return records;
 }
 
-// Writes nonsense: operations begin, and end in any order or not at all.
+// Generates an arbitrary history, whose operations end in any order or not at all.
 class Nonsense {
  public:
   explicit Nonsense(RandomStream& random) : random_(random) { script_.partition(1); }
@@ -252,7 +252,7 @@ bool plant_inconsistent_offsets(LogHistory& history, RandomStream& random) {
   return true;
 }
 
-// A poll sees an acknowledged record further on than its send was told.
+// Makes a poll return an acknowledged record at a later offset than the acknowledged offset.
 bool plant_duplicate(LogHistory& history, RandomStream& random) {
   const std::size_t at = pick_record(history, random, OperationKind::send, any);
   if (at == history.records.size()) return false;
@@ -310,8 +310,7 @@ bool plant_int_nonmonotonic_poll(LogHistory& history, RandomStream& random) {
   return true;
 }
 
-// The operation after the one that `process` made first and that has records becomes a repetition
-// of it.
+// Makes one of a consumer's polls repeat its preceding non-empty poll.
 bool plant_nonmonotonic_poll(LogHistory& history, RandomStream& random) {
   const std::int32_t process = static_cast<std::int32_t>(4 + random.below(3));
   const LogOperation* before = nullptr;

@@ -25,13 +25,14 @@ TEST_CASE("restart watch: a log comes back with its start, its durable records a
   CHECK(found({.log_start = 5, .end = 20, .epochs = {{1, 5}}}) == 1);
 }
 
-TEST_CASE("restart watch: a log that is not believed has forgotten everything") {
+TEST_CASE("restart watch: an untrusted log counts as having lost everything") {
   const Finding finding = refused_log(1, "t-0", before);
   CHECK(finding.anomaly == anomaly::durable_forgotten);
   CHECK(finding.subject == "t-0");
 }
 
-TEST_CASE("restart watch: what was not known to be durable may be there, and its epochs too") {
+TEST_CASE(
+    "restart watch: records that were not known to be durable may survive, with their epochs") {
   CHECK(found({.log_start = 5, .end = 25, .epochs = {{1, 5}, {3, 12}, {4, 20}}}) == 0);
   CHECK(found({.log_start = 14, .end = 20, .epochs = {{3, 14}}}) == 0);
 }

@@ -6,7 +6,8 @@ using namespace faultline::checkers;
 
 namespace {
 
-// As much stays as has to, from the start of a segment on, below the watermark.
+// Returns a valid step. It keeps enough data, and the new log start is a segment boundary below the
+// watermark.
 RetentionStep allowed() {
   return {.node = 1,
           .partition = "t-0",
@@ -26,7 +27,8 @@ std::size_t findings_with(Change change) {
 
 }  // namespace
 
-TEST_CASE("retention: whole segments go, of what is committed, while the limit stays") {
+TEST_CASE(
+    "retention: only whole committed segments are removed, and the configured amount is kept") {
   REQUIRE(check_retention(allowed()).empty());
   REQUIRE(findings_with([](RetentionStep& step) { step.bytes_left = 999; }) == 1);
   REQUIRE(findings_with([](RetentionStep& step) { step.segment_start = 39; }) == 1);

@@ -26,8 +26,7 @@ TEST_CASE("rules: causes come before their consequences") {
   CHECK(rank_of("no such rule") == all_rules().size());
 }
 
-TEST_CASE(
-    "rules: those that a system registers are known once, and come before the built-in ones") {
+TEST_CASE("rules: a system's registered rules are listed once, before the built-in rules") {
   constexpr Rule own[]{{"two-primaries", Severity::safety, "primary-backup",
                         "a view has one primary", "its README"}};
   register_rules(own);

@@ -9,9 +9,7 @@
 using namespace faultline;
 using namespace faultline::checkers;
 
-TEST_CASE(
-    "sentence: arguments fill the placeholders of the pattern, and texts beside each other are one "
-    "part") {
+TEST_CASE("sentence: arguments fill the placeholders, and adjacent texts merge into one part") {
   const Sentence inner = say("offset {}", part::Offset{5});
   const Sentence sentence =
       say("{} read {} values up to {}: {}", part::Operation{3}, 17, inner, std::string("done"));
@@ -23,7 +21,7 @@ TEST_CASE(
   CHECK(say("{}", "").empty());
 }
 
-TEST_CASE("sentence: a named thing goes by its name, and by its number without one") {
+TEST_CASE("sentence: an object is printed by name, or by number if it has no name") {
   const Sentence sentence =
       say("{}, {}, {}, value {}, value {}, value {}, {}, {}, at {}", part::Process{1},
           part::Process{2}, part::Node{4}, part::Value{7}, part::Value{values_per_sender + 7},
@@ -44,7 +42,7 @@ TEST_CASE("sentence: a named thing goes by its name, and by its number without o
   CHECK(names.sender(2 * values_per_sender).empty());
 }
 
-TEST_CASE("sentence: an operation is told with its client, once for each client") {
+TEST_CASE("sentence: each client's name is printed only with its first operation") {
   Script script;
   script.send(1, {0, 10});
   script.send(1, {1, 11});

@@ -18,7 +18,9 @@ TEST_CASE(
   CHECK(checked({{"t", 0}, 8, 5}).size() == 1);
 }
 
-TEST_CASE("transaction watch: only fault-free time counts, for each transaction and phase anew") {
+TEST_CASE(
+    "transaction watch: only fault-free time counts, and the timer restarts for each transaction "
+    "and phase") {
   std::vector<CoordinatedTransaction> known{{"a", 7, 0, 3s, false, {}}};
   TransactionWatch watch;
   CHECK(watch.observe_stability(Time(0s), known).empty());

@@ -33,8 +33,8 @@ TEST_CASE("vacuity: counts what was done, and names what was never looked at") {
 }
 
 TEST_CASE(
-    "vacuity: a fault counts if an operation was under way in it; one that never ended counts at "
-    "its beginning only") {
+    "vacuity: a fault counts if it overlaps an operation, or the invocation of an unfinished "
+    "operation") {
   Script script;
   script.begin_send(1, {{no_offset, 9}});                    // 1 ms, never ends
   const OperationId slow = script.begin_send(2, {{0, 10}});  // 2 ms
@@ -54,7 +54,7 @@ TEST_CASE(
   CHECK(did.faults_overlapping == 2);
 }
 
-TEST_CASE("vacuity: requirements that are not met are said in words, and bounds are exact") {
+TEST_CASE("vacuity: unmet requirements are described, and their bounds are exact") {
   Vacuity did;
   did.operations = 100;
   did.indefinite = 26;

@@ -25,8 +25,8 @@ TEST_CASE("vote watch: no voter votes for a log that is older than its own") {
 }
 
 TEST_CASE(
-    "vote watch: a directory has one vote in a term, which it may repeat; on another disk a node "
-    "is another voter") {
+    "vote watch: a voter has one repeatable vote per term, and a node with a new disk is a "
+    "different voter") {
   VoteWatch watch;
   CHECK(watch.promises(a, 5, b).empty());
   CHECK(watch.promises(a, 5, b).empty());
@@ -42,7 +42,7 @@ TEST_CASE("vote watch: what a leader commits is on the disks of a majority of th
   has_only(watch.commits(a, 5, {5, 9}, voters), anomaly::committed_by_minority);
   watch.persists(b, {5, 8});
   has_only(watch.commits(a, 5, {5, 9}, voters), anomaly::committed_by_minority);
-  watch.persists(b, {4, 9});  // of an older leader: another entry
+  watch.persists(b, {4, 9});  // This is a different entry, from an older leader.
   has_only(watch.commits(a, 5, {5, 9}, voters), anomaly::committed_by_minority);
   watch.persists(b, {5, 9});
   CHECK(watch.commits(a, 5, {5, 9}, voters).empty());
@@ -51,7 +51,7 @@ TEST_CASE("vote watch: what a leader commits is on the disks of a majority of th
 }
 
 TEST_CASE(
-    "vote watch: a voter that had an entry, and has gone on under another leader, counts for it") {
+    "vote watch: a voter still counts towards an entry's majority after following another leader") {
   VoteWatch watch;
   watch.persists(a, {5, 9});
   watch.persists(b, {5, 9});
@@ -59,14 +59,14 @@ TEST_CASE(
   CHECK(watch.commits(a, 5, {5, 9}, std::vector{a, b, c}).empty());
 }
 
-TEST_CASE("vote watch: a vote is told when it is durable") {
+TEST_CASE("vote watch: a vote is sent only once it is durable") {
   CHECK(check_vote_told(a, 5, true).empty());
   has_only(check_vote_told(a, 5, false), anomaly::vote_not_durable);
 }
 
 TEST_CASE(
-    "vote watch: voters change after the last change and an entry of the leader's term are "
-    "committed") {
+    "vote watch: a voter change waits for the commit of the previous change and of an entry in the "
+    "leader's term") {
   CHECK(check_voter_change(a, 5, {5, 9}, 0).empty());
   has_only(check_voter_change(a, 5, {4, 9}, 0), anomaly::voters_changed_too_early);
   has_only(check_voter_change(a, 5, {5, 9}, 1), anomaly::voters_changed_too_early);

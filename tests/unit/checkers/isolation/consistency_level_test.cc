@@ -10,7 +10,7 @@ namespace {
 
 using enum ConsistencyLevel;
 
-TEST_CASE("consistency level: every name is understood, and some that others use") {
+TEST_CASE("consistency level: every name is parsed, as are some aliases") {
   for (const ConsistencyLevel level : all_consistency_levels())
     CHECK(parse_consistency_level(to_string(level)) == level);
   CHECK(parse_consistency_level("PL-2.99") == repeatable_read);
@@ -18,7 +18,7 @@ TEST_CASE("consistency level: every name is understood, and some that others use
   CHECK(parse_consistency_level("eventual") == std::nullopt);
 }
 
-TEST_CASE("consistency level: the cycles each proscribes") {
+TEST_CASE("consistency level: each level forbids the expected cycles") {
   struct Row {
     ConsistencyLevel level;
     CycleKind worst_allowed;  // the least severe kinds from here on are allowed
@@ -47,7 +47,7 @@ TEST_CASE("consistency level: the cycles each proscribes") {
   }
 }
 
-TEST_CASE("consistency level: the other anomalies") {
+TEST_CASE("consistency level: each level forbids the expected non-cycle anomalies") {
   CHECK(proscribes(read_uncommitted, "duplicate-elements"));
   CHECK(!proscribes(read_uncommitted, "G1a"));
   CHECK(proscribes(read_committed, "G1b"));

@@ -12,7 +12,8 @@
 namespace faultline::transactions {
 namespace {
 
-// The nodes below `relays` that edges lead to from `from`, through any number of relays.
+// Returns the successors of `from`, following paths through relay nodes. Relay nodes are numbered
+// from `relays` upwards.
 std::set<std::uint32_t> reached(const DependencyGraph& graph, std::uint32_t from,
                                 std::uint32_t relays) {
   std::set<std::uint32_t> result;
@@ -37,8 +38,8 @@ std::set<std::uint32_t> reached(const DependencyGraph& graph, std::uint32_t from
 }
 
 TEST_CASE(
-    "dependency graph: a product leads from each source to each target but itself, in linearly "
-    "many edges") {
+    "dependency graph: a product links each source to every other target with a linear number of "
+    "edges") {
   RandomStream random = RandomSource(1).stream("products");
   constexpr std::uint32_t nodes = 60;
   for (std::uint32_t i = 0; i < 300; ++i) {
@@ -64,7 +65,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("dependency graph: edges come back by where they start") {
+TEST_CASE("dependency graph: edges are grouped by their source") {
   EdgeList edges(3);
   edges.add(2, 0, EdgeKind::wr);
   edges.add(0, 1, EdgeKind::ww);
@@ -78,7 +79,7 @@ TEST_CASE("dependency graph: edges come back by where they start") {
   CHECK(graph.edges_of(2)[1].kind() == EdgeKind::rw);
 }
 
-TEST_CASE("cycle kind: what goes without saying beside what") {
+TEST_CASE("cycle kind: some kinds make others redundant") {
   const auto implied = [](CycleKind found, CycleKind other) {
     return (cycle_bit(found, OrderKind::none) & implying(other)) != 0;
   };

@@ -20,7 +20,7 @@ constexpr std::uint32_t executions = 60'000;
 
 using State = std::map<std::uint32_t, std::uint32_t>;  // what each key holds
 
-// Whether `transaction` reads in `snapshot`, and in what it wrote itself, what it says.
+// Returns whether the transaction's reads match `snapshot` combined with its own earlier writes.
 bool reads_fit(const PlannedTransaction& transaction, State snapshot) {
   for (const PlannedOperation& operation : transaction.operations) {
     if (operation.function == Function::write) snapshot[operation.key] = operation.value;
@@ -31,8 +31,8 @@ bool reads_fit(const PlannedTransaction& transaction, State snapshot) {
   return true;
 }
 
-// Tries all executions in which each transaction sees a snapshot, and replaces nothing that was
-// committed since.
+// Tries all executions in which each transaction reads from a snapshot, and does not overwrite a
+// value committed after that snapshot.
 class Executions {
  public:
   Executions(const PlannedHistory& plan, bool serial)
@@ -114,7 +114,7 @@ Tally check(ConsistencyLevel level, bool serial) {
                       << verdict.verdict.counts.front().anomaly << " was found:\n"
                       << to_text(plan));
     }
-    // values that were written twice
+    // The verdict is unknown if a value was written twice.
     if (verdict.verdict.outcome == checkers::Verdict::Outcome::unknown) continue;
     if (!invalid && (check_level(build(plan), options).verdict.outcome ==
                      checkers::Verdict::Outcome::valid) != explained)
@@ -126,8 +126,7 @@ Tally check(ConsistencyLevel level, bool serial) {
   return tally;
 }
 
-TEST_CASE(
-    "transactions: what an execution explains is never invalid, and little of the rest is valid") {
+TEST_CASE("transactions: a history with a valid execution is never rejected, and most others are") {
   for (const auto& [level, serial] : {std::pair(ConsistencyLevel::snapshot_isolation, false),
                                       std::pair(ConsistencyLevel::serializable, true)}) {
     const Tally tally = check(level, serial);

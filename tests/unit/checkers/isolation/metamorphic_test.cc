@@ -11,8 +11,8 @@ namespace {
 constexpr std::uint64_t metamorphic_seed = 5;
 constexpr std::uint32_t metamorphic_histories = 3000;
 
-// All that is said, but for the examples.
-std::string said_of(const PlannedHistory& plan, Workload workload) {
+// Returns the verdict as text, without its examples.
+std::string outcome_and_counts(const PlannedHistory& plan, Workload workload) {
   TransactionOptions options;
   options.workload = workload;
   options.register_orders = {true, true, true};
@@ -36,8 +36,8 @@ void expect_same(std::string_view stream, Change change) {
         random_history(random, {.workload = workload, .transactions_max = 12, .processes_max = 5});
     PlannedHistory changed = plan;
     change(random, changed, workload);
-    const std::string before = said_of(plan, workload);
-    const std::string after = said_of(changed, workload);
+    const std::string before = outcome_and_counts(plan, workload);
+    const std::string after = outcome_and_counts(changed, workload);
     if (before != after) {
       FAIL("history " << i << " of seed " << metamorphic_seed << ": " << before << "\n"
                       << to_text(plan) << "became " << after << "\n"
@@ -53,7 +53,7 @@ void for_each_operation(PlannedHistory& plan, Visit visit) {
   }
 }
 
-TEST_CASE("transactions: values may be called anything") {
+TEST_CASE("transactions: renaming values does not change the verdict") {
   expect_same("values", [](RandomStream& random, PlannedHistory& plan, Workload) {
     // An odd factor permutes the codes: small, dense values become large and scattered ones.
     const std::uint32_t factor = 2 * static_cast<std::uint32_t>(random.below(1u << 20)) + 1;
@@ -67,14 +67,14 @@ TEST_CASE("transactions: values may be called anything") {
   });
 }
 
-TEST_CASE("transactions: keys may be called anything") {
+TEST_CASE("transactions: renaming keys does not change the verdict") {
   expect_same("keys", [](RandomStream&, PlannedHistory& plan, Workload) {
     for_each_operation(
         plan, [&](PlannedOperation& operation) { operation.key = 17 - 5 * operation.key; });
   });
 }
 
-TEST_CASE("transactions: processes may be called anything") {
+TEST_CASE("transactions: renaming processes does not change the verdict") {
   expect_same("processes", [](RandomStream&, PlannedHistory& plan, Workload) {
     for (PlannedTransaction& transaction : plan.transactions)
       transaction.process = -7 * transaction.process - 3;
@@ -98,7 +98,8 @@ TEST_CASE("transactions: an unrelated key changes nothing") {
   });
 }
 
-TEST_CASE("transactions: a failed transaction of which nothing was read may be left out") {
+TEST_CASE(
+    "transactions: removing a failed transaction with unread writes does not change the verdict") {
   expect_same("failed", [](RandomStream&, PlannedHistory& plan, Workload) {
     std::vector<std::pair<std::uint32_t, std::uint32_t>> read;
     std::vector<std::pair<std::uint32_t, std::uint32_t>> written;
@@ -123,9 +124,9 @@ TEST_CASE("transactions: a failed transaction of which nothing was read may be l
   });
 }
 
-TEST_CASE("transactions: a key split into two histories' worth of keys is checked key by key") {
-  // Twice the same history on other keys and in other processes, one copy after the other:
-  // everything of data is there twice.
+TEST_CASE("transactions: two copies of a history on disjoint keys are checked independently") {
+  // Append a copy of the history with different keys and processes. Every data anomaly must then
+  // occur twice.
   RandomStream random = RandomSource(metamorphic_seed).stream("split");
   for (std::uint32_t i = 0; i < metamorphic_histories; ++i) {
     const PlannedHistory plan =

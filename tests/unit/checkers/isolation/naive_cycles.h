@@ -98,7 +98,7 @@ class NaiveCycles {
     bool adjacent;
     bool first_is_rw;
     bool last_is_rw;
-    bool ordered;  // has an edge of the very order of the stage
+    bool ordered;  // Whether the path has an edge of the kind that this stage adds.
   };
 
   void enumerate(std::uint32_t component, OrderKind order) {
@@ -152,7 +152,7 @@ class NaiveCycles {
   }
 
   const SmallGraph& graph_;
-  std::array<std::size_t, 5> shortest_{};  // per kind, in the component at hand; 0: none
+  std::array<std::size_t, 5> shortest_{};  // Per kind in the current component; 0 if none.
 };
 
 }  // namespace faultline::transactions

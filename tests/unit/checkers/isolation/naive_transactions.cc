@@ -140,7 +140,7 @@ void NaiveTransactions::check_lists_of(std::uint32_t key) {
 }
 
 void NaiveTransactions::list_edges(std::uint32_t key, const List& longest, bool compatible) {
-  // The versions: first occurrences of what transactions appended that took effect.
+  // A version is the first occurrence of a value whose transaction took effect.
   std::vector<std::pair<std::size_t, std::uint32_t>> versions;
   for (std::size_t i = 0; i < longest.size(); ++i) {
     const auto w = writer(key, longest[i]);
@@ -186,7 +186,7 @@ void NaiveTransactions::check_list_transaction(std::uint32_t t) {
   bool future = false;
   for (std::size_t i = 0; i < mine.size(); ++i) {
     if (mine[i].write) continue;
-    // What is expected: the latest earlier read, and the appends since.
+    // The expected list is the latest earlier read, followed by the appends since then.
     std::optional<List> known;
     List appended;
     for (std::size_t j = 0; j < i; ++j) {
@@ -265,7 +265,7 @@ void NaiveTransactions::check_register_transaction(std::uint32_t t) {
 }
 
 void NaiveTransactions::register_edges(std::uint32_t key) {
-  // What each transaction read of the key from outside, and left there.
+  // Each transaction's external read and final write of the key.
   std::map<std::uint32_t, std::uint32_t> read;
   std::map<std::uint32_t, std::uint32_t> left;
   std::set<std::uint32_t> touched;

@@ -54,7 +54,7 @@ class NaiveTransactions {
   using List = std::vector<std::uint32_t>;
   struct Operation {
     std::uint32_t transaction;
-    std::uint32_t at;  // in its transaction
+    std::uint32_t at;  // The operation's index in its transaction.
     std::uint32_t key;
     std::uint32_t value;
     List list;
@@ -103,7 +103,7 @@ class NaiveTransactions {
   const TransactionHistory& history_;
   const TransactionOptions& options_;
   const bool forced_;
-  std::vector<Operation> operations_;  // of usable keys; unknown reads are left out
+  std::vector<Operation> operations_;  // Excludes unusable keys and unknown reads.
   std::map<std::pair<std::uint32_t, std::uint32_t>, Written> written_;
   std::set<std::uint32_t> unusable_;
   std::set<std::uint32_t> effective_;

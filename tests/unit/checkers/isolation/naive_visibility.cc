@@ -22,8 +22,7 @@ Relation closure(Relation relation) {
   return relation;
 }
 
-// Whether the transactions not in `placed` can follow in some order, each after all that must
-// precede it.
+// Returns whether the transactions that are not yet `placed` have an order that respects `before`.
 bool some_order(const Relation& before, std::vector<bool>& placed, std::size_t count) {
   if (count == before.size()) return true;
   for (std::size_t next = 0; next < before.size(); ++next) {
@@ -49,7 +48,7 @@ bool NaiveTransactions::session_order(std::uint32_t a, std::uint32_t b) const {
   const auto& transactions = history_.transactions;
   if (transactions[a].process != transactions[b].process || !before(a, b) || !effective(b))
     return false;
-  // A process that does two things at a time is no session.
+  // A process with overlapping transactions is not a session.
   for (std::uint32_t x = 0; x < transactions.size(); ++x) {
     for (std::uint32_t y = x + 1; y < transactions.size(); ++y) {
       if (transactions[x].process != transactions[a].process ||
@@ -61,8 +60,9 @@ bool NaiveTransactions::session_order(std::uint32_t a, std::uint32_t b) const {
   return true;
 }
 
-// The source of an ok read: a transaction, the initial state (one more than the last), or none if
-// it is unknown. Of a list the last element that is not the reader's own counts.
+// Returns the transaction that an ok read observed, or nothing if it is unknown. The index after
+// the last transaction denotes the initial state. For a list, the source is the writer of the last
+// element that the reader did not append itself.
 std::optional<std::uint32_t> NaiveTransactions::source_of(const Operation& read) const {
   const auto initial = static_cast<std::uint32_t>(history_.transactions.size());
   if (read.write || !ok(read.transaction)) return std::nullopt;
@@ -99,7 +99,7 @@ NaiveTransactions::Relation NaiveTransactions::visible_sources(bool sessions) co
   return relation;
 }
 
-// What must precede what beside the axioms: the order of versions, where it is known.
+// Adds the known version order to `relation`.
 NaiveTransactions::Relation NaiveTransactions::with_versions(Relation relation) const {
   const auto initial = static_cast<std::uint32_t>(history_.transactions.size());
   if (options_.workload == Workload::rw_register) return relation;
@@ -138,8 +138,9 @@ NaiveTransactions::Relation NaiveTransactions::forced(const std::string& axiom,
   return result;
 }
 
-// Pairs of writers of `key`: a transaction saw the first, and read the second's version. Of a
-// session the newest write that was seen speaks for those before it.
+// Returns the pairs (a, b) of writers of `key` such that some transaction saw a but read b's
+// version. Only the newest visible write of each session is used, because it implies the earlier
+// writes.
 std::set<std::pair<std::uint32_t, std::uint32_t>> NaiveTransactions::forced_writers(
     std::uint32_t key) const {
   const bool causal = proscribes(options_.level, "causal-cycle");

@@ -55,7 +55,8 @@ TEST_CASE("transactions: an indefinite transaction took effect only if another o
   plan.add({.outcome = Outcome::indefinite, .operations = {append(0, 1), append(1, 1)}});
   plan.add({.process = 1, .operations = {list(0, {}), list(1, {})}});
   CHECK(check(plan).verdict.outcome == VerdictOutcome::valid);
-  // Seen in one key, it counts in the other: a transaction that misses it there came before.
+  // Once the transaction is seen in one key, its write to the other key counts too. A reader that
+  // misses that write must precede it.
   plan.add({.process = 1, .operations = {list(0, {1}), list(1, {})}});
   CHECK(check(plan).verdict.count("G-single") == 1);
 }
@@ -70,7 +71,7 @@ TEST_CASE("transactions: an indefinite transaction may take effect after its end
   CHECK(check(plan).verdict.count("G-single-realtime") == 1);
 }
 
-TEST_CASE("transactions: without time there is no real-time order, but there are processes") {
+TEST_CASE("transactions: a history without times has process order but no real-time order") {
   PlannedHistory plan;
   plan.add({.process = 0, .operations = {append(0, 1)}});
   plan.add({.process = 1, .operations = {list(0, {})}});
@@ -156,7 +157,7 @@ TEST_CASE(
   CHECK(verdict.cycles[0].steps.size() == 8991);
 }
 
-TEST_CASE("transactions: anything at all gets a verdict") {
+TEST_CASE("transactions: an arbitrary history gets a verdict") {
   RandomStream random = RandomSource(3).stream("anything");
   for (std::uint32_t i = 0; i < 5000; ++i) {
     PlannedHistory plan;

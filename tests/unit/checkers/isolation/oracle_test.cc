@@ -41,7 +41,7 @@ std::string text(const std::set<std::string>& names) {
   return result;
 }
 
-// Empty, or what is wrong with the cycle.
+// Describes what is wrong with the cycle, or returns an empty string.
 std::string fault_of(const Cycle& cycle, const SmallGraph& graph) {
   std::set<std::uint32_t> visited;
   std::vector<CycleEdge> edges;
@@ -61,7 +61,7 @@ std::string fault_of(const Cycle& cycle, const SmallGraph& graph) {
   return {};
 }
 
-// The same for a cycle of visibility: commits, reads and sessions.
+// Like fault_of(), for a visibility cycle of commit, read and session edges.
 std::string fault_of_visibility(const Cycle& cycle, const NaiveTransactions& naive) {
   bool forced = false;
   for (std::size_t i = 0; i < cycle.steps.size(); ++i) {
@@ -87,7 +87,8 @@ std::string fault_of_visibility(const Cycle& cycle, const NaiveTransactions& nai
              : "no axiom is in it";
 }
 
-// Whether the checker asks what the level forces: of registers, where nothing else is wrong.
+// Returns whether the checker infers the version order that the level forces. It does so only for
+// registers, and only if there is no other failure.
 bool learns(const TransactionOptions& options, const NaiveCounts& counts,
             const TransactionVerdict& verdict) {
   bool failure = false;
@@ -98,7 +99,7 @@ bool learns(const TransactionOptions& options, const NaiveCounts& counts,
          proscribes(options.level, "read-atomic-cycle") && proscribes(options.level, "G-single");
 }
 
-// Empty, or how the checker differs from the definitions.
+// Describes how the checker differs from the definitions, or returns an empty string.
 std::string difference(const TransactionHistory& history, const TransactionOptions& options,
                        NaiveCounts& met) {
   const TransactionVerdict verdict = check_transactions(history, options);
@@ -151,8 +152,8 @@ std::string difference(const TransactionHistory& history, const TransactionOptio
   return {};
 }
 
-// The anomalies, all cycles among them, that a run of random histories has hardly met: it would
-// have tested nothing about them.
+// Lists the anomalies that occurred too rarely to count as tested. It considers `names` and all
+// kinds of cycles.
 std::string missing(const NaiveCounts& met, std::vector<std::string> names) {
   for (const OrderKind order : order_kinds) {
     for (const CycleKind kind : cycle_kinds) names.push_back(cycle_name(kind, order));
@@ -171,7 +172,8 @@ ConsistencyLevel any_level(RandomStream& random) {
   return random.pick(all_consistency_levels());
 }
 
-// A random history; one in four is made of a cycle of random shape, for the rarer kinds.
+// Returns a random history. One in four is a planted cycle of random shape, so that the rarer kinds
+// occur too.
 PlannedHistory any_history(RandomStream& random, Workload workload) {
   if (!random.chance({1, 4})) return random_history(random, {.workload = workload});
   const auto length = static_cast<std::uint32_t>(random.between(2, 6));
@@ -259,8 +261,7 @@ PlannedHistory blind_history(RandomStream& random) {
 }
 
 TEST_CASE(
-    "transactions: what visibility tells of the order of blind writes is what the definitions "
-    "tell") {
+    "transactions: the order of blind writes inferred from visibility matches the definitions") {
   RandomStream random = RandomSource(seed).stream("blind");
   NaiveCounts met;
   for (std::uint32_t i = 0; i < histories / 10; ++i) {

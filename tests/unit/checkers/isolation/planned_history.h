@@ -1,5 +1,5 @@
-// Histories as plain values that tests can write down, generate and change, and that become a
-// TransactionHistory at the end.
+// Histories as plain values, which tests can write, generate and modify before converting them to a
+// `TransactionHistory`.
 #pragma once
 
 #include <cstdint>

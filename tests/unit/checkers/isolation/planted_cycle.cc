@@ -9,8 +9,8 @@ namespace {
 
 bool is_order(EdgeKind kind) { return kind == EdgeKind::process || kind == EdgeKind::realtime; }
 
-// When each transaction begins and ends: at the beginning and at the end of all, unless an edge of
-// order wants it otherwise.
+// A transaction's interval. It spans the whole history, unless a process or realtime edge
+// constrains it.
 struct Times {
   std::uint32_t began = 0;
   std::uint32_t ended = 1000;
@@ -19,7 +19,7 @@ struct Times {
 std::vector<Times> times_of(std::span<const EdgeKind> shape) {
   const std::size_t count = shape.size();
   std::vector<Times> times(count);
-  // From a transaction that follows no other in time.
+  // Start with a transaction that has no incoming process or realtime edge.
   std::size_t first = 0;
   while (is_order(shape[(first + count - 1) % count])) ++first;
   for (std::size_t i = 0; i < count; ++i) {

@@ -30,7 +30,7 @@ TransactionOptions options_for(Workload workload) {
   return options;
 }
 
-TEST_CASE("transactions: an execution one after another has no anomaly at any level") {
+TEST_CASE("transactions: a serial execution has no anomaly at any level") {
   RandomStream random = RandomSource(planted_seed).stream("valid");
   for (std::uint32_t i = 0; i < 2000; ++i) {
     for (const Workload workload : {Workload::list_append, Workload::rw_register}) {
@@ -68,9 +68,9 @@ TEST_CASE("transactions: a planted cycle is found and named") {
                                     [&](const Cycle& c) { return c.anomaly == name; });
     REQUIRE(found != verdict.cycles.end());
     REQUIRE(found->steps.size() == shape.size());
-    // What ends before something that it follows drags its surroundings into cycles of real time.
-    // Data alone does not. (The axioms of visibility say about some of these cycles once more that
-    // they are.)
+    // A planted cycle with timing edges can create further real-time cycles with the surrounding
+    // transactions. A cycle of data edges cannot. Visibility cycles are not counted, because they
+    // report some of the same cycles again.
     const auto others = std::count_if(
         verdict.cycles.begin(), verdict.cycles.end(),
         [](const Cycle& cycle) { return cycle.anomaly.find("-cycle") == std::string::npos; });
@@ -78,7 +78,7 @@ TEST_CASE("transactions: a planted cycle is found and named") {
   }
 }
 
-// Something to plant: what it does to a history, and the anomaly it is.
+// An anomaly, and the change that plants it in a history.
 struct Plant {
   const char* name;
   Workload workload;
@@ -150,7 +150,7 @@ TEST_CASE("transactions: every planted anomaly of single keys is found and named
   }
 }
 
-TEST_CASE("transactions: versions that would precede themselves are told") {
+TEST_CASE("transactions: a cyclic version order is reported") {
   PlannedHistory plan;
   plan.add({.process = 0, .operations = {reg(0, 1), write(0, 2)}});
   plan.add({.process = 1, .operations = {reg(0, 2), write(0, 1)}});

@@ -67,8 +67,8 @@ class RandomHistory {
     }
   }
 
-  // Begins transactions in order and ends the open ones at random; a process has one at a time, but
-  // for a few odd histories.
+  // Begins transactions in order, and ends open transactions at random. Except in a few histories,
+  // a process runs one transaction at a time.
   void plan_events() {
     const bool overlapping = !options_.valid && random_.chance({1, 50});
     std::vector<std::uint32_t> open;
@@ -97,7 +97,7 @@ class RandomHistory {
     }
   }
 
-  // One transaction after another, in the order in which they end.
+  // Executes the transactions serially, in the order in which they end.
   void execute() {
     std::map<std::uint32_t, std::vector<std::uint32_t>> store;
     for (const std::uint32_t t : commits_) {
@@ -151,7 +151,7 @@ class RandomHistory {
     }
   }
 
-  // What no store does.
+  // Corrupts an operation in a way that no store would.
   void spoil() {
     std::vector<PlannedOperation*> operations;
     for (PlannedTransaction& transaction : plan_.transactions) {
@@ -163,7 +163,7 @@ class RandomHistory {
     if (operation.function == Function::read_register) {
       operation.value = 77;
     } else if (operation.function != Function::read_list) {
-      operation.value = 1 + below(3);  // perhaps another transaction's as well
+      operation.value = 1 + below(3);  // Another transaction may use this value too.
     } else if (values.empty()) {
       values.push_back(77);
     } else if (random_.chance({1, 3})) {
@@ -178,7 +178,7 @@ class RandomHistory {
   RandomStream& random_;
   const RandomPlan& options_;
   PlannedHistory plan_;
-  // transactions in the order in which they end or fall silent
+  // The transactions, in the order in which they end or are abandoned.
   std::vector<std::uint32_t> commits_;
 };
 

@@ -13,7 +13,7 @@ struct RandomPlan {
   std::uint32_t keys_max = 3;
   std::uint32_t operations_max = 4;
   std::uint32_t processes_max = 3;
-  bool valid = false;  // an execution, one transaction after another, without any change
+  bool valid = false;  // If true, the history is an unmodified serial execution.
   bool only_ok = false;
 };
 

@@ -10,7 +10,7 @@
 namespace faultline::transactions {
 namespace {
 
-// T0 appends to two keys; another one sees only half of it.
+// T0 appends to two keys, and another transaction sees only one of the appends.
 PlannedHistory half_seen() {
   PlannedHistory plan;
   plan.add({.process = 0, .operations = {append(0, 1), append(1, 1)}});
@@ -32,7 +32,7 @@ TEST_CASE("cycle: the prose proves each edge") {
         std::vector{ConsistencyLevel::snapshot_isolation, ConsistencyLevel::repeatable_read});
 }
 
-TEST_CASE("cycle: the same for registers") {
+TEST_CASE("cycle: the prose proves each edge for registers too") {
   PlannedHistory plan;
   plan.add({.process = 0, .operations = {write(0, 1)}});
   plan.add({.process = 1, .operations = {reg(0, 1), write(0, 2)}});
@@ -46,13 +46,12 @@ TEST_CASE("cycle: the same for registers") {
   CHECK(verdict.cycles[1].anomaly == "causal-cycle");
   CHECK(to_text(verdict.verdict.findings[0].sentence) ==
         "Let T1 = op 3 {read(k0) -> 1}, T2 = op 1 {read(k0) -> 1 write(k0, 2)}, T3 = op 2 "
-        "{read(k0) -> 2}. T1 read 1 from k0, which T2 "
-        "replaced by 2 (rw: T1 before T2). T3 read 2 from k0, which T2 wrote (wr: T2 before T3). "
-        "T3 ended before T1 began in the same "
+        "{read(k0) -> 2}. T1 read 1 from k0, which T2 replaced by 2 (rw: T1 before T2). T3 read 2 "
+        "from k0, which T2 wrote (wr: T2 before T3). T3 ended before T1 began in the same "
         "process 2 (process: T3 before T1). That is a cycle.");
 }
 
-TEST_CASE("cycle: JSON and Graphviz say the same") {
+TEST_CASE("cycle: JSON and Graphviz describe the same cycle") {
   const TransactionHistory history = build(half_seen());
   const Cycle cycle = check_transactions(history, {}).cycles.at(0);
   CHECK(
@@ -67,7 +66,7 @@ TEST_CASE("cycle: JSON and Graphviz say the same") {
   CHECK(dot.find("T2 -> T1 [label=\"wr\"") != std::string::npos);
 }
 
-TEST_CASE("cycle: what is allowed is told, and is no failure") {
+TEST_CASE("cycle: an allowed cycle is reported, but is not a failure") {
   TransactionOptions options;
   options.level = ConsistencyLevel::read_committed;
   const TransactionVerdict verdict = check_transactions(build(half_seen()), options);
@@ -77,8 +76,8 @@ TEST_CASE("cycle: what is allowed is told, and is no failure") {
 }
 
 TEST_CASE(
-    "cycle: half of a transaction of lists is seen at no level with atomic visibility, and the "
-    "cycle says so") {
+    "cycle: every level with atomic visibility reports a cycle for a partly visible list "
+    "transaction") {
   const TransactionHistory history = build(half_seen());
   TransactionOptions options;
   options.level = ConsistencyLevel::read_committed;
@@ -103,8 +102,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "budget: a check whose time is over says so, wherever it is, until there is time enough for "
-    "the verdict") {
+    "budget: a check reports an exhausted budget at any stage, and gives a verdict once the budget "
+    "suffices") {
   const TransactionHistory history = build(half_seen());
   std::set<std::string> reasons;
   checkers::Verdict::Outcome outcome = checkers::Verdict::Outcome::unknown;

@@ -38,7 +38,7 @@ struct SessionHistory {
     return std::ranges::any_of(std::span(entries[t].reads).first(count),
                                [&](const Read& read) { return read.source == source; });
   }
-  // By session order, or by a read.
+  // Returns whether `a` precedes `b` in a session, or `b` reads from `a`.
   bool precedes(std::uint32_t a, std::uint32_t b) const {
     return (a < b && entries[a].session == entries[b].session) ||
            reads_from(b, a, entries[b].reads.size());
@@ -108,7 +108,8 @@ class CommitOrders {
     return !history_.precedes(a, b) || position_[a] < position_[b];
   }
 
-  // No read of `reader` returns an older version than that of `other`, if `other` is visible to it.
+  // Returns whether each read of `reader` is at least as new as the write of `other`, whenever
+  // `other` is visible to that read.
   bool keeps_axiom(std::uint32_t other, std::uint32_t reader) const {
     for (std::size_t i = 0; i < history_.entries[reader].reads.size(); ++i) {
       const auto [key, source] = history_.entries[reader].reads[i];
@@ -141,7 +142,7 @@ class CommitOrders {
 
   const SessionHistory& history_;
   const ConsistencyLevel level_;
-  std::vector<std::uint32_t> position_;  // of each transaction in the order of commits
+  std::vector<std::uint32_t> position_;  // Each transaction's index in the commit order.
 };
 
 bool keeps_level(const SessionHistory& history, ConsistencyLevel level) {
@@ -175,7 +176,8 @@ TEST_CASE(
   }
 }
 
-// The order of the file is an order of versions without a cycle of writes and sessions.
+// The file order is always a valid version order, because it has no cycle of write and session
+// edges.
 TEST_CASE("session levels: read uncommitted allows every read of a value that was written") {
   RandomStream random = RandomSource(1).stream("uncommitted");
   for (std::uint32_t i = 0; i < session_histories; ++i) {

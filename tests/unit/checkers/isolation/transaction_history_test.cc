@@ -39,7 +39,7 @@ TEST_CASE("transaction history: micro-operations belong to the transaction that 
   CHECK(history.operations_of(0)[0].function() == Function::append);
 }
 
-TEST_CASE("transaction history: every value has one code and prints as it came") {
+TEST_CASE("transaction history: every value has one code and prints in its original form") {
   TransactionHistoryBuilder builder;
   CHECK(builder.value(17) == Value(17));
   const Value negative = builder.value(-5);
@@ -56,7 +56,9 @@ TEST_CASE("transaction history: every value has one code and prints as it came")
   CHECK(history.value_text(nil) == "nil");
 }
 
-TEST_CASE("transaction history: what never ended is open, with or without its micro-operations") {
+TEST_CASE(
+    "transaction history: an unfinished transaction is open, with or without its "
+    "micro-operations") {
   TransactionHistoryBuilder builder;
   const TransactionId told = builder.invoke(0, 0);
   builder.invoke(1, 1);

@@ -64,15 +64,15 @@ TEST_CASE("linearizability: a compare-and-set that crashed is not forced to happ
         Verdict::Outcome::valid);
 }
 
-TEST_CASE("linearizability: a completion that is indefinite bounds nothing") {
+TEST_CASE(
+    "linearizability: an indefinite completion does not limit when the operation takes effect") {
   RegisterOperation late = write(0, 1, 5);
   late.outcome = Outcome::indefinite;
   CHECK(outcome_of({late, read(2, 3, nil), read(4, 5, 5)}) == Verdict::Outcome::valid);
 }
 
 TEST_CASE(
-    "linearizability: a stale read is found, with the writes that make it stale, and said in "
-    "words") {
+    "linearizability: a stale read is described together with the writes that make it stale") {
   const std::vector<RegisterOperation> history{write(0, 1, 1), read(2, 3, 1), write(4, 5, 2),
                                                read(6, 7, 2),  read(8, 9, 1), write(10, 11, 3)};
   for (const bool fast : {true, false}) {
@@ -92,7 +92,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("linearizability: a read of what no operation wrote needs nothing else to be a witness") {
+TEST_CASE("linearizability: a read of an unwritten value is a witness by itself") {
   const Result result =
       check(Register{}, std::vector{write(0, 1, 1), read(2, 3, 7), write(4, 5, 2)});
   REQUIRE(result.outcome == Verdict::Outcome::invalid);
@@ -101,7 +101,7 @@ TEST_CASE("linearizability: a read of what no operation wrote needs nothing else
         std::string::npos);
 }
 
-TEST_CASE("linearizability: a long history has a short witness, and a picture that is no longer") {
+TEST_CASE("linearizability: a long history has a short witness and an equally short picture") {
   std::vector<RegisterOperation> history;
   for (std::uint32_t i = 0; i < 2000; ++i) {
     history.push_back(i % 2 == 0 ? write(2 * i, 2 * i + 1, i) : read(2 * i, 2 * i + 1, i - 1));
@@ -118,7 +118,7 @@ TEST_CASE("linearizability: a long history has a short witness, and a picture th
   }
 }
 
-TEST_CASE("linearizability: many indefinite operations do not double the work each") {
+TEST_CASE("linearizability: the work is not exponential in the number of indefinite operations") {
   std::vector<RegisterOperation> history{write(0, 1, 0)};
   for (std::uint32_t i = 0; i < 200; ++i)
     history.push_back(cas(10 + i, no_event, i % 5, (i + 1) % 5));
@@ -130,8 +130,8 @@ TEST_CASE("linearizability: many indefinite operations do not double the work ea
   CHECK(result.configurations < 20'000);
 }
 
-// Writers that all overlap, and a read of a value that only the search can rule out: two of the
-// writes are of one value.
+// Returns overlapping writes and an impossible read. Values are written twice, so only the search
+// can decide the history.
 std::vector<RegisterOperation> hard_history(std::uint32_t writers) {
   std::vector<RegisterOperation> history;
   for (std::uint32_t i = 0; i < writers; ++i) history.push_back(write(i, 1000 + i, i / 2));
@@ -180,7 +180,7 @@ TEST_CASE("linearizability: an operation that ends before it begins is refused w
   CHECK(result.reason == "an operation ends before it begins");
 }
 
-// A model of a user's own, with nothing but what a model must have.
+// A user-defined model with only the required members.
 struct Counter {
   using State = std::int64_t;
   using Input = std::int64_t;
@@ -197,7 +197,7 @@ struct Counter {
   }
 };
 
-TEST_CASE("linearizability: a model of one's own needs four functions") {
+TEST_CASE("linearizability: a user-defined model needs only four functions") {
   using Add = OperationOf<Counter>;
   std::vector<Add> history{
       {.invoke_index = 0, .completion_index = 3, .outcome = Outcome::ok, .input = 2, .output = 5},
@@ -211,8 +211,8 @@ TEST_CASE("linearizability: a model of one's own needs four functions") {
 }
 
 TEST_CASE(
-    "linearizability: a sequential znode is named after the number of children that its parent "
-    "ever got") {
+    "linearizability: a sequential znode's suffix counts all children ever created under its "
+    "parent") {
   const auto create = [](std::uint32_t begin, std::string told) {
     return ZnodeOperation{
         .invoke_index = begin,

@@ -55,7 +55,7 @@ class Oracle {
   }
 
   bool explore(std::uint32_t placed, const typename M::State& state) const {
-    std::uint32_t left = no_event;  // the earliest completion of what must still happen
+    std::uint32_t left = no_event;  // The earliest completion of the remaining ok operations.
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
       if ((placed >> i & 1) == 0 && operations_[i].ok())
         left = std::min(left, operations_[i].completion_index);
@@ -81,7 +81,7 @@ template <Model M>
 bool explains(const M& model, std::span<const OperationOf<M>> operations,
               std::span<const std::uint32_t> order) {
   struct Object {
-    std::uint32_t latest = 0;  // invocation of what is placed
+    std::uint32_t latest = 0;  // The latest invocation among the operations ordered so far.
     typename M::State state;
   };
   std::vector<std::uint64_t> groups(operations.size(), 0);

@@ -40,7 +40,7 @@ TEST_CASE(
                       });
 }
 
-TEST_CASE("linearizability: other names for the values do not change the verdict") {
+TEST_CASE("linearizability: renaming values does not change the verdict") {
   const auto renamed = [](Value value) { return value == nil ? nil : 1000 - value * 7; };
   on_random_histories(RegisterSamples{}, "register values",
                       [&](RandomStream&, std::vector<RegisterOperation>& operations) {
@@ -64,8 +64,8 @@ TEST_CASE("linearizability: other names for the values do not change the verdict
 }
 
 TEST_CASE(
-    "linearizability: an operation with no effect on others may come: an unrelated key, an "
-    "indefinite one that nothing needs") {
+    "linearizability: adding an unrelated key or an unneeded indefinite operation keeps the "
+    "verdict") {
   on_random_histories(RegisterSamples{}, "more",
                       [](RandomStream& random, std::vector<RegisterOperation>& operations) {
                         const auto before = check(Register{}, operations, verdict_only).outcome;
@@ -125,8 +125,8 @@ TEST_CASE("linearizability: a history of two keys is valid if and only if each k
       });
 }
 
-// Compares the two on histories of 9 to 12 operations; requires that the algorithm without a search
-// was used.
+// Compares the fast path with the search on histories of 9 to 12 operations, and checks that the
+// fast path was taken.
 template <class Samples>
 void compare_with_search(const Samples& samples, const typename Samples::Model& model,
                          std::string_view name) {

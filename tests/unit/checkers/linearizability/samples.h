@@ -272,7 +272,7 @@ struct SequenceSamples {
 
 struct LogSamples {
   using Model = Log;
-  bool offsets = true;  // appends are told theirs, reads begin anywhere
+  bool offsets = true;  // If true, appends return their offsets and reads begin at any offset.
   bool distinct = true;
 
   std::vector<Value> server() const { return {}; }

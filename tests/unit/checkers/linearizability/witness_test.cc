@@ -12,8 +12,8 @@
 namespace faultline::linearizability {
 namespace {
 
-// Of valid histories: whatever a rule of the witness takes away, the rest is valid. (Of invalid
-// ones there is nothing to prove.)
+// Checks that a valid history stays valid when a shrinking rule removes operations. For invalid
+// histories there is nothing to prove.
 template <class Samples>
 void settles_soundly(const Samples& samples, const typename Samples::Model& model,
                      std::string_view name) {
@@ -24,7 +24,7 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
   int cuts = 0;
   for (int n = 0; n < histories; ++n) {
     sample_history(samples, random, operations);
-    if constexpr (Partitioned<M>) {  // a witness is of one object
+    if constexpr (Partitioned<M>) {  // A witness covers a single object.
       const auto object = model.partition(operations.front().input);
       std::erase_if(operations, [&](const OperationOf<M>& operation) {
         return model.partition(operation.input) != object;
@@ -82,24 +82,21 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
   CHECK(cuts > histories / 20);
 }
 
-TEST_CASE(
-    "witness: what is before an operation that settles the state takes no proof away from a kv") {
+TEST_CASE("witness: removing operations before a settling operation is sound for a kv") {
   settles_soundly(KvSamples{}, Kv{}, "kv");
 }
 
-TEST_CASE(
-    "witness: what is before an operation that settles the state takes no proof away from a set") {
+TEST_CASE("witness: removing operations before a settling operation is sound for a set") {
   settles_soundly(SetSamples{}, Set{}, "set");
   settles_soundly(SetSamples{.reads = false}, Set{}, "set without reads");
 }
 
 TEST_CASE(
-    "witness: what is before an operation that settles the state takes no proof away from a tree "
-    "of znodes") {
+    "witness: removing operations before a settling operation is sound for a tree of znodes") {
   settles_soundly(ZnodeSamples{}, Znodes{}, "znodes");
 }
 
-// Operations one after another.
+// Appends an operation that begins after all earlier operations have ended.
 template <class Op>
 void follow(std::vector<Op>& history, typename Op::Input input, typename Op::Output output = {}) {
   const auto at = static_cast<std::uint32_t>(2 * history.size());
@@ -112,7 +109,7 @@ void follow(std::vector<Op>& history, typename Op::Input input, typename Op::Out
                      .source = static_cast<std::uint32_t>(history.size())});
 }
 
-TEST_CASE("witness: of a thousand operations on a kv those since the last put are shown") {
+TEST_CASE("witness: a kv witness has only the operations since the last put") {
   using Kind = KvInput::Kind;
   std::vector<KvOperation> history;
   for (int i = 0; i < 1000; ++i) {
@@ -135,7 +132,7 @@ TEST_CASE("witness: of a thousand operations on a kv those since the last put ar
   CHECK(json["witness"][0]["completed"] == 1981);
 }
 
-TEST_CASE("witness: of a set that is read whole, no element shows its past") {
+TEST_CASE("witness: a read of a whole set needs only the last change of each element") {
   using Kind = SetInput::Kind;
   std::vector<SetOperation> history;
   for (Value i = 0; i < 300; ++i)
@@ -145,10 +142,10 @@ TEST_CASE("witness: of a set that is read whole, no element shows its past") {
   const Result result = check(Set{}, history);
   REQUIRE(result.outcome == checkers::Verdict::Outcome::invalid);
   CHECK(result.minimal);
-  CHECK(result.witness.size() == 4);  // the last word on each of three elements, and the read
+  CHECK(result.witness.size() == 4);  // The last change of each of three elements, and the read.
 }
 
-TEST_CASE("witness: of a tree of znodes only the node that is wrong is shown, since it was made") {
+TEST_CASE("witness: a znode witness has only the wrong node's operations since its creation") {
   using Kind = ZnodeInput::Kind;
   std::vector<ZnodeOperation> history;
   const auto node = [](int i) { return "/n" + std::to_string(i % 7); };

@@ -47,7 +47,7 @@ class NaiveRules {
   }
 
  private:
-  /// partition and value, or partition and offset
+  /// A (partition, value) or (partition, offset) pair.
   using Key = std::pair<std::uint32_t, std::int64_t>;
   using Op = const LogOperation*;
 
@@ -352,8 +352,7 @@ class NaiveRules {
     });
   }
 
-  // Returns whether `found` could have been committed at a time that is not certainly before
-  // `lost`.
+  // Returns whether a commit of the offset `found` may have taken effect after the commit `lost`.
   bool explained(const LogOperation& fetch, const LogRecord& found,
                  const LogOperation& lost) const {
     for (const LogOperation& other : history_.operations) {

@@ -12,7 +12,7 @@ namespace {
 
 using Indexes = std::vector<std::size_t>;
 
-// "a1 b2" are the ids 1 and 2, with the keys a and b.
+// Parses a list of records. In "a1 b2", the keys are a and b, and the ids are 1 and 2.
 std::vector<OutputRecord> output_of(std::string_view text) {
   std::vector<OutputRecord> records;
   for (std::size_t i = 0; i < text.size(); i += 3)
@@ -28,9 +28,7 @@ OutputDifference compared(Guarantee guarantee, std::string_view required, std::s
 
 }  // namespace
 
-TEST_CASE(
-    "output: each copy that is taken away is lost, and each one that is added is a duplicate, in "
-    "any order") {
+TEST_CASE("output: removed copies count as lost and added copies as duplicates, in any order") {
   CHECK(rc::check([](const std::vector<std::uint8_t>& ids) {
     std::vector<OutputRecord> required;
     std::vector<OutputRecord> written;
@@ -62,7 +60,7 @@ TEST_CASE("output: a record that is not expected breaks only exactly-once") {
   CHECK_FALSE(difference.breaks(Guarantee::at_least_once));
 }
 
-TEST_CASE("output: the order is that of first copies, within one key") {
+TEST_CASE("output: order is checked per key, using each record's first copy") {
   CHECK(compared(Guarantee::at_least_once, "a1 a2 b3", "b3 a1 a2 a1 a2", true).reordered.empty());
   CHECK(compared(Guarantee::at_least_once, "a1 a2 b3", "a2 b3 a1", true).reordered == Indexes{2});
   CHECK(compared(Guarantee::at_least_once, "a1 a2 b3", "a2 b3 a1").reordered.empty());

@@ -127,8 +127,8 @@ std::string told(const LogHistory& history, const LogPromises& promises) {
 }  // namespace
 
 TEST_CASE(
-    "log rules: other values, other process ids, an unrelated partition and a failed operation "
-    "less change no count") {
+    "log rules: renaming values or processes, adding an unrelated partition or removing a failed "
+    "operation changes no count") {
   std::uint64_t dropped = 0;
   for (std::uint64_t seed = 0; seed < 5000; ++seed) {
     RandomStream random = RandomSource(seed).stream("metamorphic rules");
@@ -146,8 +146,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log rules: a history that keeps its promises is valid, and one thing that breaks one is found "
-    "under its name") {
+    "log rules: a correct history is valid, and a planted violation is reported under its name") {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     for (const std::string_view plant : rules_under_test) {
       RandomStream random = RandomSource(seed).stream("sound rules");
@@ -183,7 +182,8 @@ std::uint64_t steps_of(const std::function<void(const LogCheck&)>& rule,
   return steps;
 }
 
-// Members come and go, commits overlap, go forward and back, and a fetch looks at them after each.
+// Returns a history in which members join and leave. Their commits overlap and move in both
+// directions, and fetches follow the commits.
 LogHistory busy_group(std::uint32_t rounds) {
   checkers::HistoryRecorder recorder;
   Time now{};
@@ -222,8 +222,8 @@ LogHistory busy_group(std::uint32_t rounds) {
 }  // namespace
 
 TEST_CASE(
-    "log rules: lost commits and unowned partitions are found in steps that grow with the history "
-    "alone") {
+    "log rules: the cost of finding lost commits and unowned partitions depends only on the "
+    "history's size") {
   const LogHistory small = busy_group(2000);
   const LogHistory large = busy_group(20000);
   for (const auto rule : {find_bad_commits, find_unowned_partitions}) {

@@ -92,7 +92,7 @@ Graph united(Graph a, const Graph& b) {
   return a;
 }
 
-// Two values at one offset make it a matter of taste which of them is there.
+// Returns whether an offset has two values, which makes the log's contents ambiguous.
 bool has_conflicts(const checkers::LogHistory& history) {
   return !checkers::build_log_model(history).conflicts.empty();
 }

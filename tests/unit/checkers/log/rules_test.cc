@@ -8,7 +8,7 @@ using namespace faultline::checkers;
 
 namespace {
 
-// Operations one after the other, a millisecond an event, on partitions t-0 and t-1.
+// Records sequential operations on partitions t-0 and t-1. Each event takes one millisecond.
 struct Trace {
   checkers::HistoryRecorder recorder;
   Time now{};
@@ -104,7 +104,8 @@ RecordAttributes numbered(std::int16_t epoch, std::int32_t sequence) {
 
 }  // namespace
 
-TEST_CASE("log rules: key-reordered: records of one key and one producer lie the other way round") {
+TEST_CASE(
+    "log rules: key-reordered: a producer's records with the same key are stored out of order") {
   LogPromises promises;
   promises.key_order = true;
   Trace trace;
@@ -118,8 +119,8 @@ TEST_CASE("log rules: key-reordered: records of one key and one producer lie the
 }
 
 TEST_CASE(
-    "log rules: stale-read: a consumer polls for longer than the bound and is not given what was "
-    "acknowledged") {
+    "log rules: stale-read: a polling consumer does not receive an acknowledged record within the "
+    "bound") {
   LogPromises promises;
   promises.recency_bound = 4ms;
   Trace trace;
@@ -134,8 +135,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log rules: write-stall: a partition takes no write for longer than the bound, though there "
-    "are some to take") {
+    "log rules: write-stall: a partition accepts no write within the bound, although clients are "
+    "sending") {
   LogPromises promises;
   promises.write_bound = 3ms;
   Trace trace;
@@ -144,18 +145,19 @@ TEST_CASE(
   trace.poll(2, {});
   trace.send(1, Trace::at(no_offset, 11), Outcome::fail);
   trace.send(1, Trace::at(1, 12));
-  is_valid(trace, promises);  // no client wrote before, and 3 ms is not longer
+  is_valid(trace, promises);  // There was no earlier send, and 3 ms is within the bound.
   trace.send(1, Trace::at(no_offset, 13), Outcome::fail);
   trace.send(1, Trace::at(0, 14, 1));
   is_valid(trace, promises);
   trace.send(1, Trace::at(no_offset, 15), Outcome::fail);
   has_only(trace, anomaly::write_stall, promises);
   trace.send(1, Trace::at(2, 16));
-  has_only(trace, anomaly::write_stall, promises);  // told once
+  has_only(trace, anomaly::write_stall, promises);  // The stall is reported only once.
 }
 
 TEST_CASE(
-    "log rules: write-stall: of sends that overlap, the time runs from the last acknowledgement") {
+    "log rules: write-stall: with overlapping sends, the time counts from the last "
+    "acknowledgement") {
   LogPromises promises;
   promises.write_bound = 3ms;
   Trace trace;
@@ -196,7 +198,9 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("log rules: split-ownership: two members own a partition in one generation, not in two") {
+TEST_CASE(
+    "log rules: split-ownership: two owners of a partition conflict only within the same "
+    "generation") {
   Trace trace;
   trace.rebalance(1, 3, {Trace::at(no_offset, 0)});
   trace.rebalance(2, 4, {Trace::at(no_offset, 0)});
@@ -206,8 +210,8 @@ TEST_CASE("log rules: split-ownership: two members own a partition in one genera
 }
 
 TEST_CASE(
-    "log rules: unowned-partition: some time after the last change some member owns every "
-    "partition") {
+    "log rules: unowned-partition: every partition has an owner within the bound after the last "
+    "change") {
   LogPromises promises;
   promises.ownership_bound = 3ms;
   Trace trace;
@@ -305,8 +309,8 @@ TEST_CASE("log rules: readers show whether an indefinite transaction has process
 }
 
 TEST_CASE(
-    "log rules: under member epochs a member owns and commits a partition until another is given "
-    "it") {
+    "log rules: with member epochs, a member may commit a partition until it is assigned to "
+    "another member") {
   LogPromises promises;
   promises.member_epoch_groups = {"g"};
   promises.ownership_bound = 5ms;
@@ -345,7 +349,8 @@ TEST_CASE(
   check(numbered(0, 2147483647), numbered(0, 0), "");
   check(numbered(1, 0), numbered(0, 4), anomaly::zombie_append);
   check(numbered(0, 4), numbered(1, 0), "");
-  // What was acknowledged and never polled may be deleted: the history does not tell its producer.
+  // An acknowledged record that was never polled may have been deleted. The history does not show
+  // its producer.
   Trace deleted;
   deleted.send(1, Trace::at(1, 11));
   deleted.poll(2, {Trace::at(0, 10)}, no_offset, {numbered(0, 3)});
@@ -354,8 +359,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log rules: torn-transaction: a part of an indefinite transaction was read, another is not "
-    "there in the end") {
+    "log rules: torn-transaction: one record of an indefinite transaction was read, and another is "
+    "missing at the end") {
   Trace trace;
   trace.txn(1, {Trace::at(no_offset, 10), Trace::at(no_offset, 11, 1)}, {}, Outcome::indefinite);
   trace.poll(2, {Trace::at(0, 11, 1)});
@@ -386,9 +391,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "log rules: deleted-early: only what is old, or far enough from the log end, or was asked to "
-    "go, may be gone") {
+TEST_CASE("log rules: deleted-early: records may be deleted only by age, by size or on request") {
   Trace trace;
   trace.send(1, Trace::at(0, 10), Outcome::ok, {.bytes = 10});
   trace.send(1, Trace::at(1, 11), Outcome::ok, {.bytes = 10});
@@ -411,7 +414,9 @@ TEST_CASE(
   is_valid(trace, promises);
 }
 
-TEST_CASE("log rules: compaction keeps the last of each key, and a tombstone for its time") {
+TEST_CASE(
+    "log rules: compaction keeps each key's last record, and keeps tombstones for their retention "
+    "time") {
   LogPromises promises;
   promises.retention = {{.compact = true}};
   const auto trace = [](bool tombstone, const std::vector<LogRecord>& left) {
@@ -431,7 +436,9 @@ TEST_CASE("log rules: compaction keeps the last of each key, and a tombstone for
   has_only(trace(false, {Trace::at(1, 11)}), anomaly::compacted_early, promises);
 }
 
-TEST_CASE("log rules: G1c is a failure among reads, with writes cycles are told and normal") {
+TEST_CASE(
+    "log rules: G1c is a failure with read dependencies, while cycles with write dependencies are "
+    "only reported") {
   Trace trace;
   const OperationId first =
       trace.recorder.invoke_txn(1, trace.tick(), std::vector<LogRecord>{Trace::at(0, 10)});

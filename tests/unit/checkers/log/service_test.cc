@@ -36,7 +36,7 @@ struct Clients {
     recorder.set_group(id, "group", 1);
     recorder.complete_listing(id, at_ms(at), Outcome::ok, std::vector{LogRecord{partition}});
   }
-  /// `values` lie from `offset` on.
+  /// Records a poll that returns `values` at consecutive offsets from `offset`.
   OperationId poll(int at, std::int32_t process, std::int64_t offset,
                    const std::vector<std::int64_t>& values, bool final = false) {
     std::vector<LogRecord> records;
@@ -100,8 +100,7 @@ TEST_CASE("service: a send with acks=0 counts as acknowledged only if its record
 }
 
 TEST_CASE(
-    "service: an isolated leader that acknowledges is no outage of writes, but one of reads that "
-    "ends") {
+    "service: an isolated leader that acknowledges writes causes only a temporary read outage") {
   Clients clients;
   clients.position(OperationKind::assign, 0, the_consumer);
   for (const int i : {1, 2, 3}) clients.send(i * 1000, i * 1000 + 1, i, Outcome::ok, Acks::leader);
@@ -115,7 +114,7 @@ TEST_CASE("service: a dead member's partition is unread until another member rea
   clients.position(OperationKind::subscribe, 0, 1);
   clients.position(OperationKind::subscribe, 0, 2);
   clients.send(1, 2, 0);
-  clients.join(3000, 1);  // forming the group takes longer than the outage below, and is none
+  clients.join(3000, 1);  // Forming the group takes longer, but is not an outage.
   clients.member_poll(3010, 1, {0});
   clients.send(4000, 4001, 1);
   SECTION("and what it had not committed is delivered again") {
@@ -137,7 +136,7 @@ TEST_CASE("service: a dead member's partition is unread until another member rea
   }
 }
 
-TEST_CASE("service: a consumer without a group waits for nothing after its death") {
+TEST_CASE("service: a dead consumer without a group causes no outage") {
   Clients clients;
   clients.position(OperationKind::assign, 0, the_consumer);
   clients.poll(100, the_consumer, 0, {});
@@ -146,8 +145,7 @@ TEST_CASE("service: a consumer without a group waits for nothing after its death
   CHECK(clients.service().read_outage == 0ms);
 }
 
-TEST_CASE(
-    "service: a second copy is a duplicate and is not reordered, while an overtaken record is") {
+TEST_CASE("service: a second copy counts as a duplicate, and an overtaken record as reordered") {
   Clients clients;
   for (const int i : {0, 1, 2, 3}) clients.send(i, i + 1, i, Outcome::indefinite);
   clients.read_all({0, 1, 0, 3, 2, 0});
@@ -155,7 +153,7 @@ TEST_CASE(
   CHECK(clients.service().reordered == 1);
 }
 
-TEST_CASE("examined: a rule counts what it applies to, and nothing without its promise") {
+TEST_CASE("examined: a rule counts the items that it checks, and none if its promise is not set") {
   Clients clients;
   clients.send(0, 1, 0);
   clients.send(1, 2, 1, Outcome::fail);

@@ -56,7 +56,7 @@ History random_history(std::span<const Function> functions, const ValueSampler& 
   return history;
 }
 
-// Calls `compare` for many histories, among which each verdict has to occur.
+// Calls `compare` on many random histories, and checks that each verdict occurs.
 void compare_on_random_histories(
     Checker checker, const std::vector<Function>& functions, const ValueSampler& sample,
     const std::function<void(const History&, const Report&)>& compare) {
@@ -123,7 +123,7 @@ bool has_missed_a_message(const History& history, const Operation& empty) {
 }
 
 TEST_CASE(
-    "total-queue: the anomalies are the differences of the multisets that went in and came out") {
+    "total-queue: the anomalies are the differences between the enqueued and dequeued multisets") {
   compare_on_random_histories(
       Checker::total_queue, queue_functions, sample_messages,
       [](const History& history, const Report& report) {
@@ -175,7 +175,8 @@ bool explains_a_bag(const History& history, const std::vector<std::size_t>& orde
   return true;
 }
 
-TEST_CASE("unordered-queue: a history is invalid if no order of its operations is that of a bag") {
+TEST_CASE(
+    "unordered-queue: a history is invalid if no order of its operations is valid for a multiset") {
   compare_on_random_histories(
       Checker::unordered_queue, queue_functions, sample_messages,
       [](const History& history, const Report& report) {
@@ -222,8 +223,7 @@ Fate fate_of(const History& history, std::int64_t element, const std::vector<Ope
   return fate;
 }
 
-TEST_CASE(
-    "set, set-full and broadcast: each element has the fate that a look at every read gives it") {
+TEST_CASE("set, set-full and broadcast: each element's outcome matches a scan of all reads") {
   for (const Checker checker : {Checker::set, Checker::set_full, Checker::broadcast}) {
     compare_on_random_histories(
         checker, {Function::write, Function::read}, sample_messages,
@@ -254,7 +254,7 @@ Values sample_amount(Function /*function*/, RandomStream& random) {
   return {random.between(-2, 3)};
 }
 
-// The sums of all adds that are `certain` with each choice of the others that are `possible`.
+// Returns every sum of all `certain` adds plus a subset of the `possible` adds.
 std::set<std::int64_t> sums_of(const History& history,
                                const std::function<bool(const Operation&)>& certain,
                                const std::function<bool(const Operation&)>& possible) {
@@ -318,8 +318,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "g-counter: equal adds of unknown outcome explain each multiple, and too many different sums "
-    "make it unknown") {
+    "g-counter: equal indefinite adds explain each multiple, and too many distinct sums make the "
+    "verdict unknown") {
   const auto verdict_for = [](const Values& amounts, std::int64_t count) {
     History history;
     history.values = amounts;
@@ -341,7 +341,7 @@ TEST_CASE(
   CHECK(verdict_for(powers, -1) == Decided::invalid);
 }
 
-TEST_CASE("unique-ids: each id beyond the distinct ones is a duplicate") {
+TEST_CASE("unique-ids: each repetition of an id counts as a duplicate") {
   compare_on_random_histories(Checker::unique_ids, {Function::read}, sample_amount,
                               [](const History& history, const Report& report) {
                                 const std::set<std::int64_t> distinct(history.values.begin(),
@@ -351,7 +351,7 @@ TEST_CASE("unique-ids: each id beyond the distinct ones is a duplicate") {
                               });
 }
 
-TEST_CASE("bank: all reads have one total, which is the stated one, and no balance is negative") {
+TEST_CASE("bank: every read has the stated total, and no balance is negative") {
   const auto sample_balances = [](Function function, RandomStream& random) {
     const std::int64_t first = random.between(-1, 9);
     if (function == Function::write) return Values();

@@ -29,8 +29,7 @@ std::string_view mistake_in(const std::optional<Explanation>& explanation) {
 
 }  // namespace
 
-TEST_CASE(
-    "library errors: a sequence number is skipped only if no batch has had the one before it") {
+TEST_CASE("library errors: a sequence number counts as skipped only if no batch contained it") {
   const Exchange first = produce_one(0, ErrorCode::none);
   const Exchange refused = produce_one(1, ErrorCode::not_enough_replicas);
   const Exchange third = produce_one(2, ErrorCode::out_of_order_sequence_number);

@@ -13,7 +13,7 @@
 namespace faultline::harness {
 namespace {
 
-/// A request or a response with one partition, if its kind has partitions.
+/// Returns a request and a response, each with one partition if the API has partitions.
 std::pair<WireLog::Message, WireLog::Message> exchange_of_one_partition(protocol::ApiKey api) {
   using namespace protocol;
   WireLog::Message request = request_of(api).make();
@@ -143,7 +143,7 @@ TEST_CASE("programs: by default only a JoinGroup tells a member that its coordin
         nullptr);
 }
 
-TEST_CASE("programs: each error code of the table is in the response that is made for it") {
+TEST_CASE("programs: each error code in the table appears in its injected response") {
   for (const InjectedError& error : injected_errors()) {
     INFO(to_string(error.api) << ": " << to_string(error.code));
     REQUIRE(probes_of(error.api) != nullptr);

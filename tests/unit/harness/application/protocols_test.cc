@@ -7,7 +7,7 @@
 
 namespace faultline::harness {
 
-TEST_CASE("protocols: a request is found wherever its bytes are cut") {
+TEST_CASE("protocols: a request is recognised however its bytes are split") {
   using namespace std::string_view_literals;
   const std::tuple<Protocol, std::string_view, const RequestKind*> examples[] = {
       {Protocol::postgres,
@@ -31,7 +31,7 @@ TEST_CASE("protocols: a request is found wherever its bytes are cut") {
   }
 }
 
-TEST_CASE("protocols: the most important statement gives the kind") {
+TEST_CASE("protocols: the most important statement determines the request's kind") {
   CHECK(kind_of_sql("BEGIN") == nullptr);
   CHECK(kind_of_sql("select commit_time from t for update") == &request_kinds::sql_read);
   CHECK(kind_of_sql("/* orders */ WITH old AS (DELETE FROM t RETURNING *) SELECT 1") ==

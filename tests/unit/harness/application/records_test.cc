@@ -50,7 +50,7 @@ Comparison comparison_for(const std::vector<std::string>& forms) {
 
 }  // namespace
 
-TEST_CASE("records: other serial numbers are no difference, but other values are") {
+TEST_CASE("records: a comparison ignores different serial numbers, but not different values") {
   using Lines = std::vector<std::string>;
   Program program;
   program.guarantee = checkers::Guarantee::last_value;
@@ -69,7 +69,7 @@ TEST_CASE("records: other serial numbers are no difference, but other values are
   CHECK(!is_same({"1|5", "2|6"}, {"1|6", "2|5"}));
 }
 
-TEST_CASE("records: the strictest comparison is taken that still tells the records apart") {
+TEST_CASE("records: the strictest comparison that still distinguishes the records is chosen") {
   using Ignored = std::set<std::string>;
   CHECK(comparison_for({R"({"order": "@", "state": "paid"})"}).ignored.empty());
   CHECK(comparison_for({R"({"order": "@", "at": ~})"}).ignored == Ignored{"/at"});
@@ -97,8 +97,8 @@ TEST_CASE("records: the id of a file's record is found as a whole word, or after
 }
 
 TEST_CASE(
-    "records: an input is lost exactly if it obliges, is missing somewhere, and is no dead "
-    "letter") {
+    "records: an input is lost if and only if it is required, is missing from an output, and is "
+    "not a dead letter") {
   rc::prop("for any fate of each input", [] {
     Observation baseline(identity_of_inputs());
     Observation seen(identity_of_inputs());

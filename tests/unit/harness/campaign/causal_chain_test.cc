@@ -44,7 +44,8 @@ TEST_CASE(
                                  "900 x went back"});
 }
 
-TEST_CASE("chain: a late request is in it only if the node acted on it in a link of the chain") {
+TEST_CASE(
+    "chain: a late request is included only if the node's reaction to it is part of the chain") {
   const auto late = [](Duration at, const char* node) {
     return event_at(at, node, "got a late request", {client_subject("c")},
                     RunEvent::Role::late_request);

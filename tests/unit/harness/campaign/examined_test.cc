@@ -1,4 +1,5 @@
-// The page of a campaign can name a rule as held or as never exercised only if a run counts it.
+// A campaign's page can report that a rule held, or was never exercised, only if runs count the
+// rule's checks.
 #include <catch2/catch.hpp>
 #include <set>
 
@@ -9,12 +10,11 @@ namespace faultline::harness {
 namespace {
 
 TEST_CASE(
-    "examined: a run of the Kafka system has a count for each rule of its checkers, under a noun "
-    "of its own") {
+    "examined: a Kafka run has a count for each checker rule, and each count has a distinct noun") {
   const RunResult result = run_scenario(
       scenario_from("duration = '1s'\ntopic = [{ name = 't' }]\nproducer = [{ name = 'p' }]"), 1);
   std::set<std::string> nouns;
-  // it excuses a loss, and is no promise
+  // This anomaly excuses a loss, and is not a guarantee.
   std::set<std::string> counted{std::string(checkers::anomaly::lost_beyond_bound)};
   for (const checkers::Examined& set : result.examined) {
     CHECK(nouns.insert(set.noun).second);

@@ -71,8 +71,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "hunt: mutations keep a stated fault single and in its range, and families in their time and "
-    "on their node") {
+    "hunt: mutations keep an explicit fault single and in its range, and keep each family's time "
+    "span and node") {
   const harness::Scenario profile = small_profile(R"(
     fault = [{ at = ["100ms", "200ms"], kind = "power_loss" }]
     chaos = { from = "300ms", until = "700ms", kill = { every = "200ms", node = "broker-1" } })");
@@ -106,9 +106,7 @@ TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
   CHECK(rare > 80);
 }
 
-TEST_CASE(
-    "hunt: a failure joins the cause that has shown its first symptom, but not by a common "
-    "consequence") {
+TEST_CASE("hunt: failures are grouped by their first symptom, not by a common consequence") {
   Tally tally;
   CHECK(tally.add(cause_with({"replicas-differ", "lost-write"})));
   CHECK_FALSE(tally.add(cause_with({"lost-write"})));
@@ -130,7 +128,8 @@ TEST_CASE(
         std::map<std::string, std::uint64_t>{{"lost-write", 1}, {"member-lacks-committed", 2}});
 }
 
-TEST_CASE("hunt: the same options give the same hunt, and another shard another") {
+TEST_CASE(
+    "hunt: the same options give the same hunt, and a different shard gives a different hunt") {
   Options options;
   options.profiles = {small_profile("chaos.kill.every = '500ms'")};
   options.runs_max = 6;
@@ -141,7 +140,7 @@ TEST_CASE("hunt: the same options give the same hunt, and another shard another"
   CHECK(hunt(options)->simulated_seconds != simulated);
 }
 
-TEST_CASE("hunt: a forked branch reaches what its scenario reaches from the start") {
+TEST_CASE("hunt: a forked branch has the same coverage as its scenario run from the start") {
   Attempt attempt = sample_random(small_profile("chaos.kill.every = '300ms'"), 1);
   const Runner runner{.stop = [] { return false; }};
   const std::vector<harness::Branch> branches{{.at = 200ms, .seed = 1}, {.at = 200ms, .seed = 2}};
@@ -166,7 +165,7 @@ TEST_CASE("probes: a fault waits for its probe, and hits its actor or its subjec
   CHECK(affected == std::vector<std::string>{"broker-1", "broker-1", "controller-1000"});
 }
 
-TEST_CASE("core: a partition that need not make progress with a majority says why") {
+TEST_CASE("core: a partition that is exempt from progress with a majority reports the reason") {
   harness::Scenario scenario = small_profile("liveness.core = 'majority'");
   spec_of(scenario).cluster.brokers = {3, 3};
   spec_of(scenario).cluster.config["min.insync.replicas"] = {"3"};

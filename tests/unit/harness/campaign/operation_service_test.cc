@@ -8,8 +8,8 @@ namespace faultline::harness {
 namespace {
 
 TEST_CASE(
-    "service: an outage of operations lasts from the first request in vain to the next success of "
-    "its kind") {
+    "service: an outage lasts from the first unsuccessful request to the next success of the same "
+    "kind") {
   const auto operation = [](bool writes, Duration begin, Duration end, checkers::Outcome outcome) {
     return reports::Operation{.lane = "client",
                               .begin = Time(begin),
@@ -19,9 +19,10 @@ TEST_CASE(
   };
   const std::vector operations{operation(true, 1s, 1s, checkers::Outcome::indefinite),
                                operation(false, 2s, 2010ms, checkers::Outcome::ok),
-                               operation(false, 3s, 3s, checkers::Outcome::ok),  // a notification
+                               // This is a notification.
+                               operation(false, 3s, 3s, checkers::Outcome::ok),
                                operation(true, 4s, 4020ms, checkers::Outcome::ok),
-                               // after the workload
+                               // This operation comes after the workload.
                                operation(false, 11s, 19s, checkers::Outcome::ok)};
   const checkers::Service service = service_of(operations, Time(10s));
   CHECK(service.write_outage == 3020ms);

@@ -25,7 +25,7 @@ TEST_CASE("a pattern names only the fields that matter") {
   CHECK_FALSE(fits("a=null", "a=\"null\""));
 }
 
-TEST_CASE("a list in a pattern is the whole list, and a single value is one of its elements") {
+TEST_CASE("a list in a pattern must match the whole list, and a single value matches any element") {
   CHECK(fits("a=[1 2]", "a=[2 1]"));
   CHECK_FALSE(fits("a=[1 2]", "a=[1 2 3]"));
   CHECK_FALSE(fits("a=[1 1]", "a=[1 2]"));
@@ -51,7 +51,7 @@ TEST_CASE("a response may have only the errors that its step names") {
   CHECK_FALSE(*test.next());
 }
 
-TEST_CASE("what one response has told, a later request can use") {
+TEST_CASE("a later request can use values from an earlier response") {
   Test test = only_test_of(
       "let join = Join group=g\ntest epochs\n$join ~> epoch=?epoch\nBeat epoch=${epoch+1}\n  "
       "group=g\n");

@@ -71,7 +71,7 @@ restart_after = "1s"
 
 }  // namespace
 
-TEST_CASE("shrink: brokers after one that is left out move up, and faults follow them") {
+TEST_CASE("shrink: removing a broker renumbers the later brokers and their faults") {
   const Scenario smaller = without("servers", cluster(), {1});
   CHECK(spec_of(smaller).cluster.brokers == harness::Range<std::int64_t>{3, 3});
   CHECK(smaller.faults[0].node == "broker-1");
@@ -85,16 +85,15 @@ TEST_CASE("shrink: a node that a fault hits cannot be left out without the fault
   CHECK_FALSE(harness::problems_of(without("partitions", cluster(), {2})).empty());
 }
 
-TEST_CASE(
-    "shrink: controllers that are processes of their own are left out one by one, but for the "
-    "last") {
+TEST_CASE("shrink: dedicated controllers are removed one by one, except the last") {
   const Scenario one = without("servers", cluster(), {4, 5});
   CHECK(harness::voter_names(one) == std::vector<std::string>{"controller-1000"});
   CHECK(without("servers", one, {4}) == one);
   CHECK(without("servers", cluster(), {0, 1, 2, 3}) == cluster());
 }
 
-TEST_CASE("shrink: a topic goes with its last partition, a group of clients with its last node") {
+TEST_CASE(
+    "shrink: a topic is removed with its last partition, and a client group with its last node") {
   const Scenario fewer = without("partitions", cluster(), {0, 1, 3});
   REQUIRE(spec_of(fewer).topics.size() == 1);
   CHECK(spec_of(fewer).topics[0].partitions.low == 1);
@@ -105,7 +104,7 @@ TEST_CASE("shrink: a topic goes with its last partition, a group of clients with
   CHECK(alone.faults[1].peer == "writer-1");
 }
 
-TEST_CASE("shrink: a setting that is left out has the value that it has in a file without it") {
+TEST_CASE("shrink: a removed setting gets its default value") {
   std::vector<std::string> keys;
   for (const Setting& setting : settings_of(cluster()))
     keys.push_back(setting.owner + " " + setting.key + " " + setting.value);
@@ -122,7 +121,7 @@ TEST_CASE("shrink: a setting that is left out has the value that it has in a fil
         harness::Admin{}.actions);
 }
 
-TEST_CASE("shrink: fewer copies promise less, once a fault takes records from a disk") {
+TEST_CASE("shrink: fewer replicas give a weaker guarantee if a fault destroys records on a disk") {
   Scenario fewer = cluster();
   spec_of(fewer).cluster.config.clear();
   CHECK(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));

@@ -75,7 +75,7 @@ FirstFailing first_of(Fails fails) {
   };
 }
 
-// Whether none of the parts can go by itself.
+// Returns whether no single part can be removed.
 template <class Fails>
 bool is_minimal(const Smallest& smallest, Fails fails) {
   for (const Division& division : divisions_of(kafka_system())) {
@@ -100,7 +100,7 @@ Ids some_of(int faults, RandomStream& random) {
 
 }  // namespace
 
-TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
+TEST_CASE("shrink: the result still fails, and no part of it can be removed") {
   for (std::uint64_t example = 1; example <= 25; ++example) {
     INFO("example " << example);
     RandomStream random = RandomSource(example).stream("example");
@@ -108,7 +108,7 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
     const Ids one = some_of(faults, random);
     const Ids other = some_of(faults, random);
     const bool needs_setting = random.chance({1, 2});
-    // Either of two causes will do: which of them stays depends on what was tried first.
+    // Either of two causes is enough. The order of the attempts decides which one remains.
     const auto fails = [&](const Scenario& scenario, std::uint64_t) {
       return (has_all(scenario, one) || has_all(scenario, other)) &&
              (!needs_setting || spec_of(scenario).cluster.config.contains("min.insync.replicas"));
@@ -126,7 +126,7 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
   }
 }
 
-TEST_CASE("shrink: a failure that needs nothing is left with a broker alone") {
+TEST_CASE("shrink: an unconditional failure shrinks to a single broker") {
   const Smallest smallest =
       find_smallest(busy(8), 1, first_of([](const auto&, auto) { return true; }), {});
   Scenario nothing(harness::kafka_system());
@@ -148,9 +148,9 @@ TEST_CASE(
   CHECK(find_smallest(busy(12), 7, first_of(fails), one_try).scenario == busy(12));
 }
 
-TEST_CASE("shrink: a rare failure gets more seeds than one that always comes") {
+TEST_CASE("shrink: a rare failure gets more seeds than a failure that always occurs") {
   const Ids causes{"1", "4", "9"};
-  // Whatever is left out changes with which seeds it fails: one in eight.
+  // One seed in eight fails, and each removal changes which seeds those are.
   const auto fails = [&](const Scenario& scenario, std::uint64_t seed) {
     return (seed == 7 && scenario == busy(12)) ||
            (has_all(scenario, causes) &&
@@ -166,7 +166,7 @@ TEST_CASE("shrink: a rare failure gets more seeds than one that always comes") {
   CHECK(rare.tries > 3);
 }
 
-TEST_CASE("shrink: two faults that undo each other go together") {
+TEST_CASE("shrink: two faults that cancel each other are removed together") {
   const auto fails = [](const Scenario& scenario, std::uint64_t) {
     return has_all(scenario, {"0", "3", "4"}) &&
            has_all(scenario, {"1"}) == has_all(scenario, {"2"});
@@ -175,7 +175,7 @@ TEST_CASE("shrink: two faults that undo each other go together") {
 }
 
 TEST_CASE(
-    "shrink: a lucky failure loses faults once the walk has found the order in which it is "
+    "shrink: a rare failure can be shrunk once the random walk finds a fault order that makes it "
     "likely") {
   const auto fails = [](const Scenario& scenario, std::uint64_t seed) {
     const auto position_of = [&](const char* id) {
@@ -187,7 +187,7 @@ TEST_CASE(
   CHECK(ids_of(find_smallest(busy(6), 7, first_of(fails), {}).scenario) == Ids{"1", "2"});
 }
 
-TEST_CASE("shrink: a search that is stopped keeps what it has, and does not call it minimal") {
+TEST_CASE("shrink: a stopped search returns its best result, and does not report it as minimal") {
   int runs = 0;
   const auto fails = [&](const Scenario& scenario, std::uint64_t) {
     ++runs;

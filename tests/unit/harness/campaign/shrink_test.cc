@@ -15,7 +15,8 @@ using harness::Scenario;
 
 namespace {
 
-// The second fault is a lie that the third one reveals. The others only disturb.
+// The second fault makes the disk lie about a flush, and the third fault exposes that. The others
+// are noise.
 Scenario lying_disk() {
   return harness::scenario_from(R"(
 duration = "2s"
@@ -77,7 +78,7 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
   CHECK(shrunk->needs.size() == 3);
   CHECK(shrunk->scenario.expect.finding == "lost-write");
   CHECK(shown > 0);
-  // The file is what fails, and with the seed that is named.
+  // The written file must fail with the reported seed.
   const std::vector<std::string> failed =
       outcome_of_run(harness::scenario_from(harness::write_scenario(shrunk->scenario)),
                      shrunk->seed)
@@ -85,7 +86,7 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
   CHECK(std::ranges::count(failed, "lost-write") == 1);
 }
 
-TEST_CASE("shrink: a seed that does not fail, or not by that rule, is refused") {
+TEST_CASE("shrink: a seed is refused if it passes or violates only another rule") {
   Scenario fault_free = lying_disk();
   fault_free.faults.clear();
   spec_of(fault_free).checks.require.min_acknowledged = 1'000'000;
@@ -100,12 +101,10 @@ TEST_CASE("shrink: a seed that does not fail, or not by that rule, is refused") 
   CHECK(other.error().detail == "'lost-wirte' does not fail; did you mean 'lost-write'?");
 }
 
-TEST_CASE(
-    "shrink: a crash is followed through processes that die of it, and is not taken for another "
-    "one") {
+TEST_CASE("shrink: a process crash can be shrunk, and is not confused with a different crash") {
   ShrinkOptions options = two_jobs();
   options.run = [](const Scenario& scenario, std::uint64_t) -> RunOutcome {
-    std::signal(SIGABRT, SIG_DFL);  // Catch has a handler of its own
+    std::signal(SIGABRT, SIG_DFL);  // Remove Catch's own handler.
     const bool has_lost_power = has(scenario, FaultKind::power_loss);
     ENSURE(!has_lost_power || !has(scenario, FaultKind::kill));
     if (has_lost_power) std::abort();
@@ -133,14 +132,14 @@ TEST_CASE("shrink: two runs that differ are a failure like any other") {
   CHECK(shrunk->needs == std::vector<std::string>{"pause of broker-0 at 0 s for 0.001 s"});
 }
 
-TEST_CASE("shrink: a loss is followed before an invariant that broke earlier") {
+TEST_CASE("shrink: data loss takes priority over an earlier invariant violation") {
   const RunOutcome outcome{.failed = {"watermark-went-back", "lost-write"}};
   CHECK(signature_of(outcome, {}, "")->rule == "lost-write");
   CHECK(signature_of(outcome, {.finding = "lost-write", .share = {}, .also = {}}, "")->rule ==
         "watermark-went-back");
 }
 
-TEST_CASE("shrink: what the scenario does not expect is followed first") {
+TEST_CASE("shrink: an unexpected failure takes priority over an expected one") {
   ShrinkOptions options = two_jobs();
   options.run = [](const Scenario&, std::uint64_t) -> RunOutcome {
     return {.failed = {"lost-write", "unseen"}, .hash = 0};

@@ -28,9 +28,7 @@ for = "1s"
 
 }  // namespace
 
-TEST_CASE(
-    "shrink: a shorter pause before a fault brings all that follows forward, the end of the "
-    "workload too") {
+TEST_CASE("shrink: shortening a pause moves all later faults and the end of the workload forward") {
   REQUIRE(times_of(two_faults()) == std::vector<Duration>{2s, 3s, 4s, 300ms, 1s});
   const Scenario sooner = with_times(two_faults(), {500ms, 3s, 1s, 100ms, 1s});
   CHECK(sooner.faults[0].at == harness::Range<Duration>{500ms, 500ms});
@@ -40,9 +38,7 @@ TEST_CASE(
   CHECK(with_times(two_faults(), times_of(two_faults())) == two_faults());
 }
 
-TEST_CASE(
-    "shrink: shorter times have fewer digits, the shortest come first, and there is an end to "
-    "them") {
+TEST_CASE("shrink: shorter times have fewer digits, come shortest first, and eventually run out") {
   CHECK(shorter_than(Duration(3'758'123'456)) ==
         std::vector<Duration>{0s, 300ms, 1s, 3s, 3700ms, 3750ms, 3758ms});
   CHECK(shorter_than(1ms) == std::vector<Duration>{0s});

@@ -52,7 +52,7 @@ PartExperiments parts_of_rare_failure(std::uint32_t period) {
 
 }  // namespace
 
-TEST_CASE("branching: branches differ, and each is repeated by a file without fork()") {
+TEST_CASE("branching: branches differ, and a scenario file reproduces each without fork()") {
   const Branching branching{
       .branches =
           {{700ms, 1, false}, {700ms, 2, false}, {0s, 1, false}, {700ms, 1, true}, {1s, 1, false}},
@@ -147,8 +147,7 @@ TEST_CASE("why: a lost write is decided by the power loss, and needs none of the
                                    "[^;]* may lack records; broker-0 came back without .* gone; "));
 }
 
-TEST_CASE(
-    "why: of two faults that stand in for each other, neither is necessary and one is needed") {
+TEST_CASE("why: of two interchangeable faults, neither is necessary alone, but one is needed") {
   const auto measure = [](const Scenario& scenario, std::uint32_t, std::uint32_t count) {
     const bool fails = std::ranges::any_of(scenario.faults,
                                            [](const auto& fault) { return fault.at.low != 300ms; });
@@ -168,7 +167,7 @@ TEST_CASE("why: the chance of no failure without a part is that of Fisher's exac
 }
 
 TEST_CASE(
-    "why: a rare failure gets more runs, and of one that is too rare no part is called necessary") {
+    "why: a rare failure gets more runs, and if it is too rare no part is reported as necessary") {
   using enum reports::PartExperiment::Need;
   const PartExperiments rare = parts_of_rare_failure(10);
   CHECK(rare.whole.failed >= 7);
@@ -220,7 +219,7 @@ TEST_CASE("reason: a loss has the same impact whichever rule shows it") {
   CHECK_FALSE(signature.same_impact({.failed = {"no-progress"}}));
 }
 
-TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one that needs none") {
+TEST_CASE("reason: a failure that needs a known bug is not shrunk to a failure without it") {
   harness::Scenario scenario = unsynced_topic();
   scenario.bugs = {"kip-101"};
   ShrinkOptions options;
@@ -233,7 +232,7 @@ TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one t
         std::vector<std::string>{"bug kip-101", "producer writer"});
 }
 
-TEST_CASE("reason: a bound stays with the cluster and the load of which it was promised") {
+TEST_CASE("reason: shrinking keeps the cluster and the load for which a bound was promised") {
   harness::Scenario scenario = unsynced_topic();
   spec_of(scenario).cluster.brokers = {3, 3};
   ShrinkOptions options;
@@ -244,7 +243,7 @@ TEST_CASE("reason: a bound stays with the cluster and the load of which it was p
         std::vector<std::string>{"value_bytes=2000 of writer", "producer writer", "3 brokers"});
 }
 
-TEST_CASE("reason: a shrunk scenario that does too little to count is not failed for that") {
+TEST_CASE("reason: a shrunk scenario does not fail for being vacuous") {
   ShrinkOptions options;
   options.run = [](const harness::Scenario&, std::uint64_t) {
     return RunOutcome{.failed = {"lost-write", "vacuous"}};

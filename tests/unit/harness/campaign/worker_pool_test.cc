@@ -11,12 +11,11 @@
 
 using namespace faultline::harness;
 
-TEST_CASE(
-    "worker pool: seeds whose processes die are told with the first words of their last seed") {
+TEST_CASE("worker pool: a crashed seed is reported with the beginning of its own output") {
   std::map<std::uint64_t, std::string> crashes;
   std::set<std::uint64_t> results;
   const auto work = [](std::uint64_t seed) -> std::string {
-    std::signal(SIGABRT, SIG_DFL);  // Catch has a handler of its own
+    std::signal(SIGABRT, SIG_DFL);  // Remove Catch's own handler.
     std::fprintf(stderr, "seed %d\nmore\n", static_cast<int>(seed));
     std::fflush(stderr);
     if (seed % 2 == 0) std::abort();
@@ -37,7 +36,7 @@ TEST_CASE(
 TEST_CASE("worker pool: once there are enough results, the other workers are not waited for") {
   int results = 0;
   const auto work = [](std::uint64_t seed) -> std::string {
-    while (seed > 1) ::pause();  // until the worker is killed
+    while (seed > 1) ::pause();  // Block until the worker is killed.
     return "done";
   };
   REQUIRE(run_in_workers({1, 1000}, 2, work,

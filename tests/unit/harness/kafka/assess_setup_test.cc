@@ -60,7 +60,7 @@ TEST_CASE(
   CHECK(idempotent("request.required.acks=-1\nenable.idempotence=true"));
 }
 
-TEST_CASE("assess: librdkafka's names mean what Java's do") {
+TEST_CASE("assess: librdkafka's setting names are equivalent to Java's") {
   const Producer writer =
       assessed(Scope::producer,
                "request.required.acks=1\nqueue.buffering.max.ms=20.5\nmessage.timeout.ms=9000")
@@ -74,7 +74,7 @@ TEST_CASE("assess: librdkafka's names mean what Java's do") {
         std::nullopt);
 }
 
-TEST_CASE("assess: no way to write a setting lets it pass unseen") {
+TEST_CASE("assess: a setting is recognised however it is written") {
   const std::string text = GENERATE(
       "\xef\xbb\xbf"
       "acks=0\r\n",
@@ -84,7 +84,9 @@ TEST_CASE("assess: no way to write a setting lets it pass unseen") {
   CHECK_THAT(refusal_of(Scope::producer, "ACKS=0"), Catch::Contains("did you mean acks?"));
 }
 
-TEST_CASE("assess: what Kafka would refuse is refused, and no message has a value of the file") {
+TEST_CASE(
+    "assess: settings that Kafka refuses are refused, and no message quotes a value from the "
+    "file") {
   CHECK(refusal_of(Scope::producer, "# a comment\nacks=hunter2") ==
         "file:2: acks: expected one of all, 1, 0. Correct the file, or add --set "
         "producer.acks=VALUE");
@@ -110,9 +112,7 @@ TEST_CASE(
                     Scope::consumer) == std::vector<std::string>{"session.timeout.ms"});
 }
 
-TEST_CASE(
-    "assess: each format of the brokers gives its minimum of in-sync replicas, and its number of "
-    "brokers") {
+TEST_CASE("assess: min.insync.replicas and the broker count are read from each broker format") {
   const auto [text, brokers] = GENERATE(table<std::string, int>({
       {"export KAFKA_MIN_INSYNC_REPLICAS='2' # two\n", 3},
       {"KAFKA_CFG_MIN_INSYNC_REPLICAS=2\r\n", 3},
@@ -148,7 +148,9 @@ TEST_CASE(
   CHECK(spec_of(model_of(setup).value()).topics.front().replication == 1);
 }
 
-TEST_CASE("assess: the topic has the replicas of its weakest partition, and so have the offsets") {
+TEST_CASE(
+    "assess: the topic and the offsets topic get the replica count of their least replicated "
+    "partition") {
   const std::string text =
       "Topic: a\tPartitionCount: 2\tReplicationFactor: 3\tConfigs: "
       "cleanup.policy=delete,compact,flush.ms=5\n"
@@ -245,7 +247,7 @@ TEST_CASE("assess: the files of Quarkus and of .NET get the defaults of their li
             .commit == CommitMode::background);
 }
 
-TEST_CASE("assess: an option settles what a file has left open") {
+TEST_CASE("assess: an option supplies a value that a file leaves open") {
   CHECK(
       read_as(Scope::producer, "acks=${ACKS}", {"acks=1"}).value().text(Scope::producer, "acks") ==
       "1");
@@ -253,7 +255,7 @@ TEST_CASE("assess: an option settles what a file has left open") {
       read_as(Scope::broker, "min.insync.replica=2", {"broker.min.insync.replicas=2"}).has_value());
 }
 
-TEST_CASE("assess: no name of Kafka's is a near miss of another one") {
+TEST_CASE("assess: no Kafka setting name looks like a misspelling of another") {
   for (const std::string_view name : other_kafka_keys())
     CHECK(assess::find_near_miss(Scope::broker, name) == nullptr);
   for (const char* name :

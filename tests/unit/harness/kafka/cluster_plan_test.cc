@@ -31,8 +31,8 @@ TEST_CASE("cluster plan: one broker is a cluster by itself, and is left to forma
 }
 
 TEST_CASE(
-    "cluster plan: voters are formatted alike, every server knows where they are, and racks go "
-    "round") {
+    "cluster plan: voters are formatted alike, every server knows their addresses, and racks are "
+    "assigned round-robin") {
   const Scenario scenario = sampled("[cluster]\nbrokers = 4\nracks = 2\n", 1);
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 4);
@@ -65,7 +65,7 @@ TEST_CASE(
   REQUIRE(server_id("controller-1002") == 1002);
 }
 
-TEST_CASE("cluster plan: controllers can be processes of their own, and a seed gives other ids") {
+TEST_CASE("cluster plan: controllers can be dedicated processes, and ids depend on the seed") {
   const Scenario scenario = sampled("[cluster]\nbrokers = 1\ndedicated_controllers = true\n", 1);
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 4);

@@ -23,7 +23,7 @@ Scenario scenario_of(const std::string& text) {
   return read.scenario;
 }
 
-// Three brokers that are voters, of which 1 and 2 are well.
+// Three brokers that are also voters. Brokers 1 and 2 are healthy.
 constexpr std::string_view three = R"(duration = "1s"
 [cluster]
 brokers = 3
@@ -72,7 +72,7 @@ std::size_t demanded_of(const Partitioned& partition, const std::string& more = 
 }  // namespace
 
 TEST_CASE(
-    "core: a majority of the voters and of the brokers, no more, and every server is in it or "
+    "core: it is a bare majority of the voters and of the brokers, and all other servers are "
     "frozen") {
   for (const char* cluster :
        {"brokers = 1", "brokers = 4", "brokers = 5\nvoters = 4", "brokers = 9\nvoters = 5",
@@ -92,7 +92,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always does the same") {
+TEST_CASE("core: the seed determines which servers are frozen, and how") {
   const Scenario scenario = scenario_of("[cluster]\nbrokers = 3\n");
   std::set<std::vector<std::string>> frozen;
   std::set<Freeze> ways;
@@ -110,13 +110,13 @@ TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always d
 }
 
 TEST_CASE(
-    "core: a partition must make progress if a replica in the core certainly has everything, and "
-    "enough replicas are there") {
+    "core: a partition must make progress if the core has enough replicas, including a complete "
+    "one") {
   REQUIRE(demanded_of({.isr = {0, 1}, .elr = {}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {2}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {}}) == 0);
   REQUIRE(demanded_of({.isr = {}, .elr = {0}}) == 0);
-  // one replica is there, two have to acknowledge
+  // Only one replica is available, but two must acknowledge.
   REQUIRE(demanded_of({.replicas = {0, 1}, .isr = {0, 1}, .elr = {}}) == 0);
   REQUIRE(demanded_of({.replicas = {0, 1}, .isr = {0, 1}, .elr = {}},
                       "config = { \"min.insync.replicas\" = 1 }\n") == 1);
@@ -144,7 +144,7 @@ TEST_CASE("core: its metadata are settled when the frozen brokers are fenced, an
           std::string::npos);
 }
 
-TEST_CASE("core: a cluster proves its liveness without the frozen, and then with them") {
+TEST_CASE("core: a cluster proves its liveness without the frozen servers, and then with them") {
   const Scenario scenario = scenario_of(
       std::string(three) +
       "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nmin_demanded = 1\n");
@@ -159,8 +159,8 @@ TEST_CASE("core: a cluster proves its liveness without the frozen, and then with
   }
 }
 
-TEST_CASE("core: missing required progress is a failure, and requiring too little is no pass") {
-  // Two of three replicas are there, and all three have to acknowledge.
+TEST_CASE("core: missing required progress is a failure, and requiring too little is vacuous") {
+  // Two of three replicas are available, but all three must acknowledge.
   const std::string has_nothing_pending =
       std::string(three) +
       "config = { \"min.insync.replicas\" = 3 }\n[[producer]]\nname = \"writer\"\n";
@@ -179,9 +179,7 @@ TEST_CASE("core: missing required progress is a failure, and requiring too littl
           std::string::npos);
 }
 
-TEST_CASE(
-    "core: a sampled scenario says which of the two it is, and where a majority cannot be told "
-    "none is sampled") {
+TEST_CASE("core: sampling picks one kind of core, and never a majority that cannot be determined") {
   const Scenario either = scenario_of("[cluster]\nbrokers = 3\n[liveness]\ncore = \"either\"\n");
   std::set<CoreKind> kinds;
   for (std::uint64_t seed = 1; seed <= 20; ++seed)

@@ -59,18 +59,19 @@ Records read(Env& env, const client::ClusterConfig& config) {
   return records;
 }
 
-/// The anomalies found when `mislead` has changed what was read, and what the harness knows.
+/// Returns the anomalies found after `mislead` has altered the records read and the harness's
+/// state.
 std::vector<std::string> found_after(const std::function<void(Records&, RunState&)>& mislead) {
   ClusterWorld cluster(brokers);
   Scenario scenario(harness::kafka_system());
-  // names count from 0 there, from 1 here
+  // The scenario numbers its brokers from 0, but this cluster numbers them from 1.
   spec_of(scenario).cluster.brokers = {brokers + 1, brokers + 1};
   BareRun bare(scenario, 1, cluster.world);
   RunState& state = bare.state;
   cluster.as_client([&](Env& env) {
     const client::ClusterConfig config = state.cluster_config("reader", 2s);
     write(env, config);
-    REQUIRE(sleep_until(env.clock.now() + 1s).has_value());  // followers hear of the last watermark
+    REQUIRE(sleep_until(env.clock.now() + 1s).has_value());  // Followers learn the watermark.
     Records records = read(env, config);
     mislead(records, state);
     FinalChecks final_checks(env, state);
@@ -92,30 +93,30 @@ TEST_CASE("final checks: brokers that return what was read are not blamed") {
   CHECK(found_after([](Records&, RunState&) {}) == Anomalies{});
 }
 
-TEST_CASE("final checks: a record that ListOffsets does not find by its time is named") {
+TEST_CASE("final checks: a record that ListOffsets cannot find by its timestamp is reported") {
   CHECK(found_after([](Records& records, RunState&) {
           records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms;
         }) == Anomalies{std::string(checkers::anomaly::wrong_time_lookup)});
 }
 
-TEST_CASE("final checks: a leader epoch that the leader does not remember is named") {
+TEST_CASE("final checks: a leader epoch that the leader has forgotten is reported") {
   CHECK(found_after([](Records& records, RunState&) { records.front().leader_epoch += 5; }) ==
         Anomalies{std::string(checkers::anomaly::wrong_epoch_end)});
 }
 
-TEST_CASE("final checks: each follower that gives other records than the leader is named") {
+TEST_CASE("final checks: each follower whose records differ from the leader's is reported") {
   const std::string anomaly(checkers::anomaly::wrong_follower_read);
   CHECK(found_after([](Records& records, RunState&) {
           records.back().value = Slice::copy_of("else");
         }) == Anomalies{anomaly, anomaly});
 }
 
-TEST_CASE("final checks: a log of which more is gone than was to be deleted is named") {
+TEST_CASE("final checks: a log that has deleted more than was requested is reported") {
   CHECK(found_after([](Records& records, RunState&) { records.erase(records.begin()); }) ==
         Anomalies{std::string(checkers::anomaly::deleted_unasked)});
 }
 
-TEST_CASE("final checks: a record that comes back after it was deleted is named") {
+TEST_CASE("final checks: a deleted record that reappears is reported") {
   CHECK(found_after([](Records& records, RunState& state) {
           state.gone_below[asked_about] = records.front().offset + 1;
         }) == Anomalies{std::string(checkers::anomaly::deleted_record_returned)});

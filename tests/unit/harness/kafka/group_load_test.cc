@@ -75,7 +75,9 @@ TEST_CASE(
   CHECK(run_scenario(again.scenario, 1).hash == result.hash);
 }
 
-TEST_CASE("groups: the swarm takes a pipeline's topic away with it, unless a client names it") {
+TEST_CASE(
+    "groups: the swarm removes a pipeline's topic with the pipeline, unless a client uses the "
+    "topic") {
   const Scenario scenario = groups_with({"swarm=['clients']", "group[0].topics=['out']"});
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     const Scenario sampled = sample(scenario, seed).scenario;
@@ -84,7 +86,7 @@ TEST_CASE("groups: the swarm takes a pipeline's topic away with it, unless a cli
   }
 }
 
-TEST_CASE("groups: a key without effect, and a fault that finds nothing, are mistakes") {
+TEST_CASE("groups: a key without effect and a fault without a target are errors") {
   const std::vector<std::pair<std::string, std::string>> mistakes{
       {"group[0].regex=true", "this setting is for the protocol \"consumer\""},
       {"group[0].protocols=[]", "at least one"},

@@ -84,7 +84,7 @@ TEST_CASE("faults: a rack and a list hit each of their nodes") {
   };
   const std::uint64_t of_one = starts("'broker-1'");
   CHECK(starts("'rack-1'") == of_one + 1);
-  CHECK(starts("'rack-0'") == of_one + 2);  // the controller stands there too
+  CHECK(starts("'rack-0'") == of_one + 2);  // The controller is in this rack too.
   CHECK(starts("['broker-0', 'broker-1', 'broker-5']") == of_one + 2);
   CHECK(small_cluster_with(
             {R"(fault=[{ at = "1s", kind = "kill", node = ["broker-0", "broker-7"] }])"})
@@ -93,7 +93,8 @@ TEST_CASE("faults: a rack and a list hit each of their nodes") {
             .problems.size() == 1);
 }
 
-TEST_CASE("groups: a killed member loses records if it commits early, and else gets them again") {
+TEST_CASE(
+    "groups: a killed member loses records if it commits early, and otherwise gets them again") {
   const std::string mode = GENERATE("before", "background", "after", "auto");
   const bool is_early = mode == "before" || mode == "background";
   const RunResult result = run_with(

@@ -19,7 +19,8 @@ const TopicPartition partition{"t", 0};
 }  // namespace
 
 TEST_CASE(
-    "remade topics: each incarnation has a name and a life of its own, and none while it goes") {
+    "remade topics: each incarnation has its own name and number, and there is no number during "
+    "recreation") {
   RemadeTopics topics;
   REQUIRE(topics.life("t") == 0);
   REQUIRE(topics.subject(partition, second).name == "t-0");
@@ -42,8 +43,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "remade topics: a record with an unknown outcome may turn up in the next topic, one that was "
-    "acknowledged may not") {
+    "remade topics: a record with an unknown outcome may appear in the next incarnation, but an "
+    "acknowledged record may not") {
   const Scenario scenario(harness::kafka_system());
   sim::World world({});
   BareRun bare(scenario, 1, world);
@@ -68,8 +69,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "remade topics: what is known of a topic ends with it, and a consumer's position is one in all "
-    "of its logs") {
+    "remade topics: a topic's state ends with its incarnation, but a consumer's position applies "
+    "to all incarnations") {
   const Scenario scenario(harness::kafka_system());
   sim::World world({});
   BareRun bare(scenario, 1, world);

@@ -31,7 +31,7 @@ bool is_replaceable(ClusterWorld& cluster) {
   return std::ranges::count(replaceable_brokers(*newest_image(servers), servers, {}), observer) > 0;
 }
 
-// Moves the partition to those brokers, and waits until it is there.
+// Reassigns the partition to `replicas`, and waits until the reassignment is complete.
 void move_to(ClusterWorld& cluster, const std::vector<std::int32_t>& replicas) {
   cluster.as_client([&](Env& env) {
     client::Admin admin(env, config_of_client());
@@ -47,7 +47,8 @@ void move_to(ClusterWorld& cluster, const std::vector<std::int32_t>& replicas) {
 }  // namespace
 
 TEST_CASE(
-    "replaceable broker: the only log of a partition is not, also when deletion has emptied it") {
+    "replaceable broker: a broker with a partition's only log is not replaceable, even if deletion "
+    "has emptied the log") {
   ClusterWorld cluster(observer, {}, {}, 1);
   cluster.as_client([&](Env& env) {
     client::Admin admin(env, config_of_client());
@@ -56,7 +57,7 @@ TEST_CASE(
     REQUIRE(admin.create_topic(topic, env.clock.now() + 10s).has_value());
   });
   move_to(cluster, {observer});
-  cluster.run_until([&] { return is_replaceable(cluster); }, 5s);  // nothing was written yet
+  cluster.run_until([&] { return is_replaceable(cluster); }, 5s);  // Nothing is written yet.
 
   cluster.as_client([&](Env& env) {
     client::ProducerConfig settings;
@@ -75,7 +76,7 @@ TEST_CASE(
   const auto log = cluster.broker(observer).replicas().partitions().front();
   REQUIRE(log->log_start_offset() == 1);
   REQUIRE(log->log_end_offset() == 1);
-  REQUIRE_FALSE(is_replaceable(cluster));  // on an empty disk the partition would begin at 0 again
+  REQUIRE_FALSE(is_replaceable(cluster));  // An empty disk would restart at offset 0.
 
   move_to(cluster, {observer, 1});
   cluster.run_until([&] { return is_replaceable(cluster); }, 5s);

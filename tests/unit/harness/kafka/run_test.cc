@@ -54,7 +54,7 @@ std::uint64_t count_of(const RunResult& result, std::string_view anomaly) {
   return 0;
 }
 
-// What a client sent, in order: how many records to which partition in each send.
+// Returns the partition and the record count of each of a client's sends, in order.
 std::vector<std::pair<std::string, std::uint32_t>> sends_of(const RunResult& result,
                                                             std::uint32_t number) {
   std::vector<std::pair<std::string, std::uint32_t>> sends;
@@ -82,11 +82,11 @@ TEST_CASE("run: without faults everything is acknowledged, read, and valid") {
   REQUIRE(tested.acknowledged_read == tested.acknowledged);
   REQUIRE(tested.indefinite == 0);
   REQUIRE(tested.never_read_to_end.empty());
-  REQUIRE(result.metric("broker_starts") == 2);  // the second is the audit's
+  REQUIRE(result.metric("broker_starts") == 2);  // The audit causes the second start.
   REQUIRE(result.metric("records_looked_up") >= tested.acknowledged);
 }
 
-TEST_CASE("run: the history tells of every record who sent it, and with which key") {
+TEST_CASE("run: the history has the sender and the key of every record") {
   const RunResult result = run_scenario(read(fault_free, {"producer[0].keys=3"}), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -104,11 +104,11 @@ TEST_CASE("run: the history tells of every record who sent it, and with which ke
       numbered += known.producer >= 0 && known.epoch >= 0 && known.sequence >= 0 ? 1 : 0;
     }
   }
-  REQUIRE(keyed + 2 == result.log.vacuity.acknowledged);  // the final reader's own two have none
+  REQUIRE(keyed + 2 == result.log.vacuity.acknowledged);  // Two final records have no key.
   REQUIRE(numbered == result.log.vacuity.records_read);
 }
 
-TEST_CASE("run: a duplicate is a failure of those producers that are idempotent, and of no other") {
+TEST_CASE("run: a duplicate is a failure only for an idempotent producer") {
   const std::string network = "[chaos.reset]\nevery = \"100ms\"\n";
   std::uint64_t duplicates = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -137,7 +137,9 @@ TEST_CASE(
   REQUIRE(2 * acknowledged_with("4") > 3 * acknowledged_with("1"));
 }
 
-TEST_CASE("run: the same scenario and seed give the same run, another seed another one") {
+TEST_CASE(
+    "run: the same scenario and seed give the same run, and a different seed gives a different "
+    "run") {
   const Scenario scenario = read_file("random", {"duration=5s"});
   const RunResult first = run_scenario(scenario, 5);
   const RunResult second = run_scenario(scenario, 5);
@@ -154,7 +156,8 @@ TEST_CASE("run: the explicit scenario of a run is the same run") {
 }
 
 TEST_CASE(
-    "run: servers do rare things, and wake their fibers in any order, where the scenario says so") {
+    "run: servers take rare code paths and wake fibers in random order if the scenario enables "
+    "that") {
   const auto rare = [](const RunResult& result) {
     return std::any_of(result.faults.begin(), result.faults.end(),
                        [](const FaultCount& count) { return count.kind == "buggify"; });
@@ -185,8 +188,8 @@ TEST_CASE("run: taking one client away changes nothing in what the others send")
 }
 
 TEST_CASE(
-    "run: a disk that lies about its syncs costs acknowledged records, and both halves of the "
-    "checkers say so") {
+    "run: a disk that lies about syncs loses acknowledged records, and both history and invariant "
+    "checks report it") {
   const std::string text = std::string(fault_free) + R"([chaos.lying_flush]
 every = "200ms"
 for = "3s"
@@ -199,8 +202,7 @@ kind = "power_loss"
   std::uint64_t seen_from_inside = 0;
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     const RunResult result = run_scenario(read(text), seed);
-    // Readers keep up here: what is lost was read before, and its offset is given out a second
-    // time.
+    // Readers keep up here, so a lost record has already been read, and its offset is then reused.
     seen_from_outside += count_of(result, checkers::anomaly::inconsistent_offsets) +
                          count_of(result, checkers::anomaly::lost_write);
     seen_from_inside += count_of(result, checkers::anomaly::acknowledged_not_durable);
@@ -210,8 +212,8 @@ kind = "power_loss"
 }
 
 TEST_CASE(
-    "run: a wiped sole broker has lost what was acknowledged, and both halves of the checkers say "
-    "so") {
+    "run: a wiped sole broker loses acknowledged records, and both history and invariant checks "
+    "report it") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     const RunResult result = run_scenario(
         read(std::string(fault_free) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
@@ -220,7 +222,7 @@ TEST_CASE(
                 count_of(result, checkers::anomaly::lost_write) >
             0);
     REQUIRE(count_of(result, checkers::anomaly::acknowledged_not_durable) > 8);
-    // All are counted, the first few are spelled out, with the names of the scenario.
+    // All findings are counted. The first few are described in full, using the scenario's names.
     std::map<std::string, int> spelled_out;
     bool in_words = false;
     for (const checkers::Finding& found : result.findings) {
@@ -230,12 +232,12 @@ TEST_CASE(
     }
     REQUIRE(spelled_out["acknowledged-not-durable"] == 8);
     REQUIRE(in_words);
-    // The operator made the topics again, and the work went on.
+    // The operator recreated the topics, and the workload continued.
     REQUIRE(count_of(result, checkers::anomaly::no_progress) == 0);
   }
 }
 
-TEST_CASE("run: clients find a broker again that keeps coming back under another address") {
+TEST_CASE("run: clients rediscover a broker that keeps restarting at a new address") {
   const std::string move = "[[fault]]\nkind = \"rename_host\"\nrestart_after = \"100ms\"\nat = ";
   const RunResult result =
       run_scenario(read(std::string(fault_free) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
@@ -251,9 +253,9 @@ TEST_CASE("run: clients find a broker again that keeps coming back under another
 }
 
 TEST_CASE(
-    "run: a broker that ends on a sound disk is an unexpected error, also when there are faults of "
-    "disks in the scenario") {
-  // The disk takes up to 2 ms, and the broker waits for one.
+    "run: a broker exit on a healthy disk is an unexpected error, even if the scenario has disk "
+    "faults") {
+  // The disk takes up to 2 ms, but the broker waits only 1 ms.
   const std::string text = std::string(fault_free) +
                            "[cluster.config]\n\"disk.timeout.ms\" = 1\n[liveness]\nbound = \"2s\"\n"
                            "[[fault]]\nat = \"2999ms\"\nkind = \"slow_disk\"\n";
@@ -264,7 +266,7 @@ TEST_CASE(
   REQUIRE(unexpected_errors > 0);
 }
 
-TEST_CASE("run: a broker that never comes back is a liveness violation, and no safety violation") {
+TEST_CASE("run: a broker that never comes back violates liveness, but not safety") {
   const std::string text =
       std::string(fault_free) +
       "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
@@ -280,15 +282,13 @@ TEST_CASE(
       std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
   const RunResult result = run_scenario(read(text + "[liveness]\nwrite_stall = \"1s\"\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
-  REQUIRE(count_of(result, checkers::anomaly::write_stall) == 2);  // in both partitions
+  REQUIRE(count_of(result, checkers::anomaly::write_stall) == 2);  // Both partitions stall.
   REQUIRE(run_scenario(read(text + "[liveness]\nwrite_stall = \"3s\"\n"), 1).outcome ==
           RunResult::Outcome::valid);
   REQUIRE(run_scenario(read(text), 1).outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE(
-    "run: sends that take longer than is promised are a liveness violation, and no safety "
-    "violation") {
+TEST_CASE("run: sends that are slower than promised violate liveness, but not safety") {
   const RunResult quick =
       run_scenario(read(std::string(fault_free) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
   REQUIRE(quick.outcome == RunResult::Outcome::valid);
@@ -314,7 +314,7 @@ TEST_CASE(
   const std::string reader = "[[consumer]]\nname = \"reader\"\n";
   for (const std::string& clients : {std::string(), reader}) {
     const RunResult result = run_scenario(read(cluster + clients), 1);
-    REQUIRE(result.log.vacuity.acknowledged == 1);  // by the proof
+    REQUIRE(result.log.vacuity.acknowledged == 1);  // The liveness check wrote this record.
     REQUIRE(result.outcome == RunResult::Outcome::vacuous);
     REQUIRE(first_finding(result).find("no [[producer]]") != std::string::npos);
   }
@@ -342,7 +342,7 @@ TEST_CASE(
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("run: a broker's disk is replaced where others have its records, and nowhere else") {
+TEST_CASE("run: a broker's disk is replaced only if other brokers have its records") {
   const std::string cluster =
       std::string(fault_free) + "[cluster]\nbrokers = 3\ndedicated_controllers = true\n";
   const std::string wipe =
@@ -372,7 +372,7 @@ TEST_CASE(
   REQUIRE(kept.outcome == RunResult::Outcome::vacuous);
 }
 
-TEST_CASE("run: a topic that is made again under clients is a log of its own") {
+TEST_CASE("run: a topic that is recreated under load is checked as a separate log") {
   const RunResult result = run_scenario(read_file("recreate-topic"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -382,7 +382,7 @@ TEST_CASE("run: a topic that is made again under clients is a log of its own") {
   REQUIRE(std::ranges::count_if(result.history.partitions, of_first) > 3);
 }
 
-TEST_CASE("run: a known mistake that is put back is found, and nothing without it") {
+TEST_CASE("run: an enabled known bug is found, and nothing is found without it") {
   Scenario scenario = read_file("duplicate-acknowledged-early");
   std::uint64_t found = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -399,7 +399,7 @@ TEST_CASE("run: a known mistake that is put back is found, and nothing without i
   }
 }
 
-TEST_CASE("run: every scenario of the repository comes to what it expects") {
+TEST_CASE("run: every scenario in the repository has its expected outcome") {
   for (const char* name :
        {"power-loss", "fsync-trap", "torn-write", "disk-full", "bit-rot", "misdirected-write",
         "slow-disk", "clock-step", "flaky-network", "half-open", "kill-loop", "random"}) {
@@ -411,9 +411,7 @@ TEST_CASE("run: every scenario of the repository comes to what it expects") {
   }
 }
 
-TEST_CASE(
-    "run: with the page cache for a disk, lost writes are found, and numbers are missing of what "
-    "producers sent") {
+TEST_CASE("run: without syncs, lost writes and gaps in the producers' numbers are found") {
   std::uint64_t lost = 0;
   std::uint64_t gaps = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -425,9 +423,7 @@ TEST_CASE(
   REQUIRE(gaps > 0);
 }
 
-TEST_CASE(
-    "run: who follows a run is told what servers do and what is done to them, and changes nothing "
-    "by it") {
+TEST_CASE("run: an observer sees server events and faults, and does not affect the run") {
   const Scenario scenario =
       read(std::string(fault_free) +
            "[cluster]\nbrokers = 3\n[[fault]]\nat = \"1s\"\nkind = \"kill\"\n" +
@@ -465,8 +461,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "run: the history knows its clients and servers by the names of the scenario, also those that "
-    "started again") {
+    "run: the history uses the scenario's names for clients and servers, even after restarts") {
   const RunResult result =
       run_scenario(read(std::string(fault_free) +
                         "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"),

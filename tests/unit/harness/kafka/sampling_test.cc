@@ -73,7 +73,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("sampling: a sampled scenario is a scenario file, and sampled again it is itself") {
+TEST_CASE("sampling: a sampled scenario is a valid file, and sampling it again changes nothing") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario sampled = sample(stormy(), seed).scenario;
     const ReadScenario read = read_scenario(kafka_system(), write_scenario(sampled), "stormy");
@@ -113,8 +113,7 @@ peer = "brokers"
 }
 
 TEST_CASE(
-    "sampling: a fault that can hit nothing under a seed is left out, and what is sampled is a "
-    "scenario file") {
+    "sampling: a fault without a target under a seed is dropped, and the result is a valid file") {
   const ReadScenario read = read_scenario(kafka_system(), R"(duration = "10s"
 [cluster]
 brokers = [1, 3]
@@ -150,7 +149,7 @@ node = "follower of t-0"
   REQUIRE(sampled == std::set<std::pair<std::int64_t, std::size_t>>{{1, 1}, {2, 3}, {3, 4}});
 }
 
-TEST_CASE("sampling: taking a family away moves no fault of another") {
+TEST_CASE("sampling: removing a fault family does not affect other families") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario whole = sample(stormy(), seed).scenario;
     Scenario less = stormy();
@@ -165,8 +164,7 @@ TEST_CASE("sampling: taking a family away moves no fault of another") {
   }
 }
 
-TEST_CASE(
-    "sampling: taking an explicit fault away moves nothing, not even of the other of its kind") {
+TEST_CASE("sampling: removing an explicit fault affects no other fault, even of the same kind") {
   Scenario whole = stormy();
   whole.faults.push_back(whole.faults.back());
   whole.faults.back().at = {21s, 25s};
@@ -200,7 +198,9 @@ TEST_CASE("sampling: taking a client away moves only the faults that hit it") {
   REQUIRE(of_the_client > 20);
 }
 
-TEST_CASE("sampling: the swarm switches each family, knob and client on its own, and says so") {
+TEST_CASE(
+    "sampling: the swarm toggles each family, knob and client independently, and reports its "
+    "choices") {
   Scenario scenario = stormy();
   scenario.swarm = {SwarmGroup::chaos, SwarmGroup::knobs, SwarmGroup::clients};
   std::size_t with_power_loss = 0;
@@ -226,12 +226,10 @@ TEST_CASE("sampling: the swarm switches each family, knob and client on its own,
   REQUIRE(with_reader < 130);
 }
 
-TEST_CASE(
-    "sampling: what the code does of its own accord is switched by the swarm, and stands in the "
-    "sampled scenario") {
+TEST_CASE("sampling: the swarm toggles buggify, and the sampled scenario records the choice") {
   Scenario scenario = stormy();
   scenario.buggify = true;
-  REQUIRE(sample(scenario, 1).scenario.buggify);  // this swarm is of knobs alone
+  REQUIRE(sample(scenario, 1).scenario.buggify);  // This swarm toggles only knobs.
   scenario.swarm = {SwarmGroup::code};
   std::size_t with_buggify = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {

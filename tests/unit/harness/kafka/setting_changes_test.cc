@@ -23,8 +23,8 @@ bool may_be(const SettingChanges& changes, const char* value) {
 }  // namespace
 
 TEST_CASE(
-    "setting changes: what was confirmed last holds, or what had no response, and nothing that was "
-    "refused") {
+    "setting changes: the value is the last confirmed one or one without a response, never a "
+    "refused one") {
   SettingChanges changes;
   change(changes, "1", 0, 1, ChangeOutcome::confirmed);
   change(changes, "2", 2, 3, ChangeOutcome::unknown);
@@ -39,7 +39,7 @@ TEST_CASE(
   REQUIRE(changes.settled().size() == 1);
 }
 
-TEST_CASE("setting changes: of two that were under way together either may be the last") {
+TEST_CASE("setting changes: either of two concurrent changes may win") {
   SettingChanges changes;
   change(changes, "1", 0, 3, ChangeOutcome::confirmed);
   change(changes, "2", 1, 2, ChangeOutcome::confirmed);

@@ -28,7 +28,7 @@ verify::Plan plan_to_verify() {
   return plan;
 }
 
-/// The load lasts as long as `drill`.
+/// Runs a verification whose load lasts until `drill` returns.
 Verified verified_during(const verify::Plan& plan,
                          const std::function<void(ClusterWorld&)>& drill) {
   ClusterWorld cluster(brokers);
@@ -99,8 +99,8 @@ TEST_CASE("verify: a cluster without faults has no outage") {
 }
 
 TEST_CASE(
-    "verify: a cluster that stays down has an outage without an end, no final read, and keeps the "
-    "topic") {
+    "verify: if the cluster stays down, the outage has no end, there is no final read, and the "
+    "topic remains") {
   const Verified verified = verified_during(plan_to_verify(), [](ClusterWorld& cluster) {
     for (std::int32_t id = 1; id <= brokers; ++id) cluster.crash(id);
     cluster.world.run_for(3s);
@@ -112,7 +112,7 @@ TEST_CASE(
   CHECK(verified.left == 1);
 }
 
-TEST_CASE("verify: a topic of the same name that was there before is neither used nor removed") {
+TEST_CASE("verify: an existing topic of the same name is neither used nor removed") {
   ClusterWorld cluster(brokers);
   cluster.as_client([](Env& env) {
     const verify::Plan plan = plan_to_verify();

@@ -29,7 +29,7 @@ system.servers = ["a", "b"]
 chaos = { kill.every = "1s", pause.every = "1s", partition.every = "1s", wipe = { every = "2s", node = "a" } }
 )";
 
-// How often b was started.
+// Returns how often node b was started.
 int starts_of_b(const sim::Options& options, Faults& faults) {
   int starts = 0;
   sim::World world(options);
@@ -46,7 +46,7 @@ int starts_of_b(const sim::Options& options, Faults& faults) {
 
 }  // namespace
 
-TEST_CASE("property: one that holds is asked of every seed, in this process") {
+TEST_CASE("property: a true property is checked for every seed, in this process") {
   int asked = 0;
   REQUIRE(check_property(lone_broker, {3, 5}, [&](const auto& run) {
     ++asked;
@@ -55,8 +55,7 @@ TEST_CASE("property: one that holds is asked of every seed, in this process") {
   CHECK(asked == 3);
 }
 
-TEST_CASE(
-    "property: one of a cluster that is false is shrunk, and the printed scenario fails again") {
+TEST_CASE("property: a false cluster property is shrunk, and the printed scenario fails again") {
   const auto starts_for_audit_only = [](const harness::RunResult& run) {
     return run.metric("broker_starts") == 2;
   };
@@ -72,7 +71,9 @@ TEST_CASE(
             .counterexample.has_value());
 }
 
-TEST_CASE("property: what a fault broke is not shrunk to a scenario that is too small to keep it") {
+TEST_CASE(
+    "property: a violation caused by a fault is not shrunk to a scenario that fails only for being "
+    "too small") {
   const auto busy = [](const harness::RunResult& run) {
     return run.log.vacuity.acknowledged >= 60;
   };
@@ -83,8 +84,7 @@ TEST_CASE("property: what a fault broke is not shrunk to a scenario that is too 
   CHECK(busy(harness::run_scenario(fault_free, result.counterexample->seed)));
 }
 
-TEST_CASE(
-    "property: a world of one's own is shrunk, whether its predicate is false, throws or crashes") {
+TEST_CASE("property: a custom world is shrunk, whether its predicate is false, throws or crashes") {
   const int way = GENERATE(0, 1, 2);
   const auto predicate = [&](const sim::Options& options, Faults& faults) {
     if (starts_of_b(options, faults) == 1) return true;
@@ -100,7 +100,7 @@ TEST_CASE(
   CHECK_THAT(result.text, Contains(reasons.at(static_cast<std::size_t>(way))));
 }
 
-TEST_CASE("property: the page of a failure tells of the predicate") {
+TEST_CASE("property: the failure page mentions the predicate") {
   const auto once = [](const sim::Options& options, Faults& faults) {
     return starts_of_b(options, faults) == 1 ? "" : "b again";
   };

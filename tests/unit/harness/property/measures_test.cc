@@ -11,7 +11,7 @@ using namespace faultline::property;
 
 namespace {
 
-// What is wrong with the scenario, or else with its run.
+// Returns the scenario's problem if it is invalid, and otherwise the failure of its run.
 std::string verdict_on(const std::string& property, const std::string& fault = {}) {
   const harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), R"(
 duration = "3s"

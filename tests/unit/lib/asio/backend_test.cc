@@ -29,8 +29,8 @@ bool uring_available() {
   return RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""}).has_value();
 }
 
-// Runs `body` in a child process in which the kernel refuses io_uring_setup, as container runtimes
-// have it. Returns: its exit status.
+// Runs `body` in a child process, and returns its exit status. The kernel refuses io_uring_setup in
+// that process, as it does under container runtimes.
 template <class Body>
 int without_uring(Body&& body) {
   const pid_t child = fork();
@@ -55,7 +55,7 @@ int without_uring(Body&& body) {
 
 }  // namespace
 
-TEST_CASE("backend: each is what was asked for, and says so") {
+TEST_CASE("backend: the requested backend is used and reported") {
   CHECK(open_world(IoBackend::epoll)->backend_name() == "epoll");
   const bool available = uring_available();
   if (available) CHECK(open_world(IoBackend::uring)->backend_name() == "io_uring");
@@ -115,9 +115,9 @@ TEST_CASE(
   CHECK(responded == rounds);
 }
 
-// Asio's entries that cancel an operation used to carry what an earlier user of the ring's slot had
-// left in them (asio_prelude.h). Once as many entries as the ring holds had gone by, the completion
-// of a cancellation was taken for that of an idle connection.
+// Asio's cancellation entries used to keep stale data from the previous user of their ring slot
+// (asio_prelude.h). After the ring had wrapped around, the completion of a cancellation was
+// mistaken for that of an idle connection's read.
 TEST_CASE(
     "backend: a cancelled read ends no other connection's read, however long the ring has been in "
     "use") {
@@ -140,7 +140,7 @@ TEST_CASE(
       write_all(*clients[i], as_bytes("x"), test_deadline(env)).value();
       REQUIRE(servers[i]->read_some(buffer, test_deadline(env)).value() == 1);
     };
-    // Every slot has been used for a read of one of the connections, which then wait in their next
+    // Use every slot for a read on one of the connections. Each connection then waits in its next
     // read.
     for (std::size_t i = 0; i < 2 * entries_in_ring; ++i) exchange(i % connections);
     for (const std::unique_ptr<Stream>& stream : servers) {

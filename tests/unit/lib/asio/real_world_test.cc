@@ -82,14 +82,14 @@ TEST_CASE("real world: two worlds generate different random numbers") {
   CHECK(one->env().random.seed() != two->env().random.seed());
 }
 
-TEST_CASE("real world: nothing rare is ever done on purpose") {
+TEST_CASE("real world: buggify never fires") {
   const std::unique_ptr<RealWorld> world = open_world(IoBackend::epoll);
   for (int i = 0; i < 1000; ++i) REQUIRE_FALSE(world->env().buggify.fires("anywhere"));
 }
 
 TEST_CASE(
-    "real world: SIGTERM and SIGINT are waited for instead of ending the process, in the order of "
-    "arrival") {
+    "real world: SIGTERM and SIGINT are delivered in order of arrival, and do not end the "
+    "process") {
   over_each_backend([](IoBackend backend) {
     const std::unique_ptr<RealWorld> world = open_world(backend);
     world->run([&](Env& env) {
@@ -118,7 +118,7 @@ TEST_CASE(
           env.network.connect(listener->local(), test_deadline(env)).value();
       rlimit before{};
       REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
-      // The lowest free descriptor is the first that the limit forbids.
+      // Set the limit so that it just excludes the lowest free descriptor.
       const int lowest_free = dup(STDIN_FILENO);
       REQUIRE(lowest_free >= 0);
       ::close(lowest_free);
@@ -141,7 +141,7 @@ TEST_CASE("real world: names are resolved, and an unknown name is unreachable") 
                 .has_value());
       CHECK(env.network.connect({"no-such-host.invalid", 9092}, test_deadline(env)).error() ==
             Errc::unreachable);
-      // TEST-NET-1: never ours
+      // This address is in TEST-NET-1, so it is never a local address.
       CHECK(env.network.listen({"192.0.2.1", 0}).error() == Errc::unreachable);
       CHECK(env.network.listen({"", 9092}).error() == Errc::invalid_argument);
     });
@@ -210,7 +210,7 @@ TEST_CASE(
             file->write_at(i << 20, std::span<const Slice>(&piece, 1), env.clock.now());
         if (!written.has_value()) CHECK(written.error() == Errc::timed_out);
       }
-      // Changes are made in order, so this one comes after all that were given up on.
+      // Changes are applied in order, so this one follows all those that timed out.
       REQUIRE(file->truncate(5, no_deadline).has_value());
       CHECK(as_text(file->read_at(0, 100, no_deadline).value()) == "xxxxx");
     });
@@ -218,8 +218,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "real world: a small write, which needs no thread, overtakes no change of its file that was "
-    "asked for before") {
+    "real world: a small write needs no thread, but never overtakes an earlier change to its "
+    "file") {
   over_each_backend([](IoBackend backend) {
     const TemporaryDirectory directory;
     open_world(backend, directory.path)->run([](Env& env) {

@@ -14,7 +14,7 @@ constexpr Bug second_bug{"second", "a mistake", "a rule"};
 
 }  // namespace
 
-TEST_CASE("known bugs: the youngest scope says which are armed") {
+TEST_CASE("known bugs: the innermost scope decides which bugs are armed") {
   CHECK_FALSE(any_bug_armed());
   {
     const ArmedBugs outer({&first_bug});
@@ -36,7 +36,7 @@ TEST_CASE("known bugs: a bug that is armed on one thread is not armed on another
   CHECK_FALSE(elsewhere);
 }
 
-TEST_CASE("known bugs: a name leads to its bug") {
+TEST_CASE("known bugs: a bug can be found by name") {
   constexpr std::array catalog{&first_bug, &second_bug};
   CHECK(find_bug(catalog, "second") == &second_bug);
   CHECK(find_bug(catalog, "third") == nullptr);

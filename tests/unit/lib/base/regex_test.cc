@@ -12,7 +12,7 @@ TEST_CASE("regex: the whole name must match, without backtracking") {
   CHECK_FALSE(Regex::compile("(a+)+b")->matches(std::string(249, 'a')));
 }
 
-TEST_CASE("regex: what is malformed or large is refused") {
+TEST_CASE("regex: malformed and oversized patterns are refused") {
   CHECK(Regex::compile("(").error() == Errc::malformed);
   CHECK(Regex::compile(std::string(Regex::pattern_bytes_max + 1, 'a')).error() == Errc::too_large);
   CHECK(Regex::compile("\\pL{1000}").error() == Errc::too_large);

@@ -11,8 +11,8 @@ namespace {
 
 constexpr std::uint64_t some_bytes = 1024;
 
-/// Runs `call()` on a's node in a fiber that is cancelled while it waits. Returns: what the call
-/// returned, `none` for success.
+/// Runs `call()` in a fiber on node a, and cancels the fiber while it waits. Returns the call's
+/// error code, or `none` on success.
 template <class Call>
 Errc cancelled_while_waiting(Nodes& nodes, Call&& call) {
   Errc code = Errc::none;
@@ -139,7 +139,7 @@ TEST_CASE(
 
 TEST_CASE("cancellation: a node that ends cancels the fibers that are left") {
   in_every_world([](Nodes& nodes) {
-    // Captured by value where it outlives this body.
+    // This fiber outlives the test body, so it must not capture by reference.
     nodes.a.tasks.spawn_root("left over",
                              [] { CHECK(sleep_until(no_deadline).error() == Errc::cancelled); });
     need(yield());

@@ -1,4 +1,4 @@
-// Time.
+// Tests clocks, sleeps and deadlines.
 #include "tests/unit/lib/conformance/support.h"
 
 using namespace faultline;
@@ -44,7 +44,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("clock: a deadline that is shorter than one armed before comes first") {
+TEST_CASE("clock: an earlier deadline fires first, even if it was set later") {
   in_every_world([](Nodes& nodes) {
     Event never;
     TaskGroup group(nodes.a.tasks);
@@ -57,7 +57,7 @@ TEST_CASE("clock: a deadline that is shorter than one armed before comes first")
   });
 }
 
-TEST_CASE("clock: wall time has an epoch that monotonic time knows nothing of, and passes") {
+TEST_CASE("clock: wall time advances, and its epoch is independent of monotonic time") {
   in_every_world([](Nodes& nodes) {
     const WallTime wall = nodes.a.clock.wall_now();
     const Time start = nodes.a.clock.now();

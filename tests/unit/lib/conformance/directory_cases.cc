@@ -77,7 +77,7 @@ TEST_CASE("directory: open handles follow a renamed file, and keep a replaced or
   });
 }
 
-TEST_CASE("directory: removing takes files for files and directories for directories") {
+TEST_CASE("directory: removal distinguishes files from directories") {
   in_every_world([](Nodes& nodes) {
     Disk& disk = nodes.a.disk;
     CHECK(code_of(disk.remove("missing", no_deadline)) == Errc::not_found);
@@ -118,7 +118,7 @@ TEST_CASE("directory: only a directory that exists can be listed or synced") {
   });
 }
 
-TEST_CASE("directory: a directory with all in it can be renamed") {
+TEST_CASE("directory: a directory can be renamed with its contents") {
   in_every_world([](Nodes& nodes) {
     need(nodes.a.disk.create_directory("topic-0", no_deadline));
     write_file(nodes, "topic-0/segment", "records");
@@ -132,8 +132,7 @@ TEST_CASE("directory: a directory with all in it can be renamed") {
 }
 
 TEST_CASE(
-    "directory: the data directory is locked by one at a time, until the lock is destroyed or the "
-    "node has ended") {
+    "directory: the data directory's lock is exclusive, until it is destroyed or the node ends") {
   for (const std::string& kind : world_kinds()) {
     INFO("world: " << kind);
     const std::unique_ptr<ConformanceWorld> world = make_world(kind);
@@ -141,7 +140,7 @@ TEST_CASE(
       world->run([](Nodes& nodes) {
         std::unique_ptr<DirectoryLock> lock = need(nodes.a.disk.lock());
         CHECK(code_of(nodes.a.disk.lock()) == Errc::locked);
-        CHECK(names(nodes, "").empty());  // the lock is no file of ours
+        CHECK(names(nodes, "").empty());  // The lock does not appear as a file.
         lock.reset();
         lock = need(nodes.a.disk.lock());
       });

@@ -144,7 +144,7 @@ TEST_CASE("file: a file that was opened for reading only cannot be changed") {
   });
 }
 
-TEST_CASE("file: opening respects what is there and what is not") {
+TEST_CASE("file: opening takes into account whether the file exists") {
   in_every_world([](Nodes& nodes) {
     Disk& disk = nodes.a.disk;
     CHECK(code_of(disk.open("missing", OpenMode::read, no_deadline)) == Errc::not_found);

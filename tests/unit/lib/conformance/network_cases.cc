@@ -32,7 +32,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("network: an address that is listened on already is in use") {
+TEST_CASE("network: a second listener on the same address is refused") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<Listener> first = need(nodes.b.network.listen({nodes.b_host, 0}));
     CHECK(code_of(nodes.b.network.listen(first->local())) == Errc::address_in_use);
@@ -106,7 +106,7 @@ TEST_CASE(
   });
 }
 
-TEST_CASE("network: connections that were never accepted are reset when the listener goes") {
+TEST_CASE("network: unaccepted connections are reset when the listener is closed") {
   in_every_world([](Nodes& nodes) {
     std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
     const std::unique_ptr<Stream> client =

@@ -28,7 +28,7 @@ class RealConformanceWorld final : public ConformanceWorld {
     std::filesystem::remove_all(directory_, ignored);
   }
 
-  // Opened anew each time: a restart.
+  // Each call opens a new world, which acts as a restart.
   void run(std::function<void(Nodes&)> body) override {
     Result<std::unique_ptr<RealWorld>> world =
         RealWorld::open({backend_, directory_, TraceLevel::warning, ""});

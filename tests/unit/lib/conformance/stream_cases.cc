@@ -43,14 +43,14 @@ TEST_CASE("stream: a read takes what has arrived, without waiting for the buffer
 }
 
 TEST_CASE(
-    "stream: after the peer ended its side, what it sent is read, then the end, and writing goes "
-    "on") {
+    "stream: after the peer's shutdown, reads return its data and then end-of-stream, and writes "
+    "still work") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     send(nodes.a, *c.client, "question");
     need(c.client->shutdown_write());
     CHECK(need(receive_all(*c.server, test_deadline(nodes.b))) == "question");
-    // the end stays the end
+    // Further reads also return end-of-stream.
     CHECK(need(receive_some(*c.server, 10, test_deadline(nodes.b))).empty());
     send(nodes.b, *c.server, "answer");
     need(c.server->shutdown_write());
@@ -189,7 +189,7 @@ TEST_CASE("stream: a read that times out has read nothing, and the stream goes o
 TEST_CASE("stream: a timed-out read does not disturb a write that waits on the same stream") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
-    // far more than the buffers between the two hold
+    // This is far more than the connection's buffers can hold.
     constexpr std::size_t total = 32 * 1024 * 1024;
     const Slice block = Slice::copy_of(std::string(total, 'w'));
     TaskGroup group(nodes.a.tasks);

@@ -21,7 +21,7 @@ namespace faultline::conformance {
 struct Nodes {
   Env& a;
   Env& b;
-  /// a.network.listen({a_host, 0}) works, and b can connect to what its local() says
+  /// A host on which node a can listen. Node b can connect to that listener's local() address.
   std::string a_host;
   std::string b_host;
 };

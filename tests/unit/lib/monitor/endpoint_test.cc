@@ -14,7 +14,7 @@ namespace {
 
 const Endpoint monitored_address{"server", 9404};
 
-/// A server that starts for a second, and then serves until `stop` is set.
+/// A server that takes one second to start, and then serves until `stop` is set.
 struct MonitoredWorld {
   MonitoredWorld() {
     world.add_node("server", {"server"}, [this](Env& env) {
@@ -72,7 +72,7 @@ std::unique_ptr<Stream> send_get(Env& env, const std::string& path) {
   return send_text(env, "GET " + path + " HTTP/1.1\r\n\r\n");
 }
 
-/// All that comes; "reset" if the stream is broken.
+/// Reads to the end of the stream. Returns "reset" if the stream breaks.
 std::string read_to_end(Stream& stream) {
   std::string text;
   for (Blob piece(1 << 16);;) {
@@ -83,7 +83,7 @@ std::string read_to_end(Stream& stream) {
   }
 }
 
-/// "200 ready\n"
+/// Returns the status code and the body, such as "200 ready\n".
 std::string status_and_body(const std::string& response) {
   return response == "reset" ? response
                              : response.substr(sizeof "HTTP/1.1", 4) +
@@ -135,7 +135,7 @@ TEST_CASE("endpoint: other requests get the status that says what is wrong") {
   });
 }
 
-TEST_CASE("endpoint: requests that come during a page share the next one") {
+TEST_CASE("endpoint: requests that arrive while a page is being built share the next page") {
   MonitoredWorld monitored;
   monitored.page_time = 2s;
   monitored.as_client([&](Env& env) {
@@ -151,8 +151,7 @@ TEST_CASE("endpoint: requests that come during a page share the next one") {
 }
 
 TEST_CASE(
-    "endpoint: idle peers neither keep a scrape out nor end one that waits, and their connections "
-    "are bounded") {
+    "endpoint: idle peers cannot block or abort a scrape, and their connections are limited") {
   MonitoredWorld monitored;
   monitored.page_time = 2s;
   monitored.as_client([&](Env& env) {

@@ -28,8 +28,7 @@ TEST_CASE("http: other protocols and endless headers are refused") {
             .error() == Errc::too_large);
 }
 
-TEST_CASE(
-    "metrics page: the samples of a metric stand together, in whatever order they were added") {
+TEST_CASE("metrics page: the samples of a metric are grouped, in whatever order they were added") {
   MetricsPage page;
   Metric& size = page.gauge("size", "Bytes.");
   Metric& calls = page.counter("calls_total", "Calls.");
@@ -49,7 +48,7 @@ TEST_CASE("metrics page: no name from a client can break a line or its encoding"
         R"(g="\\xff\\xc0\\x80\\xed\\xa0\\x80\\xe2\\x82")");
 }
 
-TEST_CASE("recent latencies: a quantile is at most an eighth too long") {
+TEST_CASE("recent latencies: a quantile is overestimated by at most an eighth") {
   for (Duration latency = 1ns; latency < 1h; latency += latency / 7 + 1ns) {
     RecentLatencies latencies;
     latencies.add(Time(), latency);

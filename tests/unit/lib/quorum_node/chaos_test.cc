@@ -68,7 +68,7 @@ void run(std::uint64_t seed, Totals& totals) {
     replace_a_voter(cluster, random, static_cast<std::size_t>(options.voters));
     ++totals.wiped;
   } else {
-    // the first observer instead of the other two, if any
+    // The first observer replaces the fourth and fifth voters, if there are any.
     cluster.want_voters({0, 1, 2, static_cast<std::size_t>(options.voters)});
   }
   nemesis.run_until(Time{} + 5s);
@@ -91,8 +91,8 @@ void run(std::uint64_t seed, Totals& totals) {
 }  // namespace
 
 TEST_CASE(
-    "quorum node: whatever breaks, all nodes come to one state, in which each acknowledged command "
-    "is once") {
+    "quorum node: after any faults, all nodes converge and have each acknowledged command exactly "
+    "once") {
   Totals totals;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) run(seed, totals);
   CHECK(totals.acknowledged > 50000);

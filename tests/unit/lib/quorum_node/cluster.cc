@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint16_t port = 9093;
 constexpr std::size_t frame_bytes_max = std::size_t{1} << 20;
 
-/// Makes a machine's node visible while it lives, however it ends.
+/// A guard that exposes a machine's node to the test for as long as the node exists.
 class Visible {
  public:
   Visible(Cluster::Machine& machine, Node& node, Ledger& ledger) : machine_(machine) {
@@ -150,7 +150,7 @@ void Cluster::propose(Env& env, Node& node, std::size_t number) {
       if (node.applied() < outcome.last.index) FAIL("acknowledged before it was applied");
       oracle_.acknowledged(ids, outcome.last.index);
     } else if (applied.error() == Errc::closed) {
-      oracle_.refused({ids.back()});  // those before it may have found their way
+      oracle_.refused({ids.back()});  // The earlier commands may have been committed.
     }
   }
 }
@@ -174,7 +174,7 @@ void Cluster::administer(std::size_t i, Env& env, Node& node) {
   }
 }
 
-/// Removes a voter that should not be one, or adds one that should.
+/// Removes one unwanted voter, or adds one missing voter.
 void Cluster::change_voters(Node& node) {
   const auto wanted = [this](const raft::ReplicaKey& key) {
     return std::ranges::any_of(wanted_, [&](std::size_t i) { return machine(i).key == key; });

@@ -28,8 +28,8 @@ struct ClusterOptions {
   raft::Config raft = raft_config(300ms);
   std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
   bool workload = true;
-  Duration pause{10ms};  // between proposals, at most
-  /// since their log was written: its addresses of the first voters are out of use
+  Duration pause{10ms};  // The longest pause between proposals.
+  /// Whether the initial voters have moved, so that their addresses in the log are stale.
   bool moved = false;
 };
 
@@ -39,12 +39,12 @@ class Cluster {
     sim::NodeId sim;
     raft::ReplicaKey key;
     std::string cluster_id = "test";
-    bool founder = false;  // one of the first voters
+    bool founder = false;  // Whether this is one of the initial voters.
     bool listens = true;
-    Node* node = nullptr;  // while it runs
+    Node* node = nullptr;  // This is set while the node runs.
     Ledger* ledger = nullptr;
-    std::vector<Error> ends{};  // why it ended, each time
-    int resets = 0;             // snapshots that were installed, in all lives
+    std::vector<Error> ends{};  // The reason for each exit of the process.
+    int resets = 0;             // The number of snapshots installed, across all restarts.
     const std::function<void(Env&, Node&)>* job = nullptr;
   };
 
@@ -94,7 +94,7 @@ class Cluster {
   std::vector<std::size_t> wanted_;
   std::uint64_t directories_ = 0;
   bool working_ = true;
-  sim::World world_;  // last: its nodes use all of the above
+  sim::World world_;  // This member is last, because its nodes use all members above.
 };
 
 }  // namespace faultline::quorum::test

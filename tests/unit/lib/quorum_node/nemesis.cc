@@ -37,7 +37,7 @@ void Nemesis::act() {
     }
     case 10: return hand_over();
     default:
-      // All machines at once: only what was durable counts.
+      // Crash all machines at once, so that only durable data survives.
       if (random_.chance({1, 4})) {
         for (const Cluster::Machine& machine : cluster_.machines()) {
           world.crash(machine.sim);

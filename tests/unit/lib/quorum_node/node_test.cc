@@ -36,7 +36,7 @@ TEST_CASE("quorum node: a sole voter leads without waiting for an election timeo
   finish(cluster);
 }
 
-TEST_CASE("quorum node: three voters elect a leader, and two observers learn what it says") {
+TEST_CASE("quorum node: three voters elect a leader, and two observers replicate its log") {
   Cluster cluster({}, {.voters = 3, .observers = 2});
   await_leader(cluster);
   cluster.world().run_for(2s);
@@ -44,7 +44,7 @@ TEST_CASE("quorum node: three voters elect a leader, and two observers learn wha
   finish(cluster);
 }
 
-TEST_CASE("quorum node: where nothing breaks no node stands for election again") {
+TEST_CASE("quorum node: without faults there is no second election") {
   Cluster cluster({}, {.voters = 5, .observers = 2});
   const raft::Term term = await_leader(cluster).node->core().term();
   cluster.world().run_for(10s);
@@ -82,15 +82,15 @@ TEST_CASE("quorum node: a late observer is given a snapshot, and then the rest")
 }
 
 TEST_CASE(
-    "quorum node: a snapshot that has rotted is sent to no node, and another one replaces it, in a "
-    "cluster without news too") {
+    "quorum node: a corrupt snapshot is never sent, and is replaced even in an idle cluster") {
   Cluster cluster({}, {.voters = 3, .snapshot_after_bytes = 2000});
   cluster.world().run_for(5s);
   cluster.stop_workload();
   cluster.world().run_for(1s);
   const Cluster::Machine& leader = await_leader(cluster);
   const auto i = static_cast<std::size_t>(&leader - &cluster.machine(0));
-  // The first time something was applied since the snapshot was taken, the second time nothing.
+  // In the first round, entries were applied since the snapshot was taken. In the second, none
+  // were.
   for (int round = 0; round < 2; ++round) {
     cluster.call(i, [](Env& env, Node& node) {
       const raft::Position last = node.core().snapshot().last;
@@ -113,8 +113,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "quorum node: voters that are no longer where the log has them are found where the "
-    "configuration has them") {
+    "quorum node: voters with stale addresses in the log are found at their configured addresses") {
   Cluster cluster({}, {.voters = 3, .observers = 2, .moved = true});
   await_leader(cluster);
   finish(cluster);
@@ -150,8 +149,8 @@ TEST_CASE("quorum node: a file that a crash left half-written is gone after the 
 }
 
 TEST_CASE(
-    "quorum node: what was proposed to a leader that is cut off never counts, if another entry "
-    "replaced it") {
+    "quorum node: a proposal to an isolated leader never takes effect if another entry replaces "
+    "it") {
   Cluster cluster({}, {.voters = 3, .workload = false});
   Cluster::Machine& old = await_leader(cluster);
   cluster.world().run_for(1s);
@@ -174,7 +173,7 @@ TEST_CASE(
   finish(cluster);
 }
 
-TEST_CASE("quorum node: proposals and reads are for the leader") {
+TEST_CASE("quorum node: only the leader accepts proposals and reads") {
   Cluster cluster({}, {.voters = 3, .observers = 1, .workload = false});
   Cluster::Machine& leader = await_leader(cluster);
   cluster.world().run_for(1s);
@@ -215,7 +214,7 @@ TEST_CASE(
   const auto i = static_cast<std::size_t>(&leader - &cluster.machine(0));
   cluster.call(i, [&](Env& env, Node& node) {
     cluster.world().fail_next_sync(leader.sim, "quorum/log");
-    // With its followers gone it cannot be committed before the sync fails.
+    // Cut off the followers, so that the entry cannot be committed before the sync fails.
     for (const Cluster::Machine& machine : cluster.machines())
       cluster.world().clog(leader.sim, machine.sim);
     const raft::ProposalOutcome outcome = node.propose({command_of(cluster.oracle().next_id())});
@@ -233,8 +232,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "quorum node: a full disk ends the node, and with space again it goes on with everything that "
-    "was acknowledged") {
+    "quorum node: a full disk stops the node, which resumes with all acknowledged entries once "
+    "there is space") {
   const int voters = GENERATE(1, 3);
   Cluster cluster({}, {.voters = voters});
   const Cluster::Machine& leader = await_leader(cluster);
@@ -243,14 +242,12 @@ TEST_CASE(
   cluster.world().disk(leader.sim).capacity_bytes = cluster.world().disk_used_bytes(leader.sim);
   REQUIRE(cluster.run_until([&] { return !leader.ends.empty(); }, 2s));
   CHECK(leader.ends.front() == Errc::no_space);
-  cluster.world().run_for(2s);  // started again, it ends again
+  cluster.world().run_for(2s);  // The node restarts and fails again.
   cluster.world().disk(leader.sim).capacity_bytes = 0;
   finish(cluster);
 }
 
-TEST_CASE(
-    "quorum node: one that is told to end does so in the middle of a write, and goes on where it "
-    "was") {
+TEST_CASE("quorum node: a node can be stopped in the middle of a write, and resumes where it was") {
   Cluster cluster({}, {.voters = 1});
   for (int i = 0; i < 20; ++i) {
     await_leader(cluster);
@@ -287,7 +284,7 @@ TEST_CASE(
   finish(cluster);
 }
 
-TEST_CASE("quorum node: a node of another cluster is not listened to") {
+TEST_CASE("quorum node: a node of another cluster is ignored") {
   Cluster cluster({}, {.voters = 3, .observers = 1});
   const std::size_t outsider = cluster.add_observer(true);
   cluster.machine(outsider).cluster_id = "another";
@@ -313,8 +310,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "quorum node: observers follow a new leader three heartbeats after its election at the latest, "
-    "however the old one went") {
+    "quorum node: observers follow a new leader within three heartbeats, however the old leader "
+    "was lost") {
   enum class End : std::uint8_t { frozen, cut_off, killed };
   const raft::Config raft = raft_config(300ms);
   for (const End end : {End::frozen, End::cut_off, End::killed}) {
@@ -354,7 +351,8 @@ TEST_CASE("quorum node: a hundred observers cost little more than their heartbea
   cluster.world().run_for(2s);
   const std::uint64_t before = cluster.world().event_count();
   cluster.world().run_for(10s);
-  // 51 heartbeats to 102 nodes, and their responses: a dozen events of the simulated network each.
+  // There are 51 heartbeats to each of 102 nodes, plus the responses. Each message takes about a
+  // dozen network events.
   CHECK(cluster.world().event_count() - before < 150000);
   CHECK(await_leader(cluster).node->core().term() == term);
   finish(cluster);

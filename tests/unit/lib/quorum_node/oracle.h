@@ -18,7 +18,7 @@ namespace faultline::quorum::test {
 
 /// The number that identifies a command. Each number is proposed only once.
 using Id = std::uint64_t;
-inline constexpr Id no_id = 0;  // of an entry that is no command
+inline constexpr Id no_id = 0;  // The id of an entry that is not a command.
 
 inline Id id_of(const raft::Entry& entry) {
   const auto* command = std::get_if<raft::Command>(&entry.body);
@@ -90,7 +90,7 @@ class Oracle {
     bool operator==(const Seen&) const = default;
   };
 
-  std::vector<Seen> log_;  // what was applied anywhere
+  std::vector<Seen> log_;  // The entries that any node has applied.
   std::set<Id> applied_;
   std::vector<Id> acknowledged_;
   std::vector<Id> refused_;

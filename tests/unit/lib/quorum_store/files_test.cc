@@ -15,7 +15,7 @@ using namespace faultline::quorum;
 namespace {
 
 constexpr std::size_t sector_bytes = 512;
-constexpr std::size_t length_at = 4;  // of a record's length in it, which is as long
+constexpr std::size_t length_at = 4;  // The offset of a record's length field, and also its size.
 
 Position at(int index) { return {Term(1), Index(index)}; }
 
@@ -29,7 +29,7 @@ Slice record(int index, int durable, std::size_t bytes = 10) {
 
 Slice log_of(const std::vector<Slice>& records) { return concatenate(records); }
 
-/// Reads bytes that are zeros from `from` to `to`.
+/// Decodes the log after zeroing its bytes from `from` to `to`.
 Result<DecodedLog> decode_without(const Slice& log, std::size_t from, std::size_t to) {
   const Slice changed = Slice::copy_of(log.bytes());
   std::fill(changed.writable().data() + from, changed.writable().data() + to, std::uint8_t{0});
@@ -38,7 +38,7 @@ Result<DecodedLog> decode_without(const Slice& log, std::size_t from, std::size_
 
 }  // namespace
 
-TEST_CASE("quorum store: a last record of which sectors are missing is torn, and cut off") {
+TEST_CASE("quorum store: a last record with missing sectors is torn, and is truncated") {
   const Slice first = record(1, 0);
   const Slice log = log_of({first, record(2, 1, 3000)});
   REQUIRE(decode_log(log).value().entries.size() == 2);
@@ -52,9 +52,7 @@ TEST_CASE("quorum store: a last record of which sectors are missing is torn, and
   }
 }
 
-TEST_CASE(
-    "quorum store: a last record of which only the beginning was written is torn, wherever it "
-    "ends") {
+TEST_CASE("quorum store: a partly written last record is torn, wherever it ends") {
   const Slice first = record(1, 0);
   const Slice log = log_of({first, record(2, 1, 1000)});
   for (std::size_t end = first.size(); end < log.size() - 1; ++end) {
@@ -69,12 +67,11 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "quorum store: a last record that is all there and cannot be read is damaged, whichever bit "
-    "has rotted") {
+    "quorum store: a complete but unreadable last record is damaged, whichever bit is flipped") {
   const Slice first = record(1, 0);
   const Slice log = log_of({first, record(2, 1, 600)});
   for (std::size_t byte = first.size(); byte < log.size(); ++byte) {
-    // A record that says to be longer than its file looks like one that is cut off.
+    // Skip the length field: a record that claims to extend past the file's end looks truncated.
     if (byte >= first.size() + length_at && byte < first.size() + 2 * length_at) continue;
     const Slice changed = Slice::copy_of(log.bytes());
     changed.writable()[byte] ^= 0x10;
@@ -83,7 +80,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("quorum store: what is missing is damage if a record after it says that it was durable") {
+TEST_CASE("quorum store: a missing record is damage if a later record marks it as durable") {
   const Slice front = log_of({record(1, 0), record(2, 1)});
   const Slice lost = record(3, 2);
   for (const int durable : {2, 3}) {
@@ -110,7 +107,7 @@ TEST_CASE("quorum store: a record that does not follow the one before is damage"
   CHECK(decode_log(log_of({record(1, 0), record(3, 0)})).error() == Errc::corrupt);
 }
 
-TEST_CASE("quorum store: an empty log says where it goes on") {
+TEST_CASE("quorum store: an empty log records the position at which it continues") {
   const Slice empty = encode_record(self, Term(1), {at(50), {}, Index(50)});
   const DecodedLog log = decode_log(log_of({empty, record(51, 50)})).value();
   CHECK(log.base == at(50));

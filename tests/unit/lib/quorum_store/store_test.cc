@@ -38,9 +38,9 @@ struct State {
 };
 
 struct Model {
-  std::vector<State> states;  // of this life; the first is what it found
+  std::vector<State> states;  // The states since the last start, the recovered one first.
   std::uint64_t durable = 0;
-  Index discarded;  // entries up to here may be gone
+  Index discarded;  // Entries up to this index may have been discarded.
   int lives = 0;
   int reported = 0;
   int failed = 0;
@@ -119,10 +119,10 @@ class Life {
            (tail == log.begin() || (tail - 1)->index <= model_.discarded);
   }
 
-  /// Notes what the writes do, file by file, and begins them.
+  /// Records the effect of the writes on each file in the model, and starts them.
   void take(raft::Writes writes) {
     writes.sequence = sequence_ = sequence_ + 1;
-    // In the middle of a step it is not durable yet.
+    // The state in the middle of a step is not durable yet.
     State middle = now();
     if (writes.hard_state) middle.hard_state = *writes.hard_state;
     if (writes.install) middle.snapshot = writes.install->last;
@@ -181,20 +181,20 @@ class Life {
     append(writes, random_.below(3));
   }
 
-  /// At the end of what is durable.
+  /// Takes a snapshot at the last durable entry.
   void take_snapshot() {
     const auto state = std::ranges::find_if(
         model_.states, [&](const State& any) { return any.sequence == model_.durable; });
     const Position end = state->log.empty() ? Position() : state->log.back();
     const bool still = std::ranges::find(now().log, end) != now().log.end();
     if (!still || end.index <= now().snapshot.index) return;
-    // It may land without our being told.
+    // The snapshot may reach the disk even if the write never reports success.
     State landed = now();
     landed.snapshot = end;
     const raft::SnapshotMeta meta{.last = end, .voters = {}, .size_bytes = 5};
     model_.states.push_back(landed);
     over_ = !write_snapshot(*store_, meta);
-    if (over_) return;  // after any failure a node starts again
+    if (over_) return;  // A node restarts after any failure.
     for (State& any : model_.states) any.snapshot = std::max(any.snapshot, end);
     const std::vector<Position> keep;
     if (!store_->remove_snapshots_but(keep)) return;
@@ -250,7 +250,7 @@ Model run(std::uint64_t seed, const sim::DiskOptions& disk) {
   return model;
 }
 
-/// Runs `program` on a node, life after life.
+/// Runs each function of `lives` on the same node, with a restart in between.
 void run_lives(const std::vector<std::function<void(Env&)>>& lives) {
   sim::World world(sim::Options{});
   std::size_t life = 0;
@@ -280,7 +280,7 @@ void append(Store& store, int index) {
   write_durably(store, std::move(writes));
 }
 
-/// Entries 1 to 5, each durable before the next.
+/// Writes entries 1 to 5, making each durable before the next.
 void write_some(Env& env) {
   REQUIRE(Store::format(env, options_of_store(), first_entries()).has_value());
   const Store::Opened opened = Store::open(env, options_of_store()).value();
@@ -300,7 +300,7 @@ void take_snapshot(Env& env, int discarded) {
   write_durably(*opened.store, std::move(writes));
 }
 
-/// A write of the log that was reported durable and never reached the disk.
+/// Simulates a log write that was reported durable but never reached the disk.
 void lose_record_of(Env& env, Index index) {
   const Slice log = read_whole(env.disk, "quorum/log", 100000, no_deadline).value();
   const DecodedLog decoded = decode_log(log).value();
@@ -329,8 +329,8 @@ Errc opening(Env& env) {
 }  // namespace
 
 TEST_CASE(
-    "quorum store: power cuts and kills leave each file as of a step that is not before the last "
-    "durable one") {
+    "quorum store: power cuts and kills leave each file as of the last durable step or a later "
+    "one") {
   Model total;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     INFO("seed " << seed);
@@ -345,8 +345,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "quorum store: after a failed write or sync nothing more is reported, and the next start finds "
-    "what was") {
+    "quorum store: after a failed write or sync nothing more is reported durable, and all reported "
+    "data is recovered") {
   Model total;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     INFO("seed " << seed);
@@ -358,7 +358,7 @@ TEST_CASE(
   CHECK(total.failed > 50);
 }
 
-TEST_CASE("quorum store: damage to what was durable is told from a torn tail") {
+TEST_CASE("quorum store: damage to durable data is distinguished from a torn tail") {
   run_lives({write_some, [](Env& env) { damage(env, "quorum/log", 100); },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
   run_lives({write_some,
@@ -366,7 +366,7 @@ TEST_CASE("quorum store: damage to what was durable is told from a torn tail") {
                const auto file = env.disk.open("quorum/log", OpenMode::write, no_deadline).value();
                const std::uint64_t size = file->size().value();
                REQUIRE(file->truncate(size - 3, no_deadline).has_value());
-               // the promises say that the last entry was durable
+               // The `promises` file records that the last entry was durable.
                CHECK(opening(env) == Errc::corrupt);
                REQUIRE(env.disk.remove("quorum/promises", no_deadline).has_value());
              },
@@ -377,7 +377,8 @@ TEST_CASE("quorum store: damage to what was durable is told from a torn tail") {
 }
 
 TEST_CASE(
-    "quorum store: what later records know to be durable is missed, in this life and in the next") {
+    "quorum store: the loss of a record that later records mark as durable is detected, also after "
+    "a restart") {
   run_lives({write_some, [](Env& env) { lose_record_of(env, Index(3)); },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
   run_lives({write_some,
@@ -386,7 +387,7 @@ TEST_CASE(
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
 }
 
-TEST_CASE("quorum store: a snapshot that is gone is missed, also when the log after it is empty") {
+TEST_CASE("quorum store: a missing snapshot is detected, even if the log after it is empty") {
   for (const int discarded : {3, 5}) {
     CAPTURE(discarded);
     run_lives({write_some, [&](Env& env) { take_snapshot(env, discarded); },
@@ -398,7 +399,7 @@ TEST_CASE("quorum store: a snapshot that is gone is missed, also when the log af
   }
 }
 
-TEST_CASE("quorum store: a snapshot that has rotted while the node runs is not handed out") {
+TEST_CASE("quorum store: a snapshot that is corrupted while the node runs is not returned") {
   run_lives({write_some, [](Env& env) {
                const Store::Opened opened = Store::open(env, options_of_store()).value();
                REQUIRE(write_snapshot(*opened.store, snapshot_of_five).has_value());
@@ -409,8 +410,7 @@ TEST_CASE("quorum store: a snapshot that has rotted while the node runs is not h
 }
 
 TEST_CASE(
-    "quorum store: a vote or a log that is gone is damage, a directory without both was never "
-    "formatted") {
+    "quorum store: a missing vote or log is damage, but a directory with neither is unformatted") {
   run_lives({[](Env& env) { CHECK(opening(env) == Errc::not_found); }});
   const auto lose_promises = [](Env& env) { damage(env, "quorum/promises", 5); };
   run_lives({write_some, lose_promises,
@@ -447,15 +447,15 @@ TEST_CASE("quorum store: either copy of the vote is restored from the other") {
 }
 
 TEST_CASE(
-    "quorum store: a node with peers starts without the entries that it has lost, and knows their "
-    "end until it has them") {
+    "quorum store: a node with peers starts despite lost entries, and remembers their end until it "
+    "has them again") {
   const auto open = [](Env& env) {
     StoreOptions options = options_of_store();
     options.has_peers = true;
     return Store::open(env, options).value();
   };
   const Position end{Term(0), Index(5)};
-  const Index lost = GENERATE(Index(3), Index(5));  // in the middle, and where it looks torn
+  const Index lost = GENERATE(Index(3), Index(5));  // A middle entry, or a torn-looking tail.
   run_lives({write_some, [&](Env& env) { lose_record_of(env, lost); },
              [&](Env& env) { CHECK(open(env).recovered.lost_end == end); },
              [&](Env& env) {
@@ -468,8 +468,7 @@ TEST_CASE(
              [&](Env& env) { CHECK(open(env).recovered.lost_end == Position()); }});
 }
 
-TEST_CASE(
-    "quorum store: at no moment of a truncation do the promises forget the entries that stay") {
+TEST_CASE("quorum store: throughout a truncation, the promises file covers the remaining entries") {
   const auto truncate = [](Env& env) {
     const Store::Opened opened = Store::open(env, options_of_store()).value();
     raft::Writes writes;
@@ -490,8 +489,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "quorum store: a whole record, vote and snapshot survive their bytes; cut or changed anywhere "
-    "they do not") {
+    "quorum store: records, votes and snapshots survive a round trip, and any truncation or change "
+    "is detected") {
   const LogRecord record{{Term(1), Index(4)},
                          {entry_at({Term(1), Index(5)}), entry_at({Term(2), Index(6)})},
                          Index(3)};

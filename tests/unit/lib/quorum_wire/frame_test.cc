@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t kinds = std::variant_size_v<raft::MessageBody>;
 constexpr std::size_t header_bytes = 4;
 
-/// What follows the length.
+/// Returns the message's frame without its length prefix.
 Slice frame_of(const raft::Message& message, const std::string& cluster_id = "cluster") {
   return concatenate(message_frame({cluster_id, message})).from(codec::frame_length_bytes);
 }
@@ -42,7 +42,7 @@ Slice with_key(const Slice& frame, std::int16_t key, std::int16_t version) {
   return concatenate(std::move(encoder).finish());
 }
 
-/// A frame with a body that no sender of ours would make.
+/// Decodes a frame whose body no correct sender would produce.
 template <class M>
 Result<ClusterMessage> decode_forged(M message) {
   message.envelope = {.cluster_id = "c", .from = {1, {}}, .to = {2, {}}, .term = 7};
@@ -60,7 +60,8 @@ wire::Entry command_at(std::int32_t term, std::int64_t index) {
   return entry;
 }
 
-/// Follows entry 3.10; the sender's term is 7.
+/// Returns the error code for an append of `entries` after index 10 of term 3. The sender's term is
+/// 7.
 Errc code_of_append(std::vector<wire::Entry> entries) {
   wire::AppendRequest request;
   request.previous = {3, 10};
@@ -71,7 +72,7 @@ Errc code_of_append(std::vector<wire::Entry> entries) {
 
 }  // namespace
 
-TEST_CASE("quorum wire: every message survives the journey") {
+TEST_CASE("quorum wire: every message survives a round trip") {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     Arbitrary arbitrary(seed);
     for (std::size_t kind = 0; kind < kinds; ++kind) {
@@ -91,7 +92,7 @@ TEST_CASE("quorum wire: every message survives the journey") {
   }
 }
 
-TEST_CASE("quorum wire: a message cut at any byte is an error, and so is one byte more") {
+TEST_CASE("quorum wire: a truncated message is an error, and so is an extra byte") {
   for (std::uint64_t seed = 0; seed < 5; ++seed) {
     Arbitrary arbitrary(seed);
     for (std::size_t kind = 0; kind < kinds; ++kind) {
@@ -105,7 +106,7 @@ TEST_CASE("quorum wire: a message cut at any byte is an error, and so is one byt
   }
 }
 
-TEST_CASE("quorum wire: version 0 is written as it was on the first day") {
+TEST_CASE("quorum wire: the encoding of version 0 never changes") {
   const raft::ReplicaKey one{raft::NodeId(1), {0x0102030405060708, 0x090a0b0c0d0e0f10}};
   const raft::ReplicaKey two{raft::NodeId(2), {}};
   const std::string envelope =
@@ -165,7 +166,7 @@ TEST_CASE("quorum wire: version 0 is written as it was on the first day") {
   CHECK(hex(raft::TimeoutNow{}) == "27170000" + envelope + "00");
 }
 
-TEST_CASE("quorum wire: kinds and versions that this build does not know are told from damage") {
+TEST_CASE("quorum wire: unknown kinds and versions are distinguished from damage") {
   Arbitrary arbitrary(1);
   const Slice frame = frame_of(arbitrary.message(0));
   CHECK(decode_message(with_key(frame, first_key, 0)).has_value());
@@ -176,7 +177,7 @@ TEST_CASE("quorum wire: kinds and versions that this build does not know are tol
   CHECK(decode_message(Slice()).error() == Errc::truncated);
 }
 
-TEST_CASE("quorum wire: no frame of Kafka is taken for one of the quorum") {
+TEST_CASE("quorum wire: no Kafka frame is mistaken for a quorum frame") {
   for (const protocol::ApiInfo& api : protocol::apis) {
     codec::Encoder encoder;
     protocol::encode_request_header(encoder, {api.key, api.max_version, 1, "client"});
@@ -204,7 +205,7 @@ TEST_CASE("quorum wire: entries that the core could not append are refused") {
   CHECK(code_of_append({twice}) == Errc::malformed);
 }
 
-TEST_CASE("quorum wire: numbers that cannot be are refused") {
+TEST_CASE("quorum wire: impossible numbers are refused") {
   constexpr std::int64_t greatest = std::numeric_limits<std::int64_t>::max();
   const auto refused = [](const auto& message) {
     return decode_forged(message).error() == Errc::malformed;
@@ -229,8 +230,8 @@ TEST_CASE("quorum wire: numbers that cannot be are refused") {
 }
 
 TEST_CASE(
-    "quorum wire: terms after which none could come, and snapshots of terms after the sender's, "
-    "are refused") {
+    "quorum wire: terms without a successor, and snapshots newer than the sender's term, are "
+    "refused") {
   constexpr std::int32_t greatest = std::numeric_limits<std::int32_t>::max();
   CHECK(decode_forged(wire::Observe{.envelope = {}, .last = {greatest, 0}}).error() ==
         Errc::malformed);

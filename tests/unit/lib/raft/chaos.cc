@@ -32,8 +32,8 @@ WorldOptions sample_world(const ChaosOptions& options, RandomStream& random) {
   world.voters = static_cast<int>(random.between(3, 7));
   if (options.voters != 0) world.voters = options.voters;
   world.observers = world.voters <= 5 ? static_cast<int>(random.between(0, 2)) : 0;
-  // Half of the time an entry a message, so that a leader's own entry travels apart from those of
-  // its predecessors.
+  // Half of the seeds send one entry per message, so that a leader's own entry is sent separately
+  // from those of its predecessors.
   world.config.max_append_bytes =
       random.chance({1, 2}) ? 1 : static_cast<std::size_t>(random.between(40, 400));
   world.config.max_inflight_appends = static_cast<std::size_t>(random.between(1, 6));
@@ -94,7 +94,7 @@ class Chaos {
   std::uint64_t& weight(Action action) { return weights_[static_cast<std::size_t>(action)]; }
 
   int any() { return static_cast<int>(random_.below(static_cast<std::uint64_t>(world_.size()))); }
-  /// A node that believes to lead, mostly; else any.
+  /// Usually returns a node that considers itself the leader, and otherwise a random node.
   int some_leader() {
     std::vector<int> leaders;
     for (int i = 0; i < world_.size(); ++i) {
@@ -131,7 +131,7 @@ class Chaos {
     revive(2);
   }
 
-  /// All nodes come to know what is committed, and keep that through a crash.
+  /// Runs without faults, so that all nodes learn the commit index and keep it across a crash.
   void fault_free() {
     world_.heal();
     revive(1);
@@ -148,7 +148,7 @@ class Chaos {
     return false;
   }
 
-  /// A crash and a restart at once: only the disk notices it.
+  /// Crashes a node and restarts it at once, so that only its disk is affected.
   void trip(int node) {
     crash(node);
     world_.restart(node);
@@ -229,7 +229,7 @@ class Chaos {
     const ProposalOutcome outcome = world_.ask(leader, AddVoter{world_.voter(node)});
     changed(outcome);
     if (outcome.rejection != Rejection::not_caught_up) return;
-    world_.run_for(5ms);  // a sign of life is wanted
+    world_.run_for(5ms);  // The leader must first hear from the node.
     if (world_.up(leader)) changed(world_.ask(leader, AddVoter{world_.voter(node)}));
   }
 
@@ -239,7 +239,7 @@ class Chaos {
     const Voter* voter = world_.core(leader).voters().find(NodeId(node));
     if (voter == nullptr || world_.core(leader).voters().size() <= 2) return;
     key = voter->key;
-    // Who removes the living until only the dead are left cannot complain.
+    // Keep a majority of the voters alive, or no progress could be expected.
     if (key == world_.node(node).key && !live_majority(world_.core(leader).voters().without(key)))
       return;
     changed(world_.ask(leader, RemoveVoter{key}));
@@ -269,8 +269,8 @@ class Chaos {
     world_.take_snapshot(node, random_.between(0, 4));
   }
 
-  /// Only while every voter set that a node believes in, or might come to believe in, keeps a
-  /// majority of living directories.
+  /// Wipes a node's disk, but only if every voter set keeps a majority of intact directories. This
+  /// includes the sets that a node might adopt later.
   void wipe(int node) {
     std::vector<int> others;
     for (int i = 0; i < world_.size(); ++i) {
@@ -306,7 +306,8 @@ class Chaos {
     check_progress(healthy);
   }
 
-  /// Within some election timeouts something new is committed, and all the healthy have it.
+  /// Checks that a new entry is committed and reaches all healthy nodes within a few election
+  /// timeouts.
   void check_progress(const std::vector<int>& healthy) {
     result_.checked_progress = 1;
     const Index target = world_.oracle().committed_end() + 2;

@@ -133,12 +133,11 @@ TEST_CASE("thesis 3.10: a leader whose successor does not respond goes on") {
 }
 
 TEST_CASE(
-    "thesis 3.10: a leader that is given no successor picks one that runs, and none that is "
-    "leaving") {
+    "thesis 3.10: without a given successor, a leader picks a running voter that is not leaving") {
   for (const bool first_is_gone : {false, true}) {
     World world({.seed = 14});
     const int leader = commit_some(world, 2);
-    world.run_for(50ms);  // all have the whole log
+    world.run_for(50ms);  // Let all nodes catch up.
     const int one = other_than(leader);
     const int other = 3 - leader - one;
     const int gone = first_is_gone ? one : other;
@@ -182,7 +181,7 @@ TEST_CASE("KIP-853: an observer follows, becomes a voter once it has caught up, 
 }
 
 TEST_CASE(
-    "thesis 4.2.1: a node that is not heard of does not become a voter; the last voter stays") {
+    "thesis 4.2.1: a silent node cannot become a voter, and the last voter cannot be removed") {
   World world({.seed = 8, .voters = 1, .observers = 1});
   world.crash(1);
   const int leader = commit_some(world, 1);
@@ -204,12 +203,12 @@ TEST_CASE(
   CHECK(second != first);
   world.run_for(500ms);
   CHECK_FALSE(world.core(first).may_lead());
-  CHECK(all_have(world, world.oracle().committed_end()));  // it goes on as an observer
+  CHECK(all_have(world, world.oracle().committed_end()));  // It continues as an observer.
   REQUIRE_SOUND(world);
 }
 
 TEST_CASE(
-    "thesis 4.2.2: a voter that alone has the entry that removes it still stands for election") {
+    "thesis 4.2.2: a voter still stands for election if it has the only copy of its own removal") {
   World world({.seed = 10, .voters = 2});
   const int first = commit_some(world, 1);
   const int second = other_than(first);
@@ -254,7 +253,8 @@ TEST_CASE("raft 7: a follower that is behind the log gets the snapshot, in chunk
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("raft 7: a snapshot that is overtaken while it travels is followed by a newer one") {
+TEST_CASE(
+    "raft 7: a snapshot that becomes outdated during its transfer is followed by a newer one") {
   World world({.seed = 13});
   const int leader = commit_some(world, 1);
   const int behind = other_than(leader);
@@ -321,7 +321,7 @@ TEST_CASE(
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("observers: one that loses its leader finds the next") {
+TEST_CASE("observers: an observer that loses its leader finds the next") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);
     World world({.seed = seed, .voters = 3, .observers = 2});
@@ -329,8 +329,8 @@ TEST_CASE("observers: one that loses its leader finds the next") {
     world.crash(first);
     const int second = world.run_until_leader();
     REQUIRE(second >= 0);
-    // It asks the lost one, the other follower and the new leader, a heartbeat apart, or is told by
-    // the follower.
+    // An observer asks the lost leader, the other follower and the new leader, one per heartbeat.
+    // The follower may also redirect it.
     world.run_for(3 * 20ms + 10ms);
     for (const int observer : {3, 4})
       CHECK(world.core(observer).leader() == world.node(second).key);

@@ -15,14 +15,14 @@ TEST_CASE("raft 5.2: a vote response is sent when the vote is durable, and not b
   talk.synced();
   CHECK(talk.said<VoteReply>().granted);
   talk.hear(2, 2, vote(at(1, 2)));
-  CHECK(talk.said<VoteReply>().granted);  // the same candidate asked again
+  CHECK(talk.said<VoteReply>().granted);  // The same candidate has asked again.
   talk.hear(3, 2, vote(at(1, 9)));
   CHECK_FALSE(talk.said<VoteReply>().granted);
 }
 
 TEST_CASE(
-    "KIP-853: another directory of the same node is another candidate, and what is meant for "
-    "another directory is not heard") {
+    "KIP-853: each directory of a node is a separate candidate, and messages for another directory "
+    "are ignored") {
   Talk talk(1, {1});
   talk.hear(2, 2, vote(at(1, 2)));
   talk.synced();
@@ -55,8 +55,8 @@ TEST_CASE("raft 5.4.1: only a candidate whose log is as up-to-date gets the vote
 }
 
 TEST_CASE(
-    "KIP-996: a pre-vote changes nothing, and a node that hears a leader refuses it and names the "
-    "leader") {
+    "KIP-996: a pre-vote changes no state, and a node with a live leader refuses it and reports "
+    "that leader") {
   Talk talk(3, {1});
   talk.hear(2, 3, vote(at(1, 2), VoteKind::pre));
   CHECK(talk.said<VoteReply>().granted);
@@ -70,8 +70,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "thesis 4.2.3: a node that has heard no leader for the shortest election timeout would vote, "
-    "though it waits longer itself") {
+    "thesis 4.2.3: a node grants votes after the minimum election timeout, even if its own timeout "
+    "is longer") {
   Talk talk(3, {1});
   talk.hear(3, 3, append(at(1, 2), {}));
   talk.ignore();
@@ -85,7 +85,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "KIP-595: an observer whose leader is silent asks one node after the other, that leader last") {
+    "KIP-595: an observer with a silent leader asks each node in turn, and that leader last") {
   Talk talk(3, {});
   talk.hear(3, 3, append(at(0, 1), {Entry{at(3, 2), VotersChanged{voters({2, 3, 4})}}}, 2));
   talk.synced();
@@ -100,7 +100,7 @@ TEST_CASE(
     CHECK(talk.said<Observe>().last == at(3, 2));
     talk.pass(200ms);
   }
-  // One that has heard another leader names it: that is the next to be asked.
+  // If a node reports another leader, the observer asks that leader next.
   talk.ignore();
   talk.hear(2, 4, LeaderHint{.leader = key(4)});
   CHECK(talk.last().send.front().to == key(4));
@@ -111,9 +111,7 @@ TEST_CASE(
   CHECK(talk.core().leader() == key(4));
 }
 
-TEST_CASE(
-    "raft 5.2: a node that is no voter any more votes when it is asked, though it looks for a "
-    "leader meanwhile") {
+TEST_CASE("raft 5.2: a removed voter still votes on request while it looks for a leader") {
   Talk talk(3, {});
   talk.hear(3, 3, append(at(0, 1), {Entry{at(3, 2), VotersChanged{voters({2, 3})}}}, 2));
   talk.synced();
@@ -126,8 +124,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "observers: a leader that resigns says so to its observers, and they look for another at "
-    "once") {
+    "observers: a resigning leader notifies its observers, which look for a new leader at once") {
   Talk leader(3, {});
   leader.lead();
   leader.hear(9, leader.core().term().value(), Observe{.last = at(0, 1)});
@@ -146,9 +143,7 @@ TEST_CASE(
   CHECK(observer.said<Observe>().last == at(3, 2));
 }
 
-TEST_CASE(
-    "voters: if the leader itself says that it does not lead, they stand without waiting for the "
-    "timeout") {
+TEST_CASE("voters: an election starts at once if the leader reports that it no longer leads") {
   Talk talk(3, {});
   talk.hear(3, 3, append(at(0, 1), {}, 1));
   talk.ignore();
@@ -159,8 +154,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "voters: one that could not do a leader's work votes, and looks for a leader instead of "
-    "standing for election") {
+    "voters: a voter that cannot lead still votes, but looks for a leader instead of becoming a "
+    "candidate") {
   Config config;
   config.votes_only = true;
   Core core(config, key(1),
@@ -177,8 +172,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "thesis 3.10: a voter that would never lead says so to its leader, which hands leadership to "
-    "another") {
+    "thesis 3.10: if a voter reports that it cannot lead, leadership is transferred to another "
+    "voter") {
   Config config;
   config.votes_only = true;
   Talk voter(2, {}, config);
@@ -200,7 +195,7 @@ TEST_CASE(
   CHECK(std::holds_alternative<TimeoutNow>(leader.last().send.front().body));
 }
 
-TEST_CASE("KIP-853: a node that says that it would never lead is not made a voter") {
+TEST_CASE("KIP-853: a node that cannot lead is not made a voter") {
   Talk talk(1, {});
   talk.lead();
   const int term = talk.core().term().value();
@@ -231,7 +226,7 @@ TEST_CASE("KRaft: no vote in a term whose leader is known") {
 }
 
 TEST_CASE(
-    "raft 5.3: a follower acknowledges what a sync has covered that was issued after the write") {
+    "raft 5.3: a follower acknowledges a write only when a sync issued after it has completed") {
   Talk talk(1, {});
   talk.hear(2, 1, append(at(0, 1), {entry(1, 2)}));
   const std::uint64_t first = talk.written();
@@ -254,7 +249,7 @@ TEST_CASE("raft 5.3: an append of a new term is acknowledged when that term is d
   CHECK(talk.said<AppendAccepted>().received == Index(1));
 }
 
-TEST_CASE("raft 5.3, Redpanda 17731: late and repeated appends cut nothing off that matches") {
+TEST_CASE("raft 5.3, Redpanda 17731: late and repeated appends never truncate matching entries") {
   Talk talk(1, {1, 1, 1});
   talk.hear(2, 1, append(at(0, 1), {entry(1, 2)}));
   CHECK(talk.core().log().last() == at(1, 4));
@@ -266,8 +261,7 @@ TEST_CASE("raft 5.3, Redpanda 17731: late and repeated appends cut nothing off t
 }
 
 TEST_CASE(
-    "raft 5.3, figure 7: what contradicts the leader is cut off, and a hint skips a term at a "
-    "time") {
+    "raft 5.3, figure 7: conflicting entries are truncated, and each hint skips a whole term") {
   Talk talk(3, {1, 1, 2, 2, 3, 3});
   talk.hear(2, 6, append(at(5, 7), {}));
   const auto rejected = talk.said<AppendRejected>();
@@ -296,7 +290,9 @@ TEST_CASE(
   CHECK(talk.applied().size() == 2);
 }
 
-TEST_CASE("raft 5.4.2, figure 8: a leader counts replicas only of entries of its own term") {
+TEST_CASE(
+    "raft 5.4.2, figure 8: a leader commits by counting replicas only for entries of its own "
+    "term") {
   for (const bool mistaken : {false, true}) {
     const ArmedBugs armed(mistaken ? std::vector{&bugs::raft_figure_8} : std::vector<const Bug*>());
     Talk talk(2, {2});
@@ -337,8 +333,8 @@ TEST_CASE("raft 5.2: a candidate asks for votes when its own is durable") {
 }
 
 TEST_CASE(
-    "raft 5.2: a candidate whose disk is slower than an election stands once, and asks when its "
-    "vote is durable") {
+    "raft 5.2: a candidate with a slow disk starts only one election, and requests votes once its "
+    "own vote is durable") {
   Talk talk(1, {});
   talk.pass(2s);
   talk.hear(2, 1, VoteReply{.kind = VoteKind::pre, .granted = true, .leader = {}});
@@ -350,7 +346,7 @@ TEST_CASE(
   CHECK(talk.said<VoteRequest>().kind == VoteKind::real);
   talk.ignore();
   talk.pass(999ms);
-  CHECK(talk.silent());  // the others have their time from now on
+  CHECK(talk.silent());  // The election timeout restarts when the requests are sent.
   talk.pass(1001ms);
   CHECK(talk.said<VoteRequest>().kind == VoteKind::pre);
 }
@@ -368,9 +364,7 @@ TEST_CASE("raft 5.2: only the votes of voters count") {
   CHECK(talk.core().leads());
 }
 
-TEST_CASE(
-    "KIP-853: a voter that gets no responses also asks the configured nodes, one after the other, "
-    "to be served") {
+TEST_CASE("KIP-853: a voter that gets no responses also contacts the configured nodes in turn") {
   Config config;
   config.bootstrap = {NodeId(1), NodeId(8), NodeId(9)};
   Talk talk(3, {}, config);
@@ -389,8 +383,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "KIP-853: a voter that was replaced while it slept learns from the first response of a later "
-    "term who leads") {
+    "KIP-853: a voter that was replaced while it was down learns the leader from the first "
+    "response of a later term") {
   Talk talk(1, {});
   talk.pass(2s);
   talk.ignore();
@@ -401,7 +395,7 @@ TEST_CASE(
   CHECK(std::holds_alternative<Observe>(talk.last().send.front().body));
 }
 
-TEST_CASE("raft 5.1: old requests learn of the new term, old responses are ignored") {
+TEST_CASE("raft 5.1: a stale request is told the new term, and a stale response is ignored") {
   Talk talk(4, {1});
   talk.hear(2, 3, append(at(1, 2), {}));
   CHECK(talk.said<AppendRejected>().previous == Index(2));
@@ -411,8 +405,8 @@ TEST_CASE("raft 5.1: old requests learn of the new term, old responses are ignor
 }
 
 TEST_CASE(
-    "thesis 6.4: a read waits for an entry of the leader's term, then for a majority to respond "
-    "after it came") {
+    "thesis 6.4: a read waits for an entry of the leader's term, and then for fresh responses from "
+    "a majority") {
   Talk talk(1, {});
   talk.lead();
   const int term = talk.core().term().value();
@@ -423,7 +417,7 @@ TEST_CASE(
   CHECK(talk.core().commit_index() == Index(2));
   CHECK(talk.last().reads.empty());
   talk.hear(2, term, AppendAccepted{.received = Index(2), .durable = Index(2), .read_round = 0});
-  CHECK(talk.last().reads.empty());  // a response to what was sent before the read
+  CHECK(talk.last().reads.empty());  // This response belongs to a request from before the read.
   talk.hear(2, term, AppendAccepted{.received = Index(2), .durable = Index(2), .read_round = 1});
   REQUIRE(talk.last().reads.size() == 1);
   CHECK(talk.last().reads[0].index == Index(2));
@@ -434,8 +428,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "recovery: a log that contradicts an installed snapshot is emptied, one that goes on past it "
-    "is kept") {
+    "recovery: a log is emptied if it conflicts with an installed snapshot, and kept if it extends "
+    "the snapshot") {
   const SnapshotMeta snapshot{.last = at(2, 3), .voters = voters({1, 2, 3}), .size_bytes = 8};
   const auto core_of = [&](std::initializer_list<int> terms) {
     return Core(
@@ -451,7 +445,7 @@ TEST_CASE(
   Core agreeing = core_of({1, 2, 3});
   const Effects effects = agreeing.start();
   CHECK_FALSE(effects.writes.reset_log.has_value());
-  // or the disk would keep it until the next snapshot but one
+  // Without this discard, the disk would keep the entries for two more snapshots.
   CHECK(effects.writes.discard_to == Index(3));
   CHECK(effects.reset == snapshot);
   CHECK(agreeing.log().last() == at(3, 4));
@@ -459,7 +453,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "recovery: a term that the log has and the hard state has not is adopted, without a vote") {
+    "recovery: if the log has a newer term than the hard state, the node adopts that term without "
+    "a vote") {
   Core core({}, key(1),
             {.hard_state = {Term(1), key(2)}, .snapshot = {}, .entries = entries({1, 4})},
             RandomStream(1), Time());
@@ -476,7 +471,7 @@ TEST_CASE("raft 7: an installed snapshot is acknowledged when it is durable") {
   talk.hear(2, 1,
             SnapshotChunk{
                 .snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
-  CHECK(talk.said<SnapshotProgress>().received_bytes == 2);  // again, by a repeated message
+  CHECK(talk.said<SnapshotProgress>().received_bytes == 2);  // The repeated chunk adds nothing.
   CHECK_FALSE(talk.last().writes.chunk.has_value());
   talk.hear(2, 1,
             SnapshotChunk{
@@ -492,8 +487,8 @@ TEST_CASE("raft 7: an installed snapshot is acknowledged when it is durable") {
 }
 
 TEST_CASE(
-    "raft 7: a snapshot goes on where it was when its chunks come more slowly than a leader is "
-    "waited for") {
+    "raft 7: a snapshot transfer resumes even if the gaps between chunks exceed the election "
+    "timeout") {
   const SnapshotMeta snapshot{.last = at(1, 9), .voters = voters({1, 2, 3}), .size_bytes = 4};
   Talk talk(1, {1});
   talk.hear(2, 1,
@@ -526,7 +521,7 @@ TEST_CASE(
   CHECK(talk.said<SnapshotProgress>().received_bytes == 2);
 }
 
-TEST_CASE("raft 7: entries that are older than the snapshot they would follow are not taken") {
+TEST_CASE("raft 7: entries after a snapshot are refused if they are older than the snapshot") {
   const SnapshotMeta snapshot{.last = at(3, 9), .voters = voters({1, 2, 3}), .size_bytes = 4};
   Talk talk(1, {1});
   talk.hear(
@@ -542,9 +537,7 @@ TEST_CASE("raft 7: entries that are older than the snapshot they would follow ar
   CHECK(talk.silent());
 }
 
-TEST_CASE(
-    "raft 7: a snapshot names the voters that were in force at its end, not those of later "
-    "entries") {
+TEST_CASE("raft 7: a snapshot records the voters as of its last entry, and ignores later changes") {
   Talk talk(1, {1});
   talk.hear(
       2, 1,
@@ -578,8 +571,8 @@ TEST_CASE("thesis 9.6: a pre-vote does not count in the election") {
 }
 
 TEST_CASE(
-    "raft 7: a snapshot leaves the entries that follow it, and brings its voters where it replaces "
-    "the log") {
+    "raft 7: installing a snapshot keeps later entries, and adopts its voters if it replaces the "
+    "log") {
   Talk talk(1, {1, 1, 1});
   const auto install = [&](Position last, const VoterSet& named) {
     talk.hear(2, 1,
@@ -596,8 +589,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "raft: a voter whose disk has lost entries votes as if it had them, and stands only when it "
-    "has them again") {
+    "raft: a voter that has lost entries votes as if it had them, and is not a candidate until it "
+    "has recovered them") {
   Talk talk(2, {1}, {}, at(2, 3));
   talk.hear(2, 2, vote(at(1, 9), VoteKind::pre));
   CHECK_FALSE(talk.said<VoteReply>().granted);

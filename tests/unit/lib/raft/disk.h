@@ -19,7 +19,8 @@ namespace faultline::raft::testing {
 class Disk {
  public:
   Recovered durable;
-  /// durable; older ones may still be on their way to a follower
+  /// The durable snapshots. Older snapshots are kept, because they may still be in transfer to a
+  /// follower.
   std::map<Index, std::string> snapshots;
 
   void begin(const Writes& writes) {
@@ -27,7 +28,8 @@ class Disk {
       if (writes.chunk->offset == 0) incoming_.clear();
       incoming_.append(as_text(writes.chunk->data));
     }
-    // even before its entry, which is harder than what the store does
+    // The commit index may become durable even before its entry. This is a harder case than the
+    // real store produces.
     if (writes.commit) durable.commit = *writes.commit;
     if (writes.sequence != 0)
       pending_.push_back({writes, writes.install ? incoming_ : std::string()});

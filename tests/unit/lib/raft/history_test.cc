@@ -1,6 +1,5 @@
-// Tests which histories contradict each other, which node then stands aside, and what a forced
-// recovery writes. The model test checks at every message that no two logs contradict each other
-// within the fault model.
+// Tests which histories conflict, which node is then excluded, and what a forced recovery writes.
+// The model test checks at every message that no two logs conflict within the fault model.
 #include "quorum/raft/history.h"
 
 #include <catch2/catch.hpp>
@@ -48,7 +47,7 @@ struct GrowingLog {
     return *this;
   }
 
-  /// What the node shows after a restart.
+  /// Returns the history that the node reports after a restart.
   History history() const { return Core({}, replica(1), disk, RandomStream(1), Time()).history(); }
 
   /// Returns the history after a snapshot has replaced all entries. An older version of the program
@@ -65,7 +64,8 @@ std::optional<Divergence> compared(const History& one, const History& other) {
   return find_divergence(one, other);
 }
 
-/// Goes on for some entries and terms, at least one entry, and commits.
+/// Extends the log by a random number of entries and terms, and commits it. Adds at least one
+/// entry.
 void grow(GrowingLog& log, RandomStream& random, bool needs_election) {
   if (!needs_election) log.append(static_cast<int>(random.between(1, 5)));
   for (std::int64_t terms = random.between(needs_election ? 1 : 0, 4); terms > 0; --terms)
@@ -76,7 +76,7 @@ void grow(GrowingLog& log, RandomStream& random, bool needs_election) {
 
 }  // namespace
 
-TEST_CASE("history: two foundings diverge, whether their terms are equal or not") {
+TEST_CASE("history: two separately founded quorums diverge, even if their terms are equal") {
   const int term = GENERATE(1, 2, 7);
   const GrowingLog old = GrowingLog().lead(1, 11, 5).commit();
   CHECK(compared(old.history(), GrowingLog().lead(term, 22, 9).commit().history()) ==
@@ -115,7 +115,8 @@ TEST_CASE("history: two leaders of one term diverge before either has committed"
 }
 
 TEST_CASE(
-    "history: a snapshot of an older program fits the rest of its quorum, and no new founding") {
+    "history: a snapshot from an older version is compatible with its own quorum, but not with a "
+    "newly founded quorum") {
   GrowingLog upgraded;
   upgraded.disk.entries.push_back(
       {{Term(1), Index(2)}, NewLeader{NodeId(1), {.high = 0, .low = 101}}});
@@ -128,8 +129,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "history: any backup fits the log that has grown from it, and no log that has grown from it "
-    "otherwise") {
+    "history: a backup is compatible with any log that extends it, but two different extensions "
+    "diverge") {
   RandomStream random(1);
   for (int round = 0; round < 2000; ++round) {
     GrowingLog backup;
@@ -161,8 +162,8 @@ TEST_CASE("history: a lineage drops old terms, and keeps its founder") {
 }
 
 TEST_CASE(
-    "history: a node is left out when the others leave it no majority of its voters, or are one of "
-    "its settings") {
+    "history: a node is excluded if conflicting nodes deny it a majority of its voters, or are a "
+    "majority of its configured nodes") {
   const auto [voters, configured, others, is_left_out] =
       GENERATE(table<int, int, int, bool>({{3, 3, 1, false},
                                            {3, 3, 2, true},
@@ -185,8 +186,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "history: a forced recovery keeps the log, fits a survivor that has no more, and diverges from "
-    "one that has") {
+    "history: a forced recovery keeps the log, and diverges only from survivors with more "
+    "entries") {
   GrowingLog log = GrowingLog().lead(1, 11, 5).commit().append(2);
   Core survivor({.bootstrap = {}, .incarnation = Incarnation::of(0, 33)}, replica(3), log.disk,
                 RandomStream(1), Time());

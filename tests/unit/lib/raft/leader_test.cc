@@ -12,7 +12,7 @@ AppendAccepted accepted(int index) {
   return {.received = Index(index), .durable = Index(index), .read_round = 0};
 }
 
-/// Voter 1 leads, and voter 2 has all of its log. Returns: its term.
+/// Makes voter 1 the leader, and replicates its log to voter 2. Returns the leader's term.
 int lead(Talk& talk) {
   talk.lead();
   talk.synced();
@@ -32,8 +32,7 @@ Rejection asked(Talk& talk, Input input) {
 }  // namespace
 
 TEST_CASE(
-    "thesis 6.2: voters that ask to be served do not hear their leader, so they do not keep it in "
-    "office") {
+    "thesis 6.2: voters that are looking for a leader do not count towards the leader's majority") {
   Talk talk(1, {});
   const int term = lead(talk);
   for (int i = 0; i < 8; ++i) {
@@ -52,9 +51,10 @@ TEST_CASE(
   talk.hear(9, term, Observe{.last = at(0, 0)});
   CHECK(asked(talk, add) == Rejection::not_caught_up);
   talk.hear(9, term, accepted(2));
-  CHECK(asked(talk, add) == Rejection::not_caught_up);  // it may have died since: it is asked
+  // The observer may have died, so it is probed.
+  CHECK(asked(talk, add) == Rejection::not_caught_up);
   talk.hear(9, term, accepted(2));
-  CHECK(asked(talk, add) == Rejection::not_caught_up);  // a response to what was sent before
+  CHECK(asked(talk, add) == Rejection::not_caught_up);  // That response predates the probe.
   AppendAccepted response = accepted(2);
   response.read_round = 1;
   talk.hear(9, term, response);
@@ -66,8 +66,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "thesis 4.2.2: a leader that removes itself stays until that is committed, whatever is "
-    "committed before") {
+    "thesis 4.2.2: a leader that removes itself keeps leading until the removal itself is "
+    "committed") {
   Talk talk(1, {});
   const int term = lead(talk);
   CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Rejection::none);
@@ -81,30 +81,30 @@ TEST_CASE(
   CHECK_FALSE(talk.core().leads());
 }
 
-TEST_CASE("KIP-853: no voter is removed while those that would stay are silent") {
+TEST_CASE("KIP-853: a voter is not removed while the remaining voters are silent") {
   Talk talk(1, {});
   const int term = lead(talk);
   // Voter 3 has not responded since the election.
   CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);
   talk.hear(3, term, accepted(2));
   talk.pass(1s);
-  talk.hear(2, term, accepted(2));  // the third is gone
+  talk.hear(2, term, accepted(2));  // Voter 3 has stopped responding.
   CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);
   CHECK(asked(talk, RemoveVoter{key(3)}) == Rejection::none);
 }
 
-TEST_CASE("KIP-853: the last voter that would lead is not removed") {
+TEST_CASE("KIP-853: the last voter that can lead is not removed") {
   Talk talk(1, {});
   const int term = lead(talk);
   AppendAccepted votes_only = accepted(2);
   votes_only.votes_only = true;
   for (const int voter : {2, 3}) talk.hear(voter, term, votes_only);
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none_would_lead);
-  talk.hear(3, term, accepted(2));  // started again, with the role
+  talk.hear(3, term, accepted(2));  // Voter 3 has restarted, and can now lead.
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
 }
 
-TEST_CASE("KIP-853: a voter that is not there is not counted on to lead") {
+TEST_CASE("KIP-853: an absent voter does not count as a possible leader") {
   Talk talk(1, {});
   const int term = lead(talk);
   talk.hear(4, term, Observe{.last = at(0, 1)});
@@ -137,8 +137,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "raft 5.3: a follower that has lost what it had acknowledged gets it again; a rejection from "
-    "before changes nothing") {
+    "raft 5.3: a follower that has lost acknowledged entries gets them again, and a stale "
+    "rejection is ignored") {
   Talk talk(1, {1});
   const int term = lead(talk);
   AppendRejected rejected{.previous = Index(3), .hint = at(0, 1), .read_round = 0};
@@ -153,7 +153,7 @@ TEST_CASE(
   CHECK(again.entries.size() == 2);
 }
 
-TEST_CASE("raft 7: a snapshot of which nothing arrives yields to a newer one") {
+TEST_CASE("raft 7: a stalled snapshot transfer is replaced by a newer snapshot") {
   Talk talk(1, {1});
   const int term = lead(talk);
   const auto take_snapshot = [&](int index) {
@@ -164,7 +164,7 @@ TEST_CASE("raft 7: a snapshot of which nothing arrives yields to a newer one") {
   talk.hear(9, term, Observe{.last = at(0, 0)});
   REQUIRE(talk.last().chunks.size() == 1);
   take_snapshot(3);
-  std::vector<Index> sent;  // after 1, 3, 6 and 7 seconds
+  std::vector<Index> sent;  // The snapshots sent after 1, 3, 6 and 7 seconds.
   for (int i = 0; i < 7; ++i) {
     talk.hear(2, term, accepted(3));
     talk.hear(9, term, accepted(0));

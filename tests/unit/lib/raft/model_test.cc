@@ -32,7 +32,8 @@ struct Hunt {
   ChaosOptions options;
 };
 
-/// Only what a user would suffer counts: two leaders, lost entries, a cluster that stands still.
+/// Returns the first seed with a user-visible failure: two leaders, lost entries or a stalled
+/// cluster.
 std::optional<std::uint64_t> first_seed(const Hunt& hunt, bool planted) {
   const ArmedBugs armed(planted ? std::vector{hunt.known} : std::vector<const Bug*>());
   for (std::uint64_t seed = 1; seed <= hunt.seeds; ++seed) {
@@ -48,7 +49,8 @@ std::optional<std::uint64_t> first_seed(const Hunt& hunt, bool planted) {
 }  // namespace
 
 TEST_CASE(
-    "model: no seed breaks a promise of figure 3 of the paper, and the healed majority goes on") {
+    "model: no seed violates the guarantees in Figure 3 of the Raft paper, and a healed majority "
+    "makes progress") {
   ChaosResult total;
   constexpr std::uint64_t seeds = 400;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -59,7 +61,7 @@ TEST_CASE(
     if (result.violation) FAIL(to_string(result.violation->rule) << ": " << result.violation->what);
     add(total, result);
   }
-  // Fails if the test has become empty.
+  // These checks ensure that the runs did real work.
   CHECK(total.steps > 500'000);
   CHECK(total.committed > 10'000);
   CHECK(total.leaders > 1'000);

@@ -97,7 +97,7 @@ class Oracle {
 
   std::map<Term, ReplicaKey> leaders_;
   std::map<Position, Known> entries_;
-  std::vector<Committed> committed_;  // of index 1, 2, ...
+  std::vector<Committed> committed_;  // The committed entries, starting at index 1.
   std::map<std::pair<ReplicaKey, Term>, ReplicaKey> votes_;
   std::map<std::uint64_t, Index> reads_;
   std::optional<Violation> violation_;

@@ -14,7 +14,7 @@ TEST_CASE("raft: a leader that has departed has a successor before the election 
     const int old = world.run_until_leader(20s);
     world.run_for(1s);
     world.crash(old);
-    world.run_for(world.weather.latency_max);  // its last messages arrive
+    world.run_for(world.weather.latency_max);  // Let the old leader's last messages arrive.
     for (int node = 0; node < world.size(); ++node) {
       if (node != old) world.step(node, LeaderDeparted());
     }
@@ -23,7 +23,8 @@ TEST_CASE("raft: a leader that has departed has a successor before the election 
   }
 }
 
-TEST_CASE("raft: a voter that wrongly takes the leader for departed does not end its term") {
+TEST_CASE(
+    "raft: a voter that wrongly suspects the leader has exited does not end the leader's term") {
   World world({});
   const int leader = world.run_until_leader();
   world.run_for(1s);
@@ -35,8 +36,8 @@ TEST_CASE("raft: a voter that wrongly takes the leader for departed does not end
 }
 
 TEST_CASE(
-    "raft: a message that contradicts what the receiver knows is not plausible, and its legal twin "
-    "is") {
+    "raft: a message that contradicts the receiver's state is implausible, but a similar valid "
+    "message is plausible") {
   Talk talk(2, {1, 2, 2});
   talk.hear(2, 2, append(at(2, 4), {}, 3));
   const auto plausible = [&](int from, int term, MessageBody body) {
@@ -52,7 +53,7 @@ TEST_CASE(
   CHECK(plausible(3, 3, append(at(2, 4), {})));
   CHECK_FALSE(plausible(3, 3, append(at(1, 2), {entry(3, 3)})));
   CHECK(plausible(3, 3, append(at(2, 3), {entry(3, 4)})));
-  CHECK(plausible(3, 1, append(at(1, 2), {entry(1, 3)})));  // late
+  CHECK(plausible(3, 1, append(at(1, 2), {entry(1, 3)})));  // This message is only late.
   CHECK_FALSE(plausible(2, 2, append(at(2, 4), {{at(2, 5), VotersChanged{}}})));
   CHECK_FALSE(plausible(2, 2, snapshot(at(1, 9), voters({1, 2, 3}))));
   CHECK_FALSE(plausible(2, 2, snapshot(at(2, 9), {})));

@@ -10,8 +10,8 @@ namespace faultline::raft::testing {
 
 namespace {
 
-constexpr std::uint64_t max_steps = 200'000;  // some twenty times what a run takes
-constexpr std::size_t snapshot_bytes = 40;    // some chunks
+constexpr std::uint64_t max_steps = 200'000;  // About twenty times the steps of a normal run.
+constexpr std::size_t snapshot_bytes = 40;    // A snapshot takes several chunks.
 
 }  // namespace
 
@@ -232,7 +232,7 @@ void World::handle(const Event& event) {
     step(event.node, Persisted{event.argument});
     return;
   }
-  if (event.at != self.tick_at) return;  // superseded by an earlier one
+  if (event.at != self.tick_at) return;  // An earlier tick has superseded this tick.
   self.tick_at = no_deadline;
   if (now_ >= self.core->next_deadline()) {
     step(event.node, Tick{});

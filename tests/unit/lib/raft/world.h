@@ -23,7 +23,7 @@ namespace faultline::raft::testing {
 struct Weather {
   Ratio lose{0, 1};
   Ratio repeat{0, 1};
-  Ratio late{0, 1};  // takes up to late_max instead of latency_max
+  Ratio late{0, 1};  // The share of messages that take up to late_max instead of latency_max.
   Duration latency_max = 5ms;
   Duration late_max = 400ms;
   Duration sync_min = 100us;
@@ -46,12 +46,12 @@ struct WorldOptions {
 struct Node {
   ReplicaKey key;
   Disk* disk = nullptr;
-  std::optional<Core> core;  // nothing: crashed
+  std::optional<Core> core;  // Empty while the node is down.
   Machine machine;
   std::uint64_t life = 0;
   bool syncing = false;
   Time tick_at = no_deadline;
-  std::optional<ProposalOutcome> outcome;  // of the last proposal
+  std::optional<ProposalOutcome> outcome;  // The outcome of the last proposal.
   std::vector<ReadOutcome> reads;
 };
 
@@ -59,7 +59,7 @@ class World {
  public:
   explicit World(const WorldOptions& options);
 
-  // --- what nodes do ---
+  // --- actions of nodes ---
   void step(int node, Input input);
   ProposalOutcome propose(int node, std::string_view text);
   ProposalOutcome ask(int node, Input input);
@@ -68,7 +68,7 @@ class World {
   /// that the snapshot covers.
   void take_snapshot(int node, std::int64_t trail = 0);
 
-  // --- what happens to them ---
+  // --- faults ---
   void crash(int node);
   void restart(int node);
   /// Erases the node's disk, so that the node comes back with a new directory id.
@@ -88,7 +88,7 @@ class World {
   /// after `limit`.
   int run_until_leader(Duration limit = 5s);
 
-  // --- what is there ---
+  // --- queries ---
   int size() const { return static_cast<int>(nodes_.size()); }
   Node& node(int i) { return nodes_[static_cast<std::size_t>(i)]; }
   bool up(int i) { return node(i).core.has_value(); }
@@ -113,7 +113,7 @@ class World {
     Kind kind = Kind::tick;
     int node = 0;
     std::uint64_t life = 0;
-    // of deliver: a slot of mail_; of synced: the last sequence that is covered
+    // For `deliver`, an index into mail_. For `synced`, the last sequence that the sync covers.
     std::uint64_t argument = 0;
   };
 
@@ -139,7 +139,7 @@ class World {
   DiskOf disk_of_;
   std::vector<bool> cut_;
   std::vector<Event> events_;                      // a heap
-  std::vector<std::pair<Message, History>> mail_;  // with the history that the sender had
+  std::vector<std::pair<Message, History>> mail_;  // Each message with its sender's history.
   std::vector<std::uint64_t> free_mail_;
   std::uint64_t order_ = 0;
   std::uint64_t steps_ = 0;

@@ -17,7 +17,7 @@ class HandWorld : public Tasks {
  public:
   explicit HandWorld(FiberStackPool& stacks) : Tasks(stacks) {}
 
-  /// Runs everything until nothing is ready, jumping to the next timer when idle, until `end`.
+  /// Runs the fibers until time `end`. When no fiber is ready, the clock jumps to the next timer.
   void run_until(Time end) {
     for (;;) {
       while (has_ready()) run_ready();
@@ -128,7 +128,7 @@ TEST_CASE_METHOD(Fixture, "task group: its destructor cancels the children and w
       TaskGroup group(world);
       group.spawn("child", [&] {
         CHECK(sleep_until(no_deadline).error() == Errc::cancelled);
-        CHECK(sleep_until(no_deadline).error() == Errc::cancelled);  // sticky
+        CHECK(sleep_until(no_deadline).error() == Errc::cancelled);  // Cancellation is permanent.
         log.push_back("child");
       });
       REQUIRE(yield().has_value());
@@ -204,8 +204,8 @@ TEST_CASE_METHOD(
       TaskGroup group(world);
       group.spawn("child", [&] {
         const Witness inner{log, "child"};
-        // Deaf to cancellation for the time of the test, so that the parent is still joining when
-        // the crash comes.
+        // The child ignores cancellation, so that the parent is still joining at the time of the
+        // crash.
         park_uncancellable();
         log.push_back("child went on");
       });
@@ -303,8 +303,8 @@ TEST_CASE_METHOD(Fixture,
 }
 
 TEST_CASE(
-    "stacks: after a burst the pool trims the stacks that it will reuse last, not the one that has "
-    "just come back") {
+    "stacks: after a burst, the pool trims the oldest free stacks and spares the most recently "
+    "freed stack") {
   FiberStackPool pool;
   std::vector<FiberStack> burst(1000);
   for (FiberStack& stack : burst) {
@@ -318,7 +318,7 @@ TEST_CASE(
   CHECK(burst.back().size() == FiberStackPool::default_bytes);
 }
 
-TEST_CASE("stacks: ten thousand fibers fit, and a trimmed one keeps what it has on its stack") {
+TEST_CASE("stacks: ten thousand fibers fit, and trimming preserves the live part of a stack") {
   FiberStackPool stacks;
   HandWorld world(stacks);
   Event go;

@@ -10,7 +10,7 @@
 namespace faultline {
 namespace {
 
-/// Time passes when a fiber says that it has worked.
+/// A world whose clock advances only when a fiber simulates work.
 class TimedWorld final : public Tasks, public Clock {
  public:
   explicit TimedWorld(FiberStackPool& stacks) : Tasks(stacks) { set_stopwatch(*this); }
@@ -80,8 +80,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "memory pool: charges that grow side by side all get to their end, also those larger than the "
-    "pool") {
+    "memory pool: concurrently growing charges all finish, even if they are larger than the pool") {
   const std::size_t steps = GENERATE(4U, 12U);
   FiberStackPool stacks;
   TimedWorld world(stacks);

@@ -38,7 +38,7 @@ TEST_CASE("trace: a typed event is written under its keys, and read back as it w
   CHECK(read.forced);
 }
 
-TEST_CASE("trace: an event of another point is not read as a typed one") {
+TEST_CASE("trace: read_event() ignores an event from another trace point") {
   static constexpr TracePoint other{"test.other"};
   CHECK(!read_event<Rolled>(&other, {}));
   CHECK(!read_event<Rolled>(nullptr, {}));

@@ -26,8 +26,8 @@ Blob read_to_end(Env& env, Stream& stream) {
   }
 }
 
-/// Each attempt has other bytes, so an attempt that timed out and still wrote something is noticed.
-/// Returns: what was written.
+/// Writes different bytes in each attempt, to detect an attempt that writes data despite its
+/// timeout. Returns the bytes that were written.
 Blob write_with_short_deadlines(Env& env, Stream& stream, int& timeouts) {
   RandomStream random = env.random.stream("writes");
   const Blob source = noise(1, 200'000);
@@ -94,7 +94,8 @@ TEST_CASE("tls: the bytes on the wire are a function of the seed, and hide the d
   REQUIRE(wire_of(1).find("hello") == std::string::npos);
 }
 
-TEST_CASE("tls: the last write arrives although its deadline came while the peer did not read") {
+TEST_CASE(
+    "tls: the last write arrives even if its deadline passed while the peer was not reading") {
   Rig rig;
   const Blob data = noise(2, 100'000);
   rig.run(
@@ -157,7 +158,7 @@ TEST_CASE("tls: a client that does not verify hosts takes any name") {
   REQUIRE(rig.connected);
 }
 
-TEST_CASE("tls: a server names a client only by a certificate that it has asked for and trusts") {
+TEST_CASE("tls: a server identifies a client only by a requested and trusted certificate") {
   const ClientAuth auth = GENERATE(ClientAuth::none, ClientAuth::requested, ClientAuth::required);
   const std::string shown = GENERATE("nothing", "trusted", "foreign");
   Rig rig;

@@ -26,6 +26,8 @@ std::string_view image_name(std::string_view image) {
   return image.substr(0, image.find_first_of(":@"));
 }
 
+/// Returns whether the image ignores the variable because of its prefix. Bitnami's image reads
+/// KAFKA_CFG_, while Apache's and Confluent's read KAFKA_.
 bool is_ignored_by(std::string_view image, std::string_view variable) {
   const bool has_prefix_of_bitnami = variable.starts_with("KAFKA_CFG_");
   if (image.find("bitnami") != std::string_view::npos)
@@ -40,7 +42,8 @@ struct Container {
   std::vector<Statement> settings;  // The settings from the container's variables and command.
   std::int64_t copies = 1;
   bool has_command = false;
-  std::vector<Statement> of_topics{};  // Its command creates them.
+  // The settings of the topics that the container's command creates.
+  std::vector<Statement> of_topics{};
 
   const Statement* find(std::string_view name) const {
     const auto found = std::ranges::find_if(settings, [&](const Statement& one) {
@@ -139,7 +142,7 @@ class ContainerReader {
             "others KAFKA_";
       }
       statement.name = name_in_variable(statement.name).value_or(statement.name);
-      add_of_server(std::move(statement), is_broker);
+      add_server_setting(std::move(statement), is_broker);
     }
     return {};
   }
@@ -170,7 +173,7 @@ class ContainerReader {
     }
   }
 
-  void add_of_server(Statement statement, bool is_broker) {
+  void add_server_setting(Statement statement, bool is_broker) {
     if (statement.name == "broker.rack") {
       if (is_broker) racks_.insert(statement.value);
       file_.racks = std::ssize(racks_);
@@ -223,7 +226,8 @@ class KubernetesReader {
 
     // Strimzi ignores spec.kafka.replicas if there are pools.
     if (file_.brokers == 0) file_.brokers = replicas_without_pools_;
-    // The racks are the zones of the nodes, which no resource lists.
+    // The racks are the zones of the Kubernetes nodes. No resource lists them, so up to three are
+    // assumed.
     if (has_racks_) file_.racks = file_.brokers == 0 ? 3 : std::min<std::int64_t>(file_.brokers, 3);
     return std::move(file_);
   }
@@ -237,6 +241,7 @@ class KubernetesReader {
     if (!kafka.exists())
       return problem_at(name_, spec.line,
                         "this Kafka is not Strimzi's. Give the running cluster with -b");
+
     file_.format = "Strimzi";
     file_.is_before_kafka_4 =
         spec["zookeeper"].exists() || is_image_before_kafka_4("kafka:" + kafka["version"].text);

@@ -117,8 +117,8 @@ class ToolOutputReader {
 }  // namespace
 
 Result<SettingsFile> read_properties(std::string_view name, std::string_view text) {
-  // Spring divides a file into documents, each of which may have a profile.
-  // The key is the number of the line that ends the document.
+  // Spring divides a file into documents, each of which may have a profile. This map is keyed by
+  // the number of the line that ends each document.
   std::map<std::size_t, std::vector<Statement>> documents{{SIZE_MAX, {}}};
   const std::vector<std::string_view> lines = list_items(text, "\n");
   for (std::size_t i = 0; i < lines.size(); ++i) {

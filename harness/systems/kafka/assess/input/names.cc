@@ -7,12 +7,12 @@
 namespace faultline::harness::assess {
 namespace {
 
-// A prefix of only these words says nothing about the setting after it.
+// A prefix that consists only of these words does not affect the meaning of the setting.
 constexpr std::string_view neutral_words =
     "kafka cfg config configs configuration properties settings override overrides custom data "
     "spec broker brokers server cluster client";
-// No other software has settings of these names, so one of them after an unknown prefix is probably
-// Kafka's.
+// No other software uses these setting names. So they probably belong to Kafka even after an
+// unknown prefix.
 constexpr std::string_view unmistakable_names =
     "acks enable.idempotence enable.auto.commit auto.offset.reset default.replication.factor "
     "min.insync.replicas unclean.leader.election.enable offsets.topic.replication.factor";

@@ -15,8 +15,8 @@ namespace faultline::harness::assess {
 /// `name` is not such a variable.
 std::optional<std::string> name_in_variable(std::string_view name);
 
-/// If the statement has a known prefix, returns it with Kafka's name and with the scope that the
-/// prefix implies. `role` comes from the option that names the file.
+/// Returns the statement with any known prefix removed from its name, and with the scope that the
+/// prefix implies. `role` comes from the command-line option that gave the file.
 Statement with_kafka_name(Statement statement, std::optional<Scope> role);
 
 }  // namespace faultline::harness::assess

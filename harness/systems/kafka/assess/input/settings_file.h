@@ -34,7 +34,7 @@ struct Statement {
 struct SettingsFile {
   std::string format;  // The display name of the format, such as "Compose".
   std::vector<Statement> statements{};
-  // Each of the next three is 0 if the file does not say it.
+  // Each of the next three counts is 0 if the file does not specify it.
   std::int64_t brokers = 0;
   std::int64_t controllers = 0;
   std::int64_t racks = 0;

@@ -53,7 +53,7 @@ std::vector<Scope> scopes_of(const Statement& statement, std::optional<Scope> ro
 
 /// Returns whether the file has any setting that Kafka knows for `role`. The broker role also
 /// accepts topic settings.
-bool speaks_for(const SettingsFile& file, std::optional<Scope> role) {
+bool has_settings_for(const SettingsFile& file, std::optional<Scope> role) {
   if (file.brokers > 0 && (!role || role == Scope::broker)) return true;
   return std::ranges::any_of(file.statements, [&](const Statement& statement) {
     const Scope scope = scopes_of(statement, role).front();
@@ -80,8 +80,8 @@ Error has_no_setting(const std::string& name, const SettingsFile& file, std::opt
       what + ". Give a file that has one, or state the settings with --set KEY=VALUE");
 }
 
-// The actual replica count of an internal topic overrides the setting with which the topic would be
-// created.
+// Converts a property of an internal topic to the matching broker setting. The result gets a higher
+// precedence, because the topic's actual value overrides the value configured for its creation.
 std::optional<Statement> as_setting_of_brokers(Statement statement) {
   const bool is_of_offsets = statement.topic == metadata::offsets_topic;
   const bool is_of_transactions = statement.topic == metadata::transactions_topic;
@@ -102,7 +102,7 @@ std::optional<Statement> as_setting_of_brokers(Statement statement) {
 
 Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file,
                                std::optional<Scope> role) {
-  if (!speaks_for(file, role)) return has_no_setting(name, file, role);
+  if (!has_settings_for(file, role)) return has_no_setting(name, file, role);
   const std::vector<Statement> statements = TRY(statements_of_topic(name, file));
   read_.sources.push_back({name, file.format});
   of_source_.clear();
@@ -128,6 +128,7 @@ Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file
     if (is_for_librdkafka && role.value_or(client) == client) read_.setup.librdkafka.insert(client);
   }
 
+  // Take cluster-wide facts, such as the broker count, only from a file that describes brokers.
   const auto is_of_brokers = [](const auto& entry) {
     return entry.first.scope == Scope::broker && entry.second.topic.empty();
   };
@@ -144,6 +145,8 @@ Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file
   return {};
 }
 
+/// Returns the statements that apply to the chosen topic. Fails if the topic is ambiguous, or if
+/// the file describes only other topics.
 Result<std::vector<Statement>> SetupReader::statements_of_topic(const std::string& name,
                                                                 const SettingsFile& file) const {
   std::vector<Statement> statements;
@@ -245,7 +248,7 @@ void SetupReader::take(const Statement& statement, Scope scope) {
 
 void SetupReader::take_value(const Statement& statement, const Setting& setting) {
   const Key key = setting.key();
-  // The default of a framework does not replace what another file has said.
+  // A framework default does not override a value from another file.
   const bool is_implied = statement.line == 0 && statement.precedence < 0;
   if (is_implied && (read_.setup.values.contains(key) || open_.contains(key))) return;
 
@@ -283,9 +286,9 @@ void SetupReader::take_unknown(const Statement& statement, Scope scope) {
   const std::string& name = statement.name;
   const std::string_view role = to_string(scope);
   const Setting* meant = find_near_miss(scope, name);
-  const bool is_stated_rightly =
+  const bool has_correct_spelling_too =
       meant != nullptr && of_source_.contains(meant->key()) && of_source_.at(meant->key()).line > 0;
-  if (meant != nullptr && !is_stated_rightly)
+  if (meant != nullptr && !has_correct_spelling_too)
     return leave_open(
         meant->key(), statement,
         fmt::format("a {} has no setting '{}'; did you mean {}?", role, name, meant->name));
@@ -307,6 +310,7 @@ void SetupReader::take_unknown(const Statement& statement, Scope scope) {
     read_.setup.ignored.insert({scope, may_be_shown(scope, name) ? name : std::string(unnamed)});
 }
 
+/// Marks the setting as unresolved. finish() reports it unless a later source sets it.
 void SetupReader::leave_open(const Key& key, const Statement& statement, const std::string& why) {
   const Source& source = read_.sources.back();
   const std::string way_out =

@@ -35,9 +35,9 @@ struct ReadSetup {
 
 class SetupReader {
  public:
-  /// `topic` chooses among the topics of a file. If it is empty, a file may have only one topic.
-  /// The roles in `own_roles` have their own option, so the file of another role does not apply to
-  /// them.
+  /// `topic` selects one topic in files that describe several. If it is empty, a file may have only
+  /// one topic. `own_roles` lists the roles that have their own file. Their settings are ignored in
+  /// files given for other roles.
   explicit SetupReader(std::string topic = {}, std::set<Scope> own_roles = {})
       : topic_(std::move(topic)), own_roles_(std::move(own_roles)) {}
 
@@ -69,10 +69,10 @@ class SetupReader {
   /// The effective statements of the source that is being read.
   std::map<Key, Statement> of_source_;
   std::map<Key, std::string> open_;  // The open settings, each with its message for the user.
-  /// Like open_, but any source with the right role resolves these settings, even an earlier
-  /// source.
+  /// The settings found in a file for the wrong role. Unlike those in `open_`, they can also be
+  /// resolved by an earlier source.
   std::map<Key, std::string> misplaced_;
-  /// The message for the case that broker.rack is known for only one broker.
+  /// The error to report if broker.rack is set but the number of racks is unknown.
   std::string rack_without_count_;
 };
 

@@ -15,9 +15,8 @@ namespace faultline::harness::assess {
 /// profile.
 void mark_spring_profile(std::vector<Statement>& statements);
 
-/// Replaces Spring's statements with the settings that its Kafka clients receive, and adds the
-/// defaults in which Spring differs from Kafka.
-/// It changes nothing in a file without such statements.
+/// Replaces Spring properties with the settings that its Kafka clients receive. Also adds Spring's
+/// defaults where they differ from Kafka's. A file without Spring properties is left unchanged.
 void translate_spring_names(SettingsFile& file);
 
 }  // namespace faultline::harness::assess

@@ -13,7 +13,8 @@ namespace {
 struct RiskyValue {
   Scope scope;
   std::string_view name;
-  std::string_view spellings;  // Both are patterns for a line in lower case.
+  // This field and `values` are regular expressions for lower-case text.
+  std::string_view spellings;
   std::string_view values;
 };
 constexpr auto risky_values = std::to_array<RiskyValue>({
@@ -38,8 +39,9 @@ bool is_for(const RiskyValue& risky, std::optional<Scope> role) {
   return !role || role == risky.scope || (role == Scope::broker && risky.scope == Scope::topic);
 }
 
-// The line numbers need not match, because a YAML alias moves a value to another line, and a later
-// assignment overrides an earlier assignment.
+// Returns whether the parser has already accounted for this value. Line numbers need not match,
+// because a YAML alias moves a value to another line, and a later assignment overrides an earlier
+// one.
 bool is_read(const SettingsFile& file, const RiskyValue& risky, const std::string& value,
              std::size_t line) {
   const bool last_counts = is_among(file.format, "properties variables");

@@ -1,6 +1,6 @@
-// Scans a file a second time, line by line and regardless of its format. No reader knows everywhere
-// that people write settings, and a risky value that the readers missed must not be replaced by
-// Kafka's default.
+// Scans a file a second time, line by line and regardless of its format. The parsers cannot cover
+// every location where people put settings. Without this scan, a risky value that they missed would
+// silently be replaced by Kafka's default.
 #pragma once
 
 #include "harness/systems/kafka/assess/input/settings_file.h"

@@ -12,7 +12,7 @@
 namespace faultline::harness::assess {
 namespace {
 
-// A few lines of aliases can stand for billions of nodes, or for a cycle.
+// These limits are needed because a few aliases can expand to billions of nodes or form a cycle.
 constexpr std::size_t tree_bytes_max = 64 << 20;
 constexpr int tree_depth_max = 64;
 
