@@ -1,8 +1,9 @@
 // JsonFields: moves values between a struct and its JSON, so that a struct lists its fields once
 // for both directions.
 //
-//   void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs",
-//   it.runs); }
+//   void list_fields(const JsonFields& field, Odds& it) {
+//     field("failed", it.failed)("runs", it.runs);
+//   }
 //
 // Define list_fields() in the struct's namespace. An enum is written by name if it has a
 // names_of(), and otherwise by number.

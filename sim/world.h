@@ -1,10 +1,10 @@
 // World simulates many nodes on one thread, in virtual time and from one seed. This is the
 // simulator's public interface.
 //
-// sim::World world({.seed = 7});
-// const auto server = world.add_node("server", {"server.example"}, [](Env& env) { serve(env); });
-// world.schedule(Time{} + 2s, [&] { world.crash(server); world.restart(server, 500ms); });
-// world.run_for(60s);
+//   sim::World world({.seed = 7});
+//   const auto server = world.add_node("server", {"server.example"}, [](Env& env) { serve(env); });
+//   world.schedule(Time{} + 2s, [&] { world.crash(server); world.restart(server, 500ms); });
+//   world.run_for(60s);
 //
 // A node's code sees nothing but its `Env`. The seed determines everything that happens, so two
 // worlds with equal options and calls have the same hash(). Faults can be injected at any time,

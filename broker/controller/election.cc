@@ -77,7 +77,6 @@ class Settlement {
     next_.elr.clear();
     next_.last_known_elr.clear();
     if (isr_is_large_enough()) return;
-
     const std::vector<BrokerId> had_all =
         change_.forget_elr ? before_.isr : united(before_.isr, before_.elr);
     const auto still_has_all = [&](BrokerId id) {

@@ -50,7 +50,7 @@ class TransactionWatch {
   std::vector<Finding> observe_stability(Time now,
                                          std::span<const CoordinatedTransaction> coordinated);
   /// Call this while a node is down or a fault is active. It restarts the timers.
-  void observe_failure_reason() { first_seen_.clear(); }
+  void observe_instability() { first_seen_.clear(); }
 
  private:
   /// The key consists of the producer, the transaction's start and its phase.

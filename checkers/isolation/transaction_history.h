@@ -114,9 +114,8 @@ using TransactionId = Strong<TransactionIdTag, std::uint32_t>;
 /// Builds a history from events in their order. A transaction's micro-operations are added right
 /// before it is completed:
 ///
-///     const TransactionId id = builder.invoke(process, source);      // when the invocation is met
-///     in the file ...
-///     builder.append(key, value);                                    // when its completion is met
+///     const TransactionId id = builder.invoke(process, source);  // At the invocation.
+///     builder.append(key, value);                                // At the completion.
 ///     builder.read_list(other, elements);
 ///     builder.complete(id, checkers::Outcome::ok);
 ///

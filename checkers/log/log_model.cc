@@ -60,8 +60,8 @@ class ValueIndex {
   }
 
   std::uint32_t find(std::uint32_t partition, std::int64_t value) const {
-    if (const auto iterator = positions_[partition].find(value)) {
-      const std::uint32_t row = table_[*iterator];
+    if (const auto known_index = positions_[partition].find(value)) {
+      const std::uint32_t row = table_[*known_index];
       if (row != no_row && rows_[row].partition == partition) return row;
     }
     if (!any_hashed_) return no_row;
@@ -74,8 +74,8 @@ class ValueIndex {
   // Requires: the value of `row` is not in the index yet.
   void insert(std::uint32_t row) {
     const LogModel::Value& value = rows_[row];
-    if (const auto iterator = positions_[value.partition].find(value.value)) {
-      std::uint32_t& slot = table_[*iterator];
+    if (const auto known_index = positions_[value.partition].find(value.value)) {
+      std::uint32_t& slot = table_[*known_index];
       if (slot == no_row) {
         slot = row;
         return;

@@ -2,8 +2,8 @@
 // has a manifest, and any other collection may have one.
 //
 //     {"format": "faultline-corpus", "version": 1, "histories": [
-//       {"file": "log-lost-write.jsonl", "check": "log", "verdict": "invalid", "anomalies":
-//       ["lost-write"], "about": "..."}]}
+//       {"file": "log-lost-write.jsonl", "check": "log", "verdict": "invalid",
+//        "anomalies": ["lost-write"], "about": "..."}]}
 //
 // "check" is log, elle-list-append, elle-register or a name of --model (model:log for the model of
 // that name).

@@ -1,8 +1,8 @@
 // check_property(): runs a scenario under many seeds, finds one for which a predicate is false, and
 // shrinks it.
 //
-//   REQUIRE(check_property(scenario, {1, 100}, [](const sim::Options& options, Faults& faults) {
-//   ... }));
+//   REQUIRE(check_property(scenario, {1, 100},
+//                          [](const sim::Options& options, Faults& faults) { ... }));
 //
 // It is an adapter for a test framework: the predicate becomes a System (harness/system.h), and the
 // harness does the rest. The result converts to bool and prints itself. docs/testing/properties.md

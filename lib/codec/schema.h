@@ -3,8 +3,8 @@
 //
 //   template <class Self>
 //   static constexpr auto fields() {
-//     return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id,
-//     since(13)));
+//     return field_list(field("name", &Self::name, until(12)),
+//                       field("topic_id", &Self::topic_id, since(13)));
 //   }
 //
 // The compiler turns this table into constant data, a `WireType` (tables.h). One decoder, one

@@ -3,8 +3,8 @@
 //
 //   reports::Capture capture(world, {.decoder = decode});      // before the world runs
 //   world.run_for(10s);
-//   std::string html = reports::page_html({.name = "my log", .verdict = "failed", .headline = "7 is
-//   lost"}, capture.take());
+//   std::string html = reports::page_html(
+//       {.name = "my log", .verdict = "failed", .headline = "7 is lost"}, capture.take());
 //
 // The simulator carries streams of bytes. A decoder tells where a message ends and what it says.
 // Guide: docs/testing/reports.md.

@@ -53,8 +53,8 @@ std::vector<Metric> metrics_of(const Service& service) {
   if (leader == nullptr || service.config.members.empty()) return metrics;
   std::array<std::size_t, 2> synced{};  // The numbers of synced observers and synced voters.
   for (const auto& [key, peer] : leader->peers) {
-    const bool responses = service.now() < after(peer.heard, core.config().election_timeout);
-    if (responses && std::holds_alternative<raft::Replicate>(peer.state))
+    const bool is_responsive = service.now() < after(peer.heard, core.config().election_timeout);
+    if (is_responsive && std::holds_alternative<raft::Replicate>(peer.state))
       ++synced[core.voters().contains(key) ? 1 : 0];
   }
 

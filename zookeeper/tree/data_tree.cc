@@ -41,8 +41,10 @@ Stat Znode::stat() const {
 bool Znode::is_due(std::int64_t now_ms) const {
   if (child_count > 0) return false;
   if (is_container) return children_created != 0;
-  return ttl_ms > 0 && mtime<now_ms&& static_cast<std::uint64_t>(now_ms) -
-                             static_cast<std::uint64_t>(mtime)> static_cast<std::uint64_t>(ttl_ms);
+  if (ttl_ms <= 0 || mtime >= now_ms) return false;
+
+  const auto age_ms = static_cast<std::uint64_t>(now_ms) - static_cast<std::uint64_t>(mtime);
+  return age_ms > static_cast<std::uint64_t>(ttl_ms);
 }
 
 DataTree::KeyView DataTree::key_of(std::string_view path) {

@@ -217,15 +217,15 @@ protocol::DescribeConfigsResponse handle(HandlerContext context,
     maybe_yield();
     if (!responded.emplace(resource.resource_type, resource.resource_name).second) continue;
 
-    auto& iterator = response.results.emplace_back();
-    iterator.resource_type = resource.resource_type;
-    iterator.resource_name = resource.resource_name;
+    auto& result_entry = response.results.emplace_back();
+    result_entry.resource_type = resource.resource_type;
+    result_entry.resource_name = resource.resource_name;
     Describer describer(request, resource);
     if (const Outcome<> described = describe(context.broker, resource, describer)) {
-      iterator.configs = describer.take();
+      result_entry.configs = describer.take();
     } else {
-      iterator.error_code = described.error().code;
-      iterator.error_message = described.error().message;
+      result_entry.error_code = described.error().code;
+      result_entry.error_message = described.error().message;
     }
   }
   return response;

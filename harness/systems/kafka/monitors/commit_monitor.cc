@@ -82,13 +82,13 @@ bool metadata_keep_promises(const Scenario& scenario) {
 
 CommitMonitor::CommitMonitor(const RunState& state)
     : state_(state),
-      checkers_(disks_keep_promises(state.scenario)),
+      is_enabled_(disks_keep_promises(state.scenario)),
       minimum_is_fixed_(std::ranges::none_of(state.spec.admins, alters_settings)) {}
 
 std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers,
                                                     const DecidedViews& decided) {
   std::vector<checkers::Finding> findings;
-  if (!checkers_) return findings;
+  if (!is_enabled_) return findings;
   ++checks_;
   for (const checkers::Subject& partition : decided.elected_uncleanly) watch_.give_up(partition);
 
@@ -111,7 +111,7 @@ std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& 
                                                         std::span<const RunningReplica> running,
                                                         const DecidedViews& decided) {
   const auto view = decided.partitions.find(key);
-  const bool checked = checkers_ && view != decided.partitions.end() &&
+  const bool checked = is_enabled_ && view != decided.partitions.end() &&
                        !decided.elected_uncleanly.contains(view->second.partition);
   if (!checked) return {};
   return check_view(view->second, running, decided.broker_epochs, false);

@@ -74,7 +74,7 @@ class CommitMonitor {
 
   const RunState& state_;
   /// Whether the checks apply to this scenario.
-  const bool checkers_;
+  const bool is_enabled_;
   const bool minimum_is_fixed_;  // This is true if no administrator changes min.insync.replicas.
   checkers::CommitWatch watch_;
   checkers::MinimumWatch minimum_watch_;

@@ -45,7 +45,7 @@ checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::
 }
 
 std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningServer> servers) {
-  if (!checkers_) return {};
+  if (!is_enabled_) return {};
   const raft::Core* furthest = nullptr;
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();

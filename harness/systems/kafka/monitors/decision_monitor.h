@@ -30,7 +30,7 @@ checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& t
 class DecisionMonitor {
  public:
   explicit DecisionMonitor(RunState& state)
-      : state_(state), checkers_(metadata_keep_promises(state.scenario)) {}
+      : state_(state), is_enabled_(metadata_keep_promises(state.scenario)) {}
 
   /// Does not suspend.
   std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
@@ -50,7 +50,7 @@ class DecisionMonitor {
 
   RunState& state_;
   /// Whether the checks apply to this scenario.
-  const bool checkers_;
+  const bool is_enabled_;
   metadata::ClusterImage image_;
   raft::Index last_;  // The last entry that was applied to `image_`.
   bool started_ = false;

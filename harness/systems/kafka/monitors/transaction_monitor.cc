@@ -63,8 +63,7 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* coordinating =
       image == nullptr ? nullptr : image->topic(metadata::transactions_topic);
-  if (coordinating == nullptr || image->applied() < applied_)
-    return watch_.observe_failure_reason();
+  if (coordinating == nullptr || image->applied() < applied_) return watch_.observe_instability();
   applied_ = image->applied();
 
   TransactionSnapshot sight;
@@ -72,7 +71,7 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
     for (const metadata::PartitionRecord& record : topic.partitions)
       sight.add_partition(servers, topic, record);
   }
-  if (sight.shards < coordinating->partitions.size()) return watch_.observe_failure_reason();
+  if (sight.shards < coordinating->partitions.size()) return watch_.observe_instability();
 
   std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) {
     return !keeps_markers(state, open.partition.topic);
@@ -82,7 +81,7 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
                  checkers::check_open_transactions(sight.open, sight.coordinated),
                  sight.open.size());
 
-  if (!is_stable || !sight.whole) return watch_.observe_failure_reason();
+  if (!is_stable || !sight.whole) return watch_.observe_instability();
   state.report(rule_sets::stable_transactions,
                watch_.observe_stability(state.now(), sight.coordinated), sight.coordinated.size());
 }

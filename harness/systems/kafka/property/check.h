@@ -1,7 +1,8 @@
 // check_property() for a Kafka cluster (harness/property/check.h).
 //
-//   REQUIRE(check_property(scenario, {1, 100}, [](const harness::RunResult& run) { return
-//   run.log.count("duplicate") == 0; }));
+//   REQUIRE(check_property(scenario, {1, 100}, [](const harness::RunResult& run) {
+//     return run.log.count("duplicate") == 0;
+//   }));
 #pragma once
 
 #include "harness/property/check.h"

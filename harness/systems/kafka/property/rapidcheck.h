@@ -1,9 +1,9 @@
 // Scenarios for RapidCheck. They are sampled from a seed in the usual way, shrink by the steps of
 // `faultline shrink`, and print as files.
 //
-//   rc::check([](const harness::Scenario& scenario) { RC_ASSERT(harness::run_scenario(scenario,
-//   1).log.count("lost-write") ==
-// 0u); });
+//   rc::check([](const harness::Scenario& scenario) {
+//     RC_ASSERT(harness::run_scenario(scenario, 1).log.count("lost-write") == 0u);
+//   });
 //
 // This file is header-only, so only the tests that include it depend on RapidCheck.
 #pragma once

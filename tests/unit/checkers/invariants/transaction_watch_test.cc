@@ -24,7 +24,7 @@ TEST_CASE(
   std::vector<CoordinatedTransaction> known{{"a", 7, 0, 3s, false, {}}};
   TransactionWatch watch;
   CHECK(watch.observe_stability(Time(0s), known).empty());
-  watch.observe_failure_reason();
+  watch.observe_instability();
   CHECK(watch.observe_stability(Time(4s), known).empty());
   known[0].started_ms = 1;
   CHECK(watch.observe_stability(Time(8s), known).empty());
