@@ -153,7 +153,7 @@ class MergedReader final : public EventReader {
 
   // Converts a count of events in `source` to the corresponding count in the merged history.
   std::int64_t merged_count(std::int64_t events, const Source& source) const {
-    if (events <= 0) return 0;
+    if (events <= 0 || source.events_until.empty()) return 0;
     const auto known = static_cast<std::int64_t>(source.events_until.size());
     return source.events_until[static_cast<std::size_t>(std::min(events, known) - 1)];
   }

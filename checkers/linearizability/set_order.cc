@@ -34,8 +34,9 @@ class GrowingSet {
 
   struct Element {
     Value value;
-    std::uint32_t add;   // The item index of the add.
-    std::uint32_t rank;  // The rank of the first read that contains the element.
+    std::uint32_t add;                 // The item index of the add.
+    std::uint32_t rank;                // The rank of the first read that contains the element.
+    std::uint32_t last_read = unseen;  // The item index of the latest read that contains it.
   };
   struct Rank {
     std::uint32_t rank;
@@ -79,8 +80,8 @@ class GrowingSet {
     return !reads_.empty();
   }
 
-  // Returns false if the reads do not form a chain of subsets, or if a read has an element that was
-  // never added.
+  // Returns false if the reads do not form a chain of subsets, or if a read has an element twice or
+  // has one that was never added.
   bool rank_elements() {
     std::uint32_t rank = 0;
     std::size_t ranked = 0;
@@ -92,10 +93,12 @@ class GrowingSet {
       std::size_t added = 0;
       for (const Value value : elements_of(read)) {
         const std::uint32_t row = row_of(value);
-        if (row == checkers::no_row) {
+        if (row == checkers::no_row || elements_[row].last_read == read) {
           decision_.suspects = {read};
           return false;
         }
+
+        elements_[row].last_read = read;
         if (elements_[row].rank == unseen) {
           elements_[row].rank = rank;
           ++added;
@@ -104,7 +107,6 @@ class GrowingSet {
         }
       }
 
-      // The second occurrence of a value in one read counts as already known.
       if (known != ranked) {
         suspect_read(read);
         if (i > 0) suspect_read(reads_[i - 1]);

@@ -145,6 +145,17 @@ TEST_CASE("witness: a read of a whole set needs only the last change of each ele
   CHECK(result.witness.size() == 4);  // The last change of each of three elements, and the read.
 }
 
+TEST_CASE("witness: a repeated element in a read of a set does not hide a lost one") {
+  using Kind = SetInput::Kind;
+  std::vector<Operation<SetInput, SetOutput>> history;
+  follow(history, {.kind = Kind::add, .element = 1});
+  follow(history, {.kind = Kind::read}, {.elements = {1}});
+  follow(history, {.kind = Kind::add, .element = 2});
+  follow(history, {.kind = Kind::read}, {.elements = {2, 2}});
+
+  CHECK(check(Set{}, history).outcome == checkers::Verdict::Outcome::invalid);
+}
+
 TEST_CASE("witness: a znode witness has only the wrong node's operations since its creation") {
   using Kind = ZnodeInput::Kind;
   std::vector<ZnodeOperation> history;
