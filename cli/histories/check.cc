@@ -16,6 +16,7 @@
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/report/index.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -261,6 +262,8 @@ bool check_all(std::vector<Job>& jobs, unsigned processes) {
              FileReport report;
              report.outcome = Outcome::crashed;
              report.text = fmt::format("{}: its process was {}\n", jobs[index].task.name(), how);
+             report.json = reports::json_text(nlohmann::ordered_json{
+                 {"file", jobs[index].task.name()}, {"verdict", "crashed"}, {"reason", how}});
              settle(index, std::move(report));
            },
        .on_tick =

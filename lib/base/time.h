@@ -39,8 +39,8 @@ constexpr std::int64_t to_unix_ms(WallTime time) {
 
 /// Returns `time + delay`, saturating at no_deadline.
 constexpr Time after(Time time, Duration delay) {
-  return delay >= no_deadline - time && time.time_since_epoch().count() >= 0 ? no_deadline
-                                                                             : time + delay;
+  const bool overflows = time.time_since_epoch().count() >= 0 && delay >= no_deadline - time;
+  return overflows ? no_deadline : time + delay;
 }
 
 using namespace std::chrono_literals;  // NOLINT(google-global-names-in-headers): 5ms reads better

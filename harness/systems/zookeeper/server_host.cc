@@ -125,7 +125,7 @@ void ServerHost::stepped(const raft::Core& core) {
   if (core.leads() && std::exchange(led_term_, core.term()) != core.term())
     events.add(std::string(event::leader_elected),
                fmt::format("was elected leader in term {}", core.term().value()));
-  if (std::exchange(snapshot_index_, core.snapshot().last.index) != snapshot_index_)
+  if (std::exchange(snapshot_index_, core.snapshot().last.index) != core.snapshot().last.index)
     events.add("snapshot.written", "wrote a snapshot", {{"replica", name_}}, Weight::routine);
 }
 

@@ -51,10 +51,10 @@ struct RealWorld::Parts {
   std::unique_ptr<Reactor> reactor;
   std::unique_ptr<RealTrace> trace;
   std::unique_ptr<Completions> completions;
-  std::unique_ptr<DiskLanes> lanes;
-  std::unique_ptr<RealDisk> disk;
-  // These disks are declared before their lanes, because the lanes' threads use the disks'
+  // The disks are declared before their lanes, because the lanes' threads use the disks'
   // descriptors.
+  std::unique_ptr<RealDisk> disk;
+  std::unique_ptr<DiskLanes> lanes;
   std::vector<std::unique_ptr<RealDisk>> further_disks;
   std::vector<std::unique_ptr<DiskLanes>> further_lanes;
   std::unique_ptr<RealNetwork> network;

@@ -22,7 +22,8 @@ void TransactionObserver::check(const Partition& replica, Time now) {
 
   // After a leader change, the recorded batches are valid only up to the start of the new epoch.
   std::int64_t common_end = replica.log_end_offset();
-  if (std::exchange(leader_epoch_, replica.leader_epoch()) != leader_epoch_) {
+  if (replica.leader_epoch() != leader_epoch_) {
+    leader_epoch_ = replica.leader_epoch();
     timeline_.partition = to_string(replica.topic_partition());
     const auto& epochs = replica.log().epoch_starts();
     if (!epochs.empty() && epochs.back().epoch == leader_epoch_)

@@ -206,6 +206,8 @@ void KafkaSystem::drop_requirements(Scenario& scenario) const {
   KafkaSpec& spec = spec_of(scenario);
   spec.checks.require = {};
   spec.checks.min_deletions = spec.checks.min_started_over = spec.checks.min_recreated = 0;
+  spec.checks.min_compactions = spec.checks.min_disks_freed = spec.checks.min_assignments = 0;
+  spec.checks.min_commits = spec.checks.min_transactions = spec.checks.min_access_attempts = 0;
   spec.liveness.min_demanded = 0;
 }
 
