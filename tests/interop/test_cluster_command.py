@@ -14,6 +14,16 @@ from broker import FAULTLINE
 FAILED, USAGE = 1, 2
 
 
+def create_topic(address):
+    line = [FAULTLINE, "topic", "create", "t", "-b", address]
+    subprocess.run(line, check=True, capture_output=True, timeout=60)
+
+
+def produce(address, records):
+    line = [FAULTLINE, "produce", "t", "-b", address]
+    subprocess.run(line, input=records, text=True, check=True, timeout=60)
+
+
 class Cluster(unittest.TestCase):
     def setUp(self):
         self.folder = tempfile.mkdtemp(prefix="faultline-cluster-")
@@ -67,12 +77,7 @@ class Cluster(unittest.TestCase):
 
     def test_a_cluster_comes_up_serves_and_goes_down_without_a_trace(self):
         address = self.up("--config", "num.partitions=3")
-        subprocess.run(
-            [FAULTLINE, "topic", "create", "t", "-b", address],
-            check=True,
-            capture_output=True,
-            timeout=60,
-        )
+        create_topic(address)
         self.assertEqual(self.topics(address), "t\t3\n")
         node = self.node()
         self.assertEqual(
@@ -89,19 +94,8 @@ class Cluster(unittest.TestCase):
 
     def test_a_cluster_that_was_stopped_comes_back_with_its_records_and_addresses(self):
         address = self.up()
-        subprocess.run(
-            [FAULTLINE, "topic", "create", "t", "-b", address],
-            check=True,
-            capture_output=True,
-            timeout=60,
-        )
-        subprocess.run(
-            [FAULTLINE, "produce", "t", "-b", address],
-            input="kept\n",
-            text=True,
-            check=True,
-            timeout=60,
-        )
+        create_topic(address)
+        produce(address, "kept\n")
         self.run_command("down")
         self.assertEqual(self.run_command("up").strip(), address)
         read = subprocess.run(
@@ -347,19 +341,8 @@ class Cluster(unittest.TestCase):
             "--config",
             "broker.heartbeat.interval.ms=300",
         ).strip()
-        subprocess.run(
-            [FAULTLINE, "topic", "create", "t", "-b", addresses],
-            check=True,
-            capture_output=True,
-            timeout=60,
-        )
-        subprocess.run(
-            [FAULTLINE, "produce", "t", "-b", addresses],
-            input="before\n",
-            text=True,
-            check=True,
-            timeout=60,
-        )
+        create_topic(addresses)
+        produce(addresses, "before\n")
         leader = max(
             json.loads(self.run_command("status", "--json"))["nodes"],
             key=lambda node: node["leads"],
@@ -427,12 +410,7 @@ class Cluster(unittest.TestCase):
     def test_a_node_with_replicas_stays_unless_they_are_given_up(self):
         self.run_command("up", "--brokers", "2")
         addresses = json.loads(self.run_command("status", "--json"))["bootstrap"]
-        subprocess.run(
-            [FAULTLINE, "topic", "create", "t", "-b", addresses],
-            check=True,
-            capture_output=True,
-            timeout=60,
-        )
+        create_topic(addresses)
         self.assertIn("holds 1 replicas", self.run_command("remove", "2", status=FAILED))
         self.assertEqual(self.node(2)["state"], "running")
 

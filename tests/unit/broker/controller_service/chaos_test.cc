@@ -100,15 +100,20 @@ TEST_CASE("control: partitioned controllers allocate nothing twice") {
   }
 }
 
+Cluster::Process& isolate_active_controller(Cluster& cluster) {
+  Cluster::Process& isolated = *cluster.active();
+  std::vector<sim::NodeId> others;
+  for (const Cluster::Process& process : cluster.processes()) {
+    if (&process != &isolated) others.push_back(process.sim);
+  }
+  cluster.world().partition({isolated.sim}, others);
+  return isolated;
+}
+
 TEST_CASE("control: an isolated controller's decisions take no effect and are never acknowledged") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
-  Cluster::Process& old = *cluster.active();
-  std::vector<sim::NodeId> others;
-  for (const Cluster::Process& process : cluster.processes()) {
-    if (&process != &old) others.push_back(process.sim);
-  }
-  cluster.world().partition({old.sim}, others);
+  Cluster::Process& old = isolate_active_controller(cluster);
   protocol::CreateTopicsRequest request;
   request.topics.push_back({"lost", 1, 1, {}, {}});
   request.timeout_ms = 20'000;
@@ -130,12 +135,7 @@ TEST_CASE("control: an isolated controller's decisions take no effect and are ne
 TEST_CASE("control: a decision that is not known to be committed is reported as uncertain") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
-  Cluster::Process& old = *cluster.active();
-  std::vector<sim::NodeId> others;
-  for (const Cluster::Process& process : cluster.processes()) {
-    if (&process != &old) others.push_back(process.sim);
-  }
-  cluster.world().partition({old.sim}, others);
+  Cluster::Process& old = isolate_active_controller(cluster);
   protocol::CreateTopicsRequest request;
   request.topics.push_back({"maybe", 1, 1, {}, {}});
   request.timeout_ms = 100;

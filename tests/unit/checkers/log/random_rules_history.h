@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <string_view>
 #include <vector>
 
 #include "base/random.h"
@@ -10,6 +11,29 @@
 #include "some_rules.h"
 
 namespace faultline::checkers {
+
+inline constexpr std::string_view rules_under_test[] = {
+    anomaly::key_reordered,
+    anomaly::stale_read,
+    anomaly::split_ownership,
+    anomaly::unowned_partition,
+    anomaly::commit_went_back,
+    anomaly::zombie_commit,
+    anomaly::lost_commit,
+    anomaly::processed_twice,
+    anomaly::never_processed,
+    anomaly::sequence_repeated,
+    anomaly::sequence_out_of_order,
+    anomaly::sequence_gap,
+    anomaly::zombie_append,
+    anomaly::torn_transaction,
+    anomaly::read_beyond_lso,
+    anomaly::deleted_early,
+    anomaly::key_lost,
+    anomaly::tombstone_lost,
+    anomaly::compacted_early,
+    anomaly::key_resurrected,
+};
 
 class NonsenseRules {
  public:

@@ -95,27 +95,6 @@ bool drop_failed(LogHistory& history) {
   return false;
 }
 
-constexpr std::string_view rules_under_test[] = {anomaly::key_reordered,
-                                                 anomaly::stale_read,
-                                                 anomaly::split_ownership,
-                                                 anomaly::unowned_partition,
-                                                 anomaly::commit_went_back,
-                                                 anomaly::zombie_commit,
-                                                 anomaly::lost_commit,
-                                                 anomaly::processed_twice,
-                                                 anomaly::never_processed,
-                                                 anomaly::sequence_repeated,
-                                                 anomaly::sequence_out_of_order,
-                                                 anomaly::sequence_gap,
-                                                 anomaly::zombie_append,
-                                                 anomaly::torn_transaction,
-                                                 anomaly::read_beyond_lso,
-                                                 anomaly::deleted_early,
-                                                 anomaly::key_lost,
-                                                 anomaly::tombstone_lost,
-                                                 anomaly::compacted_early,
-                                                 anomaly::key_resurrected};
-
 std::string told(const LogHistory& history, const LogPromises& promises) {
   std::string text;
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) text += describe(history, i) + "\n";

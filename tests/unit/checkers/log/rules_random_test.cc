@@ -122,26 +122,7 @@ TEST_CASE(
       UNSCOPED_INFO(finding.anomaly << ": " << to_text(finding.sentence));
     REQUIRE(counts_of(verdict) == expected);
   }
-  for (const std::string_view name : {anomaly::key_reordered,
-                                      anomaly::stale_read,
-                                      anomaly::split_ownership,
-                                      anomaly::unowned_partition,
-                                      anomaly::commit_went_back,
-                                      anomaly::zombie_commit,
-                                      anomaly::lost_commit,
-                                      anomaly::processed_twice,
-                                      anomaly::never_processed,
-                                      anomaly::sequence_repeated,
-                                      anomaly::sequence_out_of_order,
-                                      anomaly::sequence_gap,
-                                      anomaly::zombie_append,
-                                      anomaly::torn_transaction,
-                                      anomaly::read_beyond_lso,
-                                      anomaly::deleted_early,
-                                      anomaly::key_lost,
-                                      anomaly::tombstone_lost,
-                                      anomaly::compacted_early,
-                                      anomaly::key_resurrected}) {
+  for (const std::string_view name : rules_under_test) {
     INFO(name);
     CHECK(histories_with[std::string(name)] > 50);
   }
