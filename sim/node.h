@@ -118,13 +118,13 @@ class Node final : public Tasks {
   void end(State state);
   void lose_power();
 
-  // Constant after construction.
+  // These members never change.
   Kernel& kernel_;
   Ring<Node*>& ready_;
   Internet& internet_;
   Host& host_;
   const Program program_;
-  // Volatile.
+  // These members change, and exist only in memory.
   SimClock clock_;
   SimNetwork network_;
   SimDisk disk_;

@@ -171,13 +171,13 @@ class TraceLog {
   }
   void turn_over();
 
-  // Constant after construction.
+  // These members never change.
   const TraceKeep keep_;
   const std::size_t window_;
-  // Constant once the run has begun.
+  // These members never change once the run has begun.
   std::function<void(const TraceEvent&)> listener_;
   std::vector<std::pair<const TracePoint*, std::function<void(const TraceEvent&)>>> watchers_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RunningHash hash_;
   std::uint64_t count_ = 0;
   RunLog young_;

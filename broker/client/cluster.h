@@ -152,11 +152,11 @@ class Cluster {
   bool is_fresh(const TopicMetadata& topic) const;
   void note_throttle(std::int32_t id, std::int32_t throttle_time_ms);
 
-  // Constant after construction.
+  // These members never change.
   const Env env_;
   Clock& clock_;
   const ClusterConfig config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Metadata metadata_;
   /// The topics in use, each with the time when its metadata was last requested.
   std::map<std::string, Time> wanted_at_;

@@ -52,16 +52,16 @@ struct Connection::Core {
   void write_loop();
   void read_loop();
 
-  // Constant after construction.
+  // These members never change.
   const Env env;
   Clock& clock;
   Trace& trace;
   const ConnectionConfig config;
   const std::unique_ptr<Stream> stream;
-  // Constant after version negotiation.
+  // These members never change after version negotiation.
   /// The version range that both sides support, indexed by API key.
   std::vector<std::optional<std::pair<protocol::Version, protocol::Version>>> common_versions;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::optional<Error> broken;
   std::deque<Queued> queued;
   std::deque<InFlight> in_flight;

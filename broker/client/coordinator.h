@@ -93,11 +93,11 @@ class Coordinator {
   static void reach_probe_of(protocol::ApiKey api, std::int32_t broker);
   ClientError refused(protocol::ApiKey api, protocol::ErrorCode code);
 
-  // Constant after construction.
+  // These members never change.
   Cluster& cluster_;
   const CoordinatorKind kind_;
   const std::string key_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::optional<std::int32_t> broker_;
   std::optional<std::int32_t> informant_;  // The broker that was last asked for the coordinator.
 };

@@ -90,7 +90,7 @@ class RecordFilter {
   Result<BatchView> filter_marker(const BatchView& batch, const Moment& moment);
   Result<BatchView> filter_records(const BatchView& batch, const Moment& moment);
 
-  // Constant after construction.
+  // These members never change.
   const RecordFilterConfig config_;
   const replication::TransactionIndex& transactions_;
   // note() fills these members.

@@ -97,7 +97,9 @@ BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_
   header[magic_at] = 2;
   store_be(header.data() + last_offset_delta_at,
            static_cast<std::int32_t>(next_offset - base_offset - 1));
-  return assemble(header, {.attributes = with_compaction_flags(0, false, purged)}, {});
+  return assemble(
+      header,
+      {.attributes = with_compaction_flags(/*attributes=*/0, /*has_horizon=*/false, purged)}, {});
 }
 
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end) {

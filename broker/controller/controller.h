@@ -245,7 +245,7 @@ class Controller {
   Outcome<std::vector<BrokerId>> eligible_isr(const AlterPartition& request,
                                               const PartitionRecord& partition) const;
 
-  // Constant after construction.
+  // These members never change.
   const ControllerConfig config_;
 
   // These members are used while this controller leads.

@@ -167,7 +167,7 @@ BrokerId Controller::longest_log(const TopicIdPartition& partition,
                                  const std::vector<BrokerId>& candidates) const {
   if (!log_ends_.contains(partition)) return no_broker;
   // A log that was not reported may have records, so it ranks above an empty log.
-  constexpr LogEnd unasked{-1, 1};
+  constexpr LogEnd unasked{/*leader_epoch=*/-1, /*offset=*/1};
   BrokerId longest = no_broker;
   std::optional<LogEnd> most;
   for (const BrokerId candidate : candidates) {

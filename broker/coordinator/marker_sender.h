@@ -48,10 +48,10 @@ class MarkerSender {
   void delivered(const PendingMarker& marker);
   void retry_later(const PendingMarker& marker);
 
-  // Constant after construction.
+  // These members never change.
   const TransactionHost& host_;
   TaskGroup& tasks_;
-  // Volatile.
+  // These members change, and exist only in memory.
   /// The shards that already have a fiber waiting for their decisions to be committed.
   std::vector<const Shard*> collecting_;
   std::map<std::string, std::shared_ptr<Delivery>> pending_;  // The key is the transactional id.

@@ -38,9 +38,9 @@ struct Lanes {
   int first;
   int count;
 };
-inline constexpr Lanes add_partitions_lanes{0, 3};
-inline constexpr Lanes marker_lanes{3, 3};
-inline constexpr Lanes marker_retry_lanes{6, 1};
+inline constexpr Lanes add_partitions_lanes{/*first=*/0, /*count=*/3};
+inline constexpr Lanes marker_lanes{/*first=*/3, /*count=*/3};
+inline constexpr Lanes marker_retry_lanes{/*first=*/6, /*count=*/1};
 
 template <class Item>
 class RequestBatcher {

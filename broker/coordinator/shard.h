@@ -144,14 +144,14 @@ class Shard : public std::enable_shared_from_this<Shard> {
   Step begin_step();
   Outcome<> end_step(const Step& step);
 
-  // Constant after construction.
+  // These members never change.
   const CoordinatorHost& host_;
   const ShardKind& kind_;
   RandomStream& random_;
   const std::shared_ptr<Partition> partition_;
   const std::int32_t epoch_;
   const std::unique_ptr<StateMachine> machine_;
-  // Volatile.
+  // These members change, and exist only in memory.
   bool loaded_ = false;
   std::string why_over_;      // The reason why the shard has ended. The string is empty until then.
   AppendTicket last_append_;  // The last append that the machine's state includes.

@@ -32,10 +32,10 @@ class Shards {
   std::shared_ptr<Partition> led_partition(std::int32_t index) const;
   void keep_loaded(std::int32_t index);
 
-  // Constant after construction.
+  // These members never change.
   const CoordinatorHost host_;
   const ShardKind kind_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RandomStream random_;
   /// The map has one entry for each fiber. The pointer is null between two loads.
   std::map<std::int32_t, std::shared_ptr<Shard>> shards_;

@@ -128,7 +128,8 @@ std::uint64_t PartitionLog::bytes_between(std::int64_t offset, std::int64_t end)
 
 Result<std::optional<TimestampPosition>> PartitionLog::batch_below(std::int64_t batch_offset,
                                                                    std::int64_t upper_bound) {
-  ReadResult found = TRY(read(std::max(batch_offset, log_start_), {upper_bound, 1, true}));
+  ReadResult found = TRY(read(std::max(batch_offset, log_start_),
+                              {upper_bound, /*max_bytes=*/1, /*min_one_batch=*/true}));
   if (found.batches.empty()) return std::optional<TimestampPosition>();
   return std::optional<TimestampPosition>(
       TimestampPosition{batch_offset, std::move(found.batches.front())});

@@ -447,20 +447,20 @@ class PartitionLog {
   std::optional<std::string> check_caches() const;
   std::optional<std::string> check_checkpoints() const;
 
-  // Constant after construction.
+  // These members never change.
   const LogContext context_;
   const std::string directory_;
 
   LogConfig config_;
 
-  // Durable.
+  // These members are stored on disk.
   LogSegments segments_;
   CheckpointFiles checkpoints_;
   CompactionCheckpoint compaction_;
   /// Whether unsynced records may have been acknowledged since the log was last fully synced.
   bool page_cache_;
 
-  // Volatile. Invariant: log_start_ <= durable_end_ <= written_end_ <= log_end_.
+  // These members are in memory only; log_start_ <= durable_end_ <= written_end_ <= log_end_.
   EpochCache epochs_;
   ProducerStates producers_;             // The producer state at log_end_.
   bool reading_back_producers_ = false;  // While this flag is set, producers_ is incomplete.

@@ -32,10 +32,10 @@ class Retention {
                              std::int64_t removable_end);
 
  private:
-  // Constant after construction.
+  // These members never change.
   const LogContext context_;
   const LogConfig& config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   TrustedWall wall_;
 };
 

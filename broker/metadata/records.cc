@@ -12,7 +12,7 @@ namespace faultline::metadata {
 namespace {
 
 constexpr std::uint8_t format_version = 0;
-constexpr codec::Format format{0, true};
+constexpr codec::Format format{/*version=*/0, /*flexible=*/true};
 
 constexpr std::array<std::string_view, std::variant_size_v<Record>> type_names{
     "Snapshot", "Broker",      "RemoveBroker", "Topic", "RemoveTopic", "Partition",

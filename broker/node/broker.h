@@ -154,18 +154,18 @@ class Broker {
   Result<> maintain();
   Time disk_deadline() const;
 
-  // Constant after construction.
+  // These members never change.
   DiskReserve reserve_;
   ReservingDisk disk_;
   Env env_;  // This environment uses `disk_`.
   const BrokerConfig config_;
-  // Constant after open().
+  // These members never change after open().
   std::optional<acl::Authorizer> authorizer_;
   FurtherDirectories further_;
   std::unique_ptr<DataDirectory> directory_;
   /// The epoch that a clean shutdown recorded.
   metadata::BrokerEpoch previous_epoch_ = metadata::no_broker_epoch;
-  // Volatile.
+  // These members change, and exist only in memory.
   BrokerConfig in_force_;
   std::vector<ListenerConfig> listeners_;
   Loggers loggers_;

@@ -43,15 +43,15 @@ class DataDirectory {
   Result<> load_identity(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout);
   Result<> parse_identity(const Slice& bytes, std::optional<std::int32_t> node_id);
 
-  // Constant after construction.
+  // These members never change.
   const std::unique_ptr<DirectoryLock> lock_;
-  // Constant after open().
+  // These members never change after open().
   std::string cluster_id_;
   std::int32_t node_id_ = -1;
   Uuid directory_id_;
   bool needs_cluster_key_ = true;
   bool holds_metadata_ = true;
-  // Volatile.
+  // These members change, and exist only in memory.
   PartitionDirectories partitions_;
 };
 

@@ -52,11 +52,11 @@ class FurtherDirectories {
   Result<> format(Further& one, const std::string& cluster_id);
   void watch(Further& one, LogDirectories& directories);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const BrokerConfig& config_;
   const Duration disk_timeout_;
-  // Constant after open().
+  // These members never change after open().
   std::vector<std::unique_ptr<Further>> all_;
 };
 

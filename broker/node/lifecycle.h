@@ -99,13 +99,13 @@ class Lifecycle {
   Result<bool> heartbeat();
   Result<> wait_for_next(Duration pause);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   control::ControllerChannel& channel_;
   const BrokerIdentity identity_;
   const BrokerReports reports_;
   const HeartbeatTimes times_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Uuid incarnation_;
   metadata::BrokerEpoch epoch_ = metadata::no_broker_epoch;
   raft::Term term_;

@@ -55,11 +55,11 @@ class ListenerTls {
   Result<tls::Settings> settings_of(const std::string& listener,
                                     const metadata::ConfigValues& values) const;
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const BrokerConfig& config_;
   const metadata::ClusterImage& image_;
-  // Constant after open().
+  // These members never change after open().
   std::string inter_broker_listener_;
   std::set<std::string> plain_listeners_;
   std::map<std::string, std::unique_ptr<tls::Context>> contexts_;

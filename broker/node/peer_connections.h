@@ -54,13 +54,13 @@ class PeerConnections {
                                                                     Time deadline);
   client::ClientResult<Endpoint> endpoint_of(metadata::BrokerId broker) const;
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const metadata::ClusterImage& image_;
   quorum::Authenticator& authenticator_;
   const ListenerTls& tls_;
   const client::ConnectionConfig config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Backoff reconnect_;
   Connections replication_;
   Connections repairs_;

@@ -41,9 +41,9 @@ class ProducerIds {
   Outcome<std::int64_t> next(Time deadline);
 
  private:
-  // Constant after construction.
+  // These members never change.
   const TakeBlock take_block_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Block left_;
   Mutex taking_;
 };

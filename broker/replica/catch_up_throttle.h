@@ -43,10 +43,10 @@ class CatchUpThrottle {
  private:
   bool covers(const TopicIdPartition& partition) const;
 
-  // Constant after construction.
+  // These members never change.
   const std::int32_t self_;
   const bool covers_all_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::int64_t bytes_per_second_;
   std::map<Uuid, ThrottledReplicas> lists_;
   Time free_at_{};

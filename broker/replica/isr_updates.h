@@ -40,11 +40,11 @@ class IsrUpdates {
   protocol::AlterPartitionRequest request_for(const Batch& batch) const;
   bool take_in(const Batch& batch, const protocol::AlterPartitionResponse& response, bool repeated);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Peers& peers_;
   const BrokerId self_;
-  // Volatile.
+  // These members change, and exist only in memory.
   metadata::BrokerEpoch broker_epoch_ = metadata::no_broker_epoch;
   Batch pending_;
   Event news_;

@@ -96,13 +96,13 @@ class LogDirectories {
   Result<> remove_note(const TopicIdPartition& log);
   Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Duration disk_timeout_;
-  // Durable.
+  // These members are stored on disk.
   /// Includes notes whose creation has failed, because they may be on the disk.
   std::map<TopicIdPartition, Uuid> notes_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::deque<LogDirectory> all_;
   std::map<TopicIdPartition, LogDirectory*> homes_;
   bool has_placement_directory_ = false;  // Whether log-placement/ exists durably.

@@ -483,12 +483,12 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   void tell_may_fetch();
   void tell_fetch_changed();
 
-  // Constant after construction.
+  // These members never change.
   PartitionHost& host_;
   const Uuid topic_id_;
   const TopicPartition topic_partition_;
   const std::string name_;
-  // Volatile.
+  // These members change, and exist only in memory.
   TopicConfig config_;
   bool configured_ = false;
   std::unique_ptr<PartitionLog> log_;

@@ -106,10 +106,10 @@ class PartitionDirectories {
   Uuid sample_id();
   Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Duration disk_timeout_;
-  // Volatile.
+  // These members change, and exist only in memory.
   LogCommons commons_;
   LogDirectories directories_;
   DurableExtents extents_;

@@ -41,7 +41,7 @@ void ReplicaFetcher::add(Partition& partition) {
   // After a failover, producers wait until this partition is fetched. So the partition must not
   // wait for the long poll of idle partitions.
   if (!waiting_ || partition.fetch_due(leader_) == no_deadline) return;
-  // Also interrupt a request that carries an older leader epoch. A power loss may have killed the
+  // Interrupt even a request that carries an older leader epoch. A power loss may have killed the
   // connection, and only a write would detect that.
   const auto asked = asked_.find(partition.id());
   if (asked != asked_.end() && asked->second.position.leader_epoch == partition.leader_epoch())

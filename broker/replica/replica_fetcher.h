@@ -94,13 +94,13 @@ class ReplicaFetcher {
   void take_in_failure(const Result<protocol::FetchResponse>& response);
   void end_session();
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Peers& peers_;
   const FetcherConfig config_;
   const BrokerId leader_;
   CatchUpThrottle& throttle_;
-  // Volatile.
+  // These members change, and exist only in memory.
   metadata::BrokerEpoch broker_epoch_ = metadata::no_broker_epoch;
   // Each partition is in one of these two maps. The next request considers only active partitions.
   std::map<TopicIdPartition, std::shared_ptr<Partition>> active_;

@@ -246,12 +246,12 @@ class Replicas {
   void move_applied();
   ReplicaFetcher& fetcher_of(BrokerId leader);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   PartitionDirectories& directory_;
   const ReplicasConfig config_;
   const Peers peers_;
-  // Volatile.
+  // These members change, and exist only in memory.
   PartitionHost host_;
   /// The position of the metadata image from which host_ was last updated.
   std::int64_t brokers_as_of_ = 0;

@@ -87,10 +87,10 @@ class Admission {
     return proof == Proof::login ? without_login_ : without_key_;
   }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const BrokerConfig& config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   PeerPools client_pools_;
   PeerPools node_pools_;
   MemoryPool login_pool_{8 << 20};

@@ -82,14 +82,14 @@ class Connection {
   void linger();
   void trace_end(std::string_view side, const Result<>& ended);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const std::unique_ptr<Stream> stream_;
   RequestStarter& starter_;
   Admission& admission_;
   Meters* const meters_ = starter_.meters();
   const ConnectionLimits limits_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Admission::Seat seat_;
   quorum::Authenticator::Admitted admitted_;  // This member is set if the peer is a node.
   Caller caller_;

@@ -49,12 +49,12 @@ class ConnectionServer {
   void serve(std::unique_ptr<Stream> stream, const NamedListener& listener);
   ConnectionLimits limits() const;
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const BrokerConfig& config_;
   RequestStarter& starter_;
   Admission& admission_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::vector<NamedListener> listeners_;
   std::map<std::uint64_t, Connection*> connections_;  // The connections, in order of arrival.
   std::uint64_t next_connection_ = 0;

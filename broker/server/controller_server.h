@@ -48,9 +48,9 @@ class ControllerServer {
   std::size_t connection_count() const { return connections_.connection_count(); }
 
  private:
-  // Constant after construction.
+  // These members never change.
   Broker& broker_;
-  // Volatile.
+  // These members change, and exist only in memory.
   TaskGroup decisions_;
   ControllerDispatcher dispatcher_;
   ConnectionServer connections_;

@@ -55,13 +55,13 @@ class Login {
   Result<> complete(const sasl::Identity& identity);
   FinishRequest fail(const Error& why, std::vector<Slice> response);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   SaslListener& listener_;
   LoginBudget& budget_;
   RequestStarter& starter_;
   Caller& caller_;
-  // Volatile.
+  // These members change, and exist only in memory.
   State state_ = State::before_handshake;
   /// A client may try versions of ApiVersions that the broker does not know.
   std::int32_t version_requests_left_ = 3;

@@ -31,10 +31,10 @@ class LoginBudget {
     std::int32_t waiting = 0;
   };
 
-  // Constant after construction.
+  // These members never change.
   const Clock& clock_;
   const std::int32_t percent_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Time paid_until_ = Time::min();  // The time when the budget will have covered all steps so far.
   std::map<std::string, Host> hosts_;  // The hosts that have a waiting step.
 };

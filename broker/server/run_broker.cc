@@ -45,7 +45,7 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop,
   if (stop.is_set() && parts.outcome()) {
     broker.leave(std::chrono::milliseconds(broker.config().controlled_shutdown_max_wait_ms));
   } else {
-    broker.resign();  // Otherwise responses would wait for records that can no longer be committed.
+    broker.resign();  // Responses must not wait for records that can no longer be committed.
   }
 
   server.stop();

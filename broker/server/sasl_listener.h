@@ -46,7 +46,7 @@ class SaslListener {
   void refresh_keys();
   Result<sasl::Identity> check_token(std::string_view jwt);
 
-  // Constant after open().
+  // These members never change after open().
   Env& env_;
   const SecuritySettings settings_;
   std::map<sasl::Mechanism, Duration> lifetimes_;
@@ -54,7 +54,7 @@ class SaslListener {
   sasl::TokenRules token_rules_;
   std::string keys_url_;
   Duration keys_interval_{};
-  // Volatile.
+  // These members change, and exist only in memory.
   std::optional<sasl::KeySet> keys_;
   Time keys_due_{};   // The time when the keys must be read again.
   Time next_read_{};  // The earliest time of the next read.

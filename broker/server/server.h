@@ -22,9 +22,9 @@ class BrokerServer {
   std::size_t connection_count() const { return connections_.connection_count(); }
 
  private:
-  // Constant after construction.
+  // These members never change.
   Broker& broker_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Dispatcher dispatcher_;
   ConnectionServer connections_;
 };

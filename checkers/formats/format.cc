@@ -104,9 +104,9 @@ Result<> load_sample(TextInput& input) {
 
 std::unique_ptr<EventReader> make_reader(Format format, TextInput& input) {
   switch (format) {
-    case Format::jsonl: return make_map_reader(input, true, true);
-    case Format::json: return make_map_reader(input, true, false);
-    case Format::edn: return make_map_reader(input, false, false);
+    case Format::jsonl: return make_map_reader(input, /*json=*/true, /*with_header=*/true);
+    case Format::json: return make_map_reader(input, /*json=*/true, /*with_header=*/false);
+    case Format::edn: return make_map_reader(input, /*json=*/false, /*with_header=*/false);
     case Format::jepsen_log: return make_jepsen_log_reader(input);
     case Format::porcupine: return make_porcupine_reader(input);
     case Format::sessions: return make_session_reader(input);

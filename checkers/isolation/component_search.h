@@ -84,7 +84,7 @@ class ComponentSearch {
               CycleQuery query, std::uint32_t scale);
   void build_product(OrderKind order);
 
-  // Constant
+  // These members never change.
   const TransactionHistory& history_;
   const DependencyGraph& graph_;
   const std::uint32_t data_nodes_;

@@ -112,7 +112,7 @@ class ExecutionSearch {
     }
   }
 
-  // Constant
+  // These members never change.
   const VisibilityReads& reads_;
   const bool serial_;
   const bool in_sessions_;

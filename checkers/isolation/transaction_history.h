@@ -138,7 +138,7 @@ class TransactionHistoryBuilder {
   void read_list(Key key, std::span<const Value> list);
   /// `value` may be `nil`.
   void read_register(Key key, Value value) { add(Function::read_register, key, value.value(), 0); }
-  void read_unknown(Key key) { add(Function::read_unknown, key, 0, 0); }
+  void read_unknown(Key key) { add(Function::read_unknown, key, /*argument=*/0, /*count=*/0); }
 
   /// Records the end of a transaction as the next event. The transaction gets the micro-operations
   /// added since the previous transaction ended.

@@ -84,13 +84,13 @@ class CoverTree {
         added_(2 * leaves_, 0) {}
 
   void add(std::size_t begin, std::size_t end, std::int32_t amount) {
-    add(1, 0, leaves_, begin, end, amount);
+    add(/*node=*/1, /*low=*/0, leaves_, begin, end, amount);
   }
 
   // Returns the first moment in [begin, end) whose coverage matches `covered`, or `end` if there is
   // none.
   std::size_t first(std::size_t begin, std::size_t end, bool covered) const {
-    return first(1, 0, leaves_, begin, end, covered, 0);
+    return first(/*node=*/1, /*low=*/0, leaves_, begin, end, covered, /*above=*/0);
   }
 
  private:

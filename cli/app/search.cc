@@ -201,12 +201,12 @@ class Search {
                    fmt::format(", {} failed, about {:.0f} s left", failures_, left));
   }
 
-  // Constant after construction.
+  // These members never change.
   const AppOptions& options_;
   const harness::FaultPlan& plan_;
   const double budget_seconds_;
   const Interruption interruption_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Progress progress_{"runs"};
   std::map<std::uint64_t, harness::SeedReport> reports_;  // The reports, keyed by run number.
   std::uint64_t wanted_;  // Only the runs with a lower number than this are needed.

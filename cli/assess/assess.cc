@@ -351,12 +351,12 @@ class AssessCommand {
     return cases;
   }
 
-  // Constant after construction.
+  // These members never change.
   const AssessOptions& options_;
   std::FILE* const to_;  // The stream for human-readable output.
   const bool hunts_;
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
-  // Volatile.
+  // These members change, and exist only in memory.
   harness::assess::Runs runs_;
   std::vector<const StandardFault*> faults_;
   Assessment assessment_;

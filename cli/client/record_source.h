@@ -48,12 +48,12 @@ class RecordSource {
   client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions);
   client::ClientResult<> commit();
 
-  // Constant after construction.
+  // These members never change.
   ClientSession& session_;
   Env& env_;
   const ConsumeOptions& options_;
   const Config& config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   client::Consumer consumer_;
   std::optional<client::GroupConsumer> member_;
   client::Offsets ends_;

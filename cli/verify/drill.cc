@@ -189,11 +189,11 @@ class DrillRunner {
     if (step_->cancelled()) drill_.final_read.last_error = "interrupted";
   }
 
-  // Constant after construction.
+  // These members never change.
   const VerifyOptions& options_;
   ClientSession& session_;
   Env& env_;
-  // Volatile.
+  // These members change, and exist only in memory.
   harness::verify::Verification verification_;
   harness::verify::Recording& recording_;
   std::optional<Progress> progress_;  // This optional always has a value.

@@ -375,9 +375,9 @@ class DrillChecker {
     return page_html(summary, sampled);
   }
 
-  // Constant after construction.
+  // These members never change.
   const VerifyOptions& options_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Drill drill_;
   const harness::verify::Plan& plan_;
   CheckOutcome outcome_;

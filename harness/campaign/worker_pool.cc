@@ -60,7 +60,7 @@ void empty(int fd) {
       std::exit(0);  // Run the exit handlers, because `./dev profile` saves its counts there.
 
     if (words >= 0) empty(words);
-    const Header start{seed, 0, 1};
+    const Header start{seed, /*bytes=*/0, /*started=*/1};
     write_all(fd, &start, sizeof(start));
     const std::string result = work(seed);
     const Header header{seed, result.size(), 0};

@@ -111,7 +111,7 @@ class Nemesis {
   std::vector<sim::NodeId> peers_of(const FaultSpec& fault, const std::string& name) const;
   sim::NodeId id_of(const std::string& name) const { return nodes_.at(name); }
 
-  // Constant after construction.
+  // These members never change.
   sim::World& world_;
   const Scenario& scenario_;
   const std::uint64_t seed_;
@@ -121,7 +121,7 @@ class Nemesis {
   const OnInjection& on_injection_;
   const sim::DiskOptions fault_free_disk_;
   const sim::LinkOptions fault_free_link_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::vector<Active> active_;  // The state of each fault, by fault index.
   /// Indices of the active faults, in the order in which they began.
   std::vector<std::size_t> in_force_;

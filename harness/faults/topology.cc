@@ -21,7 +21,8 @@ void add_lists(Topology& topology, const FaultParameters& fault) {
           0;
       if (exists && std::ranges::count(nodes, name) == 0) nodes.push_back(name);
     }
-    topology.sets.push_back({*word, std::move(nodes), true, true});
+    topology.sets.push_back(
+        {*word, std::move(nodes), /*means_all=*/true, /*is_one_location=*/true});
   }
 }
 

@@ -194,11 +194,11 @@ class Hunt {
     return is_new ? options_.on_cause(tally_.causes.back(), attempt) : Result<>();
   }
 
-  // Constant after construction.
+  // These members never change.
   const Options& options_;
   const Runner runner_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
-  // Volatile.
+  // These members change, and exist only in memory.
   std::vector<Profile> profiles_;
   RandomStream random_;
   Tally tally_ = options_.inherited;

@@ -104,7 +104,7 @@ class ProgramNode {
   void on_exit(const sim::process::Exit& exit);
   void on_line(Env& env, sim::process::Output output, std::string_view printed);
 
-  // Constant after construction.
+  // These members never change.
   Run& run_;
   const ProgramSpec& program_;
   const ProgramHooks hooks_;
@@ -112,7 +112,7 @@ class ProgramNode {
   const bool is_server_;
   sim::NodeId id_ = sim::no_node;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   sim::process::MachineOptions options_;
   std::unique_ptr<sim::process::Machine> machine_;
   std::optional<Error> error_;

@@ -142,11 +142,11 @@ class Run {
   void take(const Branch& branch);
   void measure_faults();
 
-  // Constant after construction.
+  // These members never change.
   const RunOptions& options_;
   const ArmedBugs bugs_;
   const ProbeListener probes_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Deployment* deployment_ = nullptr;
   std::map<std::string, sim::NodeId> nodes_;  // The nodes of the topology.
   std::optional<Nemesis> nemesis_;

@@ -368,13 +368,13 @@ class Search {
     return hash_text(harness::write_scenario(scenario));
   }
 
-  // Constant after construction.
+  // These members never change.
   const Scenario& first_;
   const FirstFailing& first_failing_;
   const SearchOptions& options_;
   const std::uint64_t first_seed_;
   const std::vector<Division> divisions_ = divisions_of(*first_.system);
-  // Volatile.
+  // These members change, and exist only in memory.
   Smallest best_;
   std::uint64_t steps_ = 0;
   std::optional<std::size_t> faults_when_timed_;

@@ -281,13 +281,13 @@ class ChainMaker {
             .id = event.kind};
   }
 
-  // Constant after construction.
+  // These members never change.
   const Violation& violation_;
   bool is_safety_violation_ = false;
   // The offset of the violation, and the offsets of the items that superseded its item.
   std::set<std::int64_t> followed_;
   std::vector<Link> links_;  // The events that may be chosen, in chronological order.
-  // Volatile.
+  // These members change, and exist only in memory.
   Time pivot_{};
   std::set<std::size_t> chosen_;
 };

@@ -87,11 +87,11 @@ class Experiments {
             .enough = [this] { return out_of_time(); }};
   }
 
-  // Constant after construction.
+  // These members never change.
   const Signature& signature_;
   const std::uint64_t seed_;
   const InvestigateOptions& options_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::string_view doing_;
   WallClock::time_point deadline_;
   std::uint64_t runs_ = 0;

@@ -98,10 +98,10 @@ class HttpEndpoint {
   Result<> make_pages(const MonitoredServer& server);
   static Response in_words(HttpStatus status, std::string_view line);
 
-  // Constant after listen().
+  // These members never change after listen().
   Env& env_;
   std::unique_ptr<Listener> listener_;
-  // Volatile.
+  // These members change, and exist only in memory.
   const MonitoredServer* server_ = nullptr;
   std::string_view without_server_ = "the server is starting";
   std::list<Client> clients_;  // The oldest client is first.

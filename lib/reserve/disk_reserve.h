@@ -103,15 +103,15 @@ class DiskReserve {
   Result<bool> release(Need& need);
   void note_wait_over();
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const std::int64_t setting_;
   const Duration timeout_;
-  // Constant after open().
+  // These members never change after open().
   DiskBudget* budget_ = nullptr;
   bool kept_ = false;
   std::int64_t base_bytes_ = 0;  // The size of the reserve without the part for the quorum's files.
-  // Volatile.
+  // These members change, and exist only in memory.
   const Event* stop_ = nullptr;  // This pointer is set only while the node starts.
   std::unique_ptr<File> file_;   // The file is null if there was no space to create it.
   std::int64_t held_bytes_ = 0;

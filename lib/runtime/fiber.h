@@ -76,7 +76,7 @@ class Fiber {
 
   static inline constinit thread_local Fiber* current_ = nullptr;
 
-  // Constant after construction.
+  // These members never change.
   Tasks* const tasks_;
   const std::string_view name_;
   const std::uint64_t id_;
@@ -85,7 +85,7 @@ class Fiber {
   void (*body_)(Fiber&) = nullptr;
   void* callable_ = nullptr;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   boost::context::detail::fcontext_t context_ = nullptr;
   State state_ = State::ready;
   Wake wake_ = Wake::ready;

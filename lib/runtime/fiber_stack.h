@@ -44,9 +44,9 @@ class FiberStackPool {
  private:
   void map_slab();
 
-  // Constant after construction.
+  // These members never change.
   const std::size_t usable_bytes_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::vector<FiberStack> free_;
   std::vector<std::byte*> slabs_;
 };

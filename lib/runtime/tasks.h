@@ -110,9 +110,9 @@ class Tasks {
   void switch_to_loop(Fiber& fiber);
   [[noreturn]] static void unwind(Fiber& fiber);
 
-  // Constant after construction.
+  // These members never change.
   FiberStackPool& stacks_;
-  // Volatile.
+  // These members change, and exist only in memory.
   TimerQueue timers_;
   std::vector<Fiber*> ready_;
   std::vector<Fiber*> running_batch_;

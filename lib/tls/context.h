@@ -58,11 +58,11 @@ class Context {
   Result<Settings> with_contents(Settings settings) const;
   Result<std::shared_ptr<const Material>> load(const Settings& contents) const;
 
-  // Constant after construction.
+  // These members never change.
   const Env env_;
   const Role role_;
   const std::shared_ptr<Library> library_;
-  // Volatile.
+  // These members change, and exist only in memory.
   /// Each stream shares ownership of the material that it started with.
   std::shared_ptr<const Material> material_;
   std::string last_refusal_;

@@ -67,14 +67,14 @@ class TlsStream final : public Stream {
   Result<std::size_t> encrypt(std::span<const Bytes> pieces);
   Error broken(const std::string& why);
 
-  // Constant after construction.
+  // These members never change.
   Clock& clock_;
   Trace& trace_;
   const std::shared_ptr<const Material> material_;
   /// The fiber that sends the rest of a write shares ownership of the wire.
   const std::shared_ptr<Wire> wire_;
   const std::optional<std::string> server_;
-  // Volatile.
+  // These members change, and exist only in memory.
   ssl_st* session_ = nullptr;
   std::optional<std::string> client_name_;
   bool is_plaintext_ = false;  // Settings::allows_plaintext

@@ -57,10 +57,10 @@ class Wire : public std::enable_shared_from_this<Wire> {
 
   Result<> write_output(Time deadline);
 
-  // Constant after construction.
+  // These members never change.
   Tasks& tasks_;
   const std::unique_ptr<Stream> inner_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Run input_;
   Run output_;   // OpenSSL appends to this buffer, even during a read.
   Run leaving_;  // This buffer must not move while the inner stream is writing it.

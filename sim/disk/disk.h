@@ -163,12 +163,12 @@ class SimDisk final : public Disk {
   bool damage_allowed(const Inode& inode, FaultKind kind) const;
   void interrupt(Operation& operation);
 
-  // Constant after construction.
+  // These members never change.
   Kernel& kernel_;
   const Host& host_;
   const DamageFilter& may_damage_;
   const Duration longest_fault_free_;  // The longest time that an operation takes without a fault.
-  // Volatile.
+  // These members change, and exist only in memory.
   DiskOptions options_;
   Random random_;
   std::unique_ptr<std::uint64_t> used_ = std::make_unique<std::uint64_t>(0);

@@ -45,7 +45,7 @@ bool Internet::is_own_name(const Host& host, std::string_view name) const {
 }
 
 std::uint16_t Internet::free_port(Host& host) {
-  // It is enough that no listener has the port: the simulator distinguishes connections by slot,
+  // A port is free if no listener has it: the simulator distinguishes connections by slot,
   // not by port.
   for (;;) {
     const std::uint16_t port = host.next_port;

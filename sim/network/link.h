@@ -28,10 +28,10 @@ struct Link {
   /// written to the pipe earlier.
   Time arrival(Pipe& pipe, Time now, std::uint64_t bytes);
 
-  // Constant after construction.
+  // These members never change.
   const NodeId from;
   const NodeId to;
-  // Volatile.
+  // These members change, and exist only in memory.
   LinkOptions options;
   RandomSource random;
   RandomStream refuse;

@@ -139,8 +139,10 @@ Result<> measure_transfers(const std::function<void(std::string_view)>& progress
                               0, transfer.consume_goal, median(samples[i].raw_consume),
                               transfer.raws});
   }
-  result.metrics.push_back({"memory when idle", median(at_rest.idle_megabytes), "MB", 0, 15});
-  result.metrics.push_back({"from exec to ready", median(at_rest.start_ms), "ms", 0, 100});
+  result.metrics.push_back(
+      {"memory when idle", median(at_rest.idle_megabytes), "MB", /*at_least=*/0, /*at_most=*/15});
+  result.metrics.push_back(
+      {"from exec to ready", median(at_rest.start_ms), "ms", /*at_least=*/0, /*at_most=*/100});
   return {};
 }
 

@@ -86,12 +86,15 @@ Result<> compact_once(CompactionSamples& samples) {
 Result<> measure_compaction(BenchResult& result) {
   CompactionSamples samples;
   for (int round = 0; round < 5; ++round) TRY(compact_once(samples));
-  result.metrics.push_back(
-      {"compaction of 1 KB records", percentile(samples.megabytes_per_second, 0.5), "MB/s", 150});
+  result.metrics.push_back({"compaction of 1 KB records",
+                            percentile(samples.megabytes_per_second, 0.5), "MB/s",
+                            /*at_least=*/150});
   result.metrics.push_back({"produce p99 during compaction", percentile(samples.busy_p99_ms, 0.5),
-                            "ms", 0, 0, percentile(samples.fault_free_p99_ms, 0.5), 1.5});
-  result.metrics.push_back(
-      {"more memory during compaction", percentile(samples.more_megabytes, 0.5), "MB", 0, 16});
+                            "ms", /*at_least=*/0, /*at_most=*/0,
+                            percentile(samples.fault_free_p99_ms, 0.5), /*at_most_raws=*/1.5});
+  result.metrics.push_back({"more memory during compaction",
+                            percentile(samples.more_megabytes, 0.5), "MB", /*at_least=*/0,
+                            /*at_most=*/16});
   result.notes.emplace_back(
       "Compaction: 200 MB with 100,000 keys, median of five. Raw is the same producer just before "
       "the pass.");

@@ -185,7 +185,8 @@ Result<> measure_commits(const LoadTarget& target, BenchResult& result) {
       client::Coordinator& coordinator = connections[static_cast<std::size_t>(i)].coordinator;
       protocol::OffsetCommitRequest request;
       request.group_id = coordinator.key();
-      request.topics.push_back({topic, {{i, ++offset, -1, ""}}});
+      request.topics.push_back(
+          {topic, {{i, ++offset, /*committed_leader_epoch=*/-1, /*committed_metadata=*/""}}});
       TRY(plain(coordinator.ask(request, {target.deadline()}, client::FirstPartitionError())));
       return {};
     };

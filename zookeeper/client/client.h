@@ -88,7 +88,7 @@ class Client {
   void take_event(const WatchEvent& event, Zxid zxid);
   void finish(const Call& call, const Response& response);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const ClientConfig config_;
 
@@ -105,7 +105,7 @@ class Client {
   std::set<std::string> recursive_watches_;
   bool has_ended_ = false;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   std::size_t next_server_;
   bool is_connected_ = false;
   Error last_error_;

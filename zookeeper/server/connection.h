@@ -150,7 +150,7 @@ class Connection {
   ErrorCode authenticate(const Id& credentials);
   ErrorCode restore_watches(const WatchSet& watches);
 
-  // Constant after construction.
+  // These members never change.
   Service& service_;
   const std::uint64_t id_;
   const std::unique_ptr<Stream> stream_;
@@ -167,7 +167,7 @@ class Connection {
   AccessCheck access_{identities_};
   Zxid last_zxid_sent_ = 0;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   FrameReader frames_;
   MemoryAccount account_;
   std::uint64_t ticket_ = 0;

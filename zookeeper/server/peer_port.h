@@ -43,13 +43,13 @@ class PeerPort {
   std::map<std::int32_t, Standing> ask_participants();
   Result<Standing> ask(std::int32_t id, const Endpoint& address);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const ServerConfig& config_;
   Env handshake_env_;  // This Env has different random streams from the quorum's own authenticator.
   quorum::Authenticator authenticator_;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   std::unique_ptr<Listener> listener_;
   Standing before_attach_{.phase = Standing::Phase::starting};
   quorum::Node* node_ = nullptr;

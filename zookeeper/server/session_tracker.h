@@ -73,7 +73,7 @@ class SessionTracker {
   void confirm_and_expire();
   void expire();
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const ServerConfig& config_;
   Replica& replica_;

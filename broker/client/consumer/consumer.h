@@ -169,11 +169,11 @@ class Consumer {
   ClientResult<std::map<TopicPartition, std::int64_t>> ends(
       const std::vector<TopicPartition>& partitions, std::int64_t which, Time deadline);
 
-  // Constant after construction.
+  // These members never change.
   Clock& clock_;
   Trace& trace_;
   const ConsumerConfig config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Cluster cluster_;
   std::map<TopicPartition, Partition> partitions_;
   std::optional<TopicPartition> served_last_;  // The next poll() begins after this partition.

@@ -76,11 +76,11 @@ class GroupConsumer {
   void follow_assignment();
   ClientResult<> place_new_partitions();
 
-  // Constant after construction.
+  // These members never change.
   const ClusterConfig cluster_config_;
   const GroupConfig config_;
   const GroupHooks hooks_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Cluster cluster_;
   Coordinator coordinator_;
   Consumer consumer_;

@@ -202,12 +202,12 @@ class ClassicMember {
     return counts_ != before;
   }
 
-  // Constant after construction.
+  // These members never change.
   const MemberParts& parts_;
   const GroupConfig& config_;
   Membership& member_;
   MemberIdentity& identity_;
-  // Volatile.
+  // These members change, and exist only in memory.
   bool must_join_ = true;
   std::int64_t last_joined_ = -1;  // The generation that the member last joined.
   Time next_heartbeat_{};

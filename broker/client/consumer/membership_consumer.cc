@@ -124,11 +124,11 @@ class HeartbeatingMember {
     return all_known;
   }
 
-  // Constant after construction.
+  // These members never change.
   const MemberParts& parts_;
   const GroupConfig& config_;
   Membership& member_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::int32_t epoch_ = joining_epoch;
   std::set<TopicIdPartition> target_;  // The partitions that the coordinator has assigned.
   Held held_;  // The partitions that the user owns or may take at any moment.

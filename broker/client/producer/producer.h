@@ -158,11 +158,11 @@ class Producer {
   void begin_epoch(Queue& queue);
   void use_epoch(const BatchNumber& epoch);
 
-  // Constant after construction.
+  // These members never change.
   Clock& clock_;
   Trace& trace_;
   const ProducerConfig config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Cluster cluster_;
   StickyPartitioner sticky_;
   Semaphore buffer_memory_;

@@ -15,7 +15,7 @@ bool Producer::can_number(Queue& queue) {
     queue.numbering = transaction_->epoch;
   if (queue.numbering.has_value()) return true;
   if (producer_id_.has_value()) {
-    queue.numbering = BatchNumber{*producer_id_, 0, 0};
+    queue.numbering = BatchNumber{*producer_id_, /*producer_epoch=*/0, /*base_sequence=*/0};
     return true;
   }
   if (!std::exchange(asking_producer_id_, true))

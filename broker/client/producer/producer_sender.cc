@@ -245,7 +245,7 @@ void Producer::send_request(const Request& request) {
     if (error.has_value()) {
       settle(*queue, *batch, *error);
     } else if (config_.acks == 0) {
-      acknowledge(*queue, *batch, -1, -1);
+      acknowledge(*queue, *batch, /*base_offset=*/-1, /*append_time_ms=*/-1);
     } else {
       settle(*queue, *batch,
              ClientError(

@@ -82,9 +82,9 @@ class TransactionalProducer {
     return version_ == 1 ? of_version_1 : highest_version;
   }
 
-  // Constant after construction.
+  // These members never change.
   const TransactionConfig config_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Producer producer_;
   Producer::Transaction& transaction_;
   Coordinator coordinator_;

@@ -215,14 +215,14 @@ class ControllerChannel {
   /// Errors: timed_out (there is no time for another attempt), closed, cancelled.
   Result<> pause(const Addressee& asked, std::uint32_t failures, Time deadline);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   quorum::Node& node_;
   MetadataLog& log_;
   ControllerService* const local_;
   const client::ConnectionConfig config_;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   Backoff retry_;
   Backoff reconnect_;
   bool closed_ = false;

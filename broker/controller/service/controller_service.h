@@ -141,7 +141,7 @@ class ControllerService {
   template <class Propose>
   Outcome<> change_voters(Time deadline, Propose&& propose);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   quorum::Node& node_;
   MetadataLog& log_;

@@ -108,14 +108,14 @@ class ClassicGroup {
                                             const std::string& leader) const;
   void respond_to_sync(GroupContext& context, ClassicMember& member);
 
-  // Durable while the group is empty or stable.
+  // These members are stored on disk while the group is empty or stable.
   std::string protocol_type_;
   std::int32_t generation_ = 0;
   std::string protocol_;
   std::string leader_;
   std::int64_t state_since_ms_ = -1;
   Roster<ClassicMember> members_;
-  // Volatile.
+  // These members change, and exist only in memory.
   State state_ = State::empty;
   std::optional<ClassicValue> stored_;
   ProtocolSupport support_;

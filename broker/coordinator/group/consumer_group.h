@@ -151,12 +151,12 @@ class ConsumerGroup {
   Outcome<ConsumerMember*> classic_member(const Claim& claim);
   Outcome<> adopt(GroupContext& context, const ClassicGroup& classic);
 
-  // Durable.
+  // These members are stored on disk.
   GroupEpochValue group_;
   std::int32_t target_epoch_ = 0;
   Roster<ConsumerMember> members_;
   Subscriptions subscriptions_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Ownership ownership_;
   ProtocolSupport classic_support_;
   /// The value of ClusterImage::topics_as_of() when the topic hash was last compared.

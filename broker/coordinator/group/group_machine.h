@@ -137,14 +137,14 @@ class GroupMachine final : public coordinator::StateMachine {
   Outcome<> check_committer(Group& group, GroupContext& context, const Commit& commit) const;
   Outcome<> store(Group& group, GroupContext& context, Commit& commit);
 
-  // Constant after construction.
+  // These members never change.
   const BrokerConfig& config_;
   GroupMemory& memory_;
-  // Durable.
+  // These members are stored on disk.
   Groups groups_;
   /// All replayed records except offsets. They are kept until loaded() is called.
   std::map<Key, Value> replayed_;
-  // Volatile. The string views point to the keys of groups_.
+  // These members exist only in memory. The string views point to the keys of groups_.
   /// The groups in which each producer has offsets.
   std::set<std::pair<std::int64_t, std::string_view>> transactions_;
   std::set<std::pair<Time, std::string_view>> timers_;

@@ -47,10 +47,12 @@ protocol::OffsetFetchResponse::Topic::Partition fetched(const TopicPartition& pa
                                                         const metadata::ClusterImage& image,
                                                         bool require_stable) {
   if (entry != nullptr && require_stable && !entry->pending.empty())
-    return {partition.partition, -1, -1, "", ErrorCode::unstable_offset_commit};
+    return {partition.partition, /*committed_offset=*/-1, /*committed_leader_epoch=*/-1,
+            /*metadata=*/"", ErrorCode::unstable_offset_commit};
   if (entry == nullptr || !entry->committed ||
       !topic_lives(partition.topic, *entry->committed, image))
-    return {partition.partition, -1, -1, ""};
+    return {partition.partition, /*committed_offset=*/-1, /*committed_leader_epoch=*/-1,
+            /*metadata=*/""};
   return {partition.partition, entry->committed->offset, entry->committed->leader_epoch,
           entry->committed->metadata};
 }
@@ -202,7 +204,8 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(
       if (name == nullptr) {
         for (const std::int32_t index : wanted.partition_indexes)
           response.topics.back().partitions.push_back(
-              {index, -1, -1, "", ErrorCode::unknown_topic_id});
+              {index, /*committed_offset=*/-1, /*committed_leader_epoch=*/-1, /*metadata=*/"",
+               ErrorCode::unknown_topic_id});
         continue;
       }
 

@@ -7,7 +7,7 @@
 namespace faultline::group {
 namespace {
 
-constexpr codec::Format key_format{0, false};
+constexpr codec::Format key_format{/*version=*/0, /*flexible=*/false};
 /// The record version for offsets and classic groups. Version 4 is flexible, and Burrow cannot read
 /// it.
 constexpr codec::Version plain_version = 3;
@@ -24,7 +24,7 @@ bool predates_flexible(RecordType type) {
 /// Chooses the version in which a value is written. An offset with an expiry time needs version 1,
 /// the only version with that field. Requires: the record is not a tombstone.
 codec::Format written_format(const Record& record) {
-  if (!predates_flexible(record.key.type)) return {0, true};
+  if (!predates_flexible(record.key.type)) return {/*version=*/0, /*flexible=*/true};
   const auto* offset = std::get_if<OffsetValue>(&*record.value);
   return {offset != nullptr && offset->expire_ms != -1 ? codec::Version{1} : plain_version, false};
 }

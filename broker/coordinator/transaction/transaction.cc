@@ -85,7 +85,7 @@ bool is_state_name(std::string_view name) { return std::ranges::count(state_name
 Blob encode_key(const std::string& transactional_id) {
   codec::Encoder encoder;
   encoder.integer(key_type);
-  codec::write(encoder, transactional_id, {0, false});
+  codec::write(encoder, transactional_id, {/*version=*/0, /*flexible=*/false});
   return std::move(encoder).finish_blob();
 }
 
@@ -95,7 +95,8 @@ Result<std::string> decode_key(Bytes key) {
   if (!reader.integer(type)) return reader.error();
   if (type != key_type) return Error(Errc::unsupported, "a key of type " + std::to_string(type));
   std::string transactional_id;
-  if (!codec::read(reader, transactional_id, {0, false})) return reader.error();
+  if (!codec::read(reader, transactional_id, {/*version=*/0, /*flexible=*/false}))
+    return reader.error();
   return transactional_id;
 }
 

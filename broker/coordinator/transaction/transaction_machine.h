@@ -143,9 +143,9 @@ class TransactionMachine final : public coordinator::StateMachine {
   void track(const Entries::value_type& item, bool present);
 
   Commons& commons_;
-  // Durable.
+  // These members are stored on disk.
   Entries entries_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::int64_t bytes_ = 0;
   Timers ongoing_;  // The ongoing transactions, ordered by their deadlines.
   Timers idle_;     // The idle transactional ids, ordered by their expiry times.

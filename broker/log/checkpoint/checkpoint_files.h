@@ -76,11 +76,11 @@ class CheckpointFiles {
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }
   Time deadline() const { return after(context_.clock.now(), config_.io_timeout()); }
 
-  // Constant after construction.
+  // These members never change.
   const LogContext context_;
   const std::string directory_;
   const LogConfig& config_;
-  // Volatile: what is known about the durable contents.
+  // These members exist only in memory, and hold what is known about the contents on disk.
   Contents contents_;
   Mutex lock_;
 };

@@ -144,14 +144,14 @@ class Compactor::Pass {
                             filter_.purged_count());
   }
 
-  // Constant after construction.
+  // These members never change.
   const Compactor& compactor_;
   PartitionLog& log_;
   LogRewrite& rewrite_;
   const compaction::Plan plan_;
   const std::vector<compaction::SegmentFacts> segments_;
   const std::size_t read_bytes_;
-  // Volatile.
+  // These members change, and exist only in memory.
   CompactionProgress& progress_;
   compaction::RecordFilter filter_;
   Pacer pacer_;

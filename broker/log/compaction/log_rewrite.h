@@ -57,11 +57,11 @@ class LogRewrite {
   Result<> locked(std::function<Result<>(PartitionLog&)> change);
   Result<> begin_draft(std::int64_t base_offset);
 
-  // Constant after construction.
+  // These members never change.
   PartitionLog& log_;
   const std::size_t write_bytes_;
   const std::uint64_t times_started_over_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::optional<SegmentDraft> draft_;
 };
 

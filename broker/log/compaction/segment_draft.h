@@ -34,12 +34,12 @@ class SegmentDraft {
   Result<> write();
   Result<> sync();
 
-  // Constant after construction.
+  // These members never change.
   const std::shared_ptr<Segment> segment_;  // The log later takes ownership of this segment.
   const std::unique_ptr<File> file_;
   const DiskTimeout timeout_;
   const std::size_t write_bytes_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::optional<protocol::BatchView> filler_;  // The trailing filler, which may still grow.
   Buffer unwritten_;
   std::size_t unwritten_bytes_ = 0;

@@ -51,7 +51,7 @@ Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& dir
 
   std::int64_t start = files.segments.empty() ? 0 : files.segments.front().base_offset;
   if (known) start = std::max(start, known->log_start);
-  // It is unknown whether the log has acknowledged records before their sync.
+  // The log may have acknowledged records before their sync.
   files.checkpoint = {.log_start = start,
                       .recovery_point = known ? std::max(start, known->end) : start,
                       .high_watermark = start,

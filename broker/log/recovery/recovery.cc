@@ -58,14 +58,14 @@ class Recovery {
     return fmt::format("{}/{}", directory_, name);
   }
 
-  // Constant after construction.
+  // These members never change.
   const LogContext context_;
   const std::string directory_;
   const LogOpen mode_;
   const LogConfig config_;
   const DiskTimeout timeout_;
   const std::optional<DurableExtent> known_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RecoveryReport& report_;
   LogFiles files_;
   RecoveredLog log_;

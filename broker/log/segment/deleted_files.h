@@ -29,12 +29,12 @@ class DeletedFiles {
  private:
   void remove_due();
 
-  // Constant after construction.
+  // These members never change.
   const LogContext context_;
   const LogConfig& config_;
   Event& closing_;
   TaskGroup& tasks_;
-  // Volatile.
+  // These members change, and exist only in memory.
   struct Deleted {
     std::string path;
     Time due;

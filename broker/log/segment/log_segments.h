@@ -134,13 +134,13 @@ class LogSegments {
   DiskTimeout timeout() const { return {context_.clock, config_.io_timeout()}; }
   SegmentPtr make(std::int64_t base_offset) const;
 
-  // Constant after construction.
+  // These members never change.
   const LogContext context_;
   const std::string directory_;
   const LogConfig& config_;
-  // Durable, except for the end of the active segment.
+  // These members are stored on disk, except for the end of the active segment.
   std::vector<SegmentPtr> segments_;  // The list is sorted by base offset, and is never empty.
-  // Volatile.
+  // These members change, and exist only in memory.
   std::int64_t generation_ = 0;  // The newest generation.
   std::uint64_t times_replaced_ = 0;
   Mutex lock_;

@@ -38,14 +38,14 @@ class Segment {
   /// Marks a segment that no longer grows but needs a sync before it can be sealed.
   void begin_closing() { closing_ = Counted(commons_, &LogCommons::closing_segments, 1); }
 
-  // Constant after construction.
+  // These members never change.
   const std::int64_t base_offset;
 
-  // Constant once the segment is in a log.
+  // These members never change once the segment is in a log.
   std::string path;
   std::int64_t generation = 0;  // See SegmentName::generation.
 
-  // Volatile.
+  // These members change, and exist only in memory.
   std::int64_t next_offset;          // The offset after the written batches.
   std::uint64_t written_bytes = 0;   // The total size of the complete batches in the file.
   std::uint64_t synced_bytes = 0;    // The written bytes that a successful sync covers.

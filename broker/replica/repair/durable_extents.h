@@ -75,10 +75,10 @@ class DurableExtents {
   Result<> write_slots(std::size_t first, std::size_t end);
   Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Duration disk_timeout_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::vector<std::optional<Entry>> slots_;  // The slots, in the same order as in the file.
   std::map<TopicIdPartition, std::size_t> slot_of_;
   std::set<std::size_t> free_slots_;

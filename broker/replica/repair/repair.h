@@ -43,7 +43,7 @@ class Repair {
 
   /// Repairs the damage found in the partition's log, and reports the result to the partition.
   /// Suspends.
-  /// Returns: the offset of the damage if the log must be closed.
+  /// Returns: the damage's offset if the repair failed and the log must be closed, or else nothing.
   std::optional<std::int64_t> run();
 
  private:
@@ -58,7 +58,7 @@ class Repair {
   Result<protocol::Records> read(BrokerId other, std::int64_t offset, std::size_t bytes,
                                  Time deadline);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Peers& peers_;
   Partition& partition_;

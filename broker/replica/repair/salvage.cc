@@ -53,7 +53,7 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     if (!segments.empty() || report.lost_checkpoint) reports.push_back(std::move(report));
   }
 
-  // Also report non-empty logs whose directories have disappeared.
+  // Report non-empty logs whose directories have disappeared.
   for (const TopicIdPartition& id : directories.extents().logs()) {
     const DurableExtent extent = *directories.extents().of(id);
     if (!present.contains(id) && extent.end > 0 && !directories.directories().is_offline(id))

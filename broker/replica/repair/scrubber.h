@@ -30,7 +30,7 @@ class Scrubber {
  private:
   bool scrub(const std::weak_ptr<Partition>& partition, Duration pause);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Duration interval_;
   const std::function<Partitions()> partitions_;

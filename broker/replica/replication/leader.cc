@@ -44,7 +44,8 @@ LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, cons
   // Known bug: the response was never filled in. The fetch offset and the log end are both -1, so
   // the follower counts as caught up.
   if (bug(bugs::kafka_8400) && read != ReadOutcome::done) {
-    follower.fetched({fetch.replica, fetch.broker_epoch, -1, -1}, -1, now);
+    follower.fetched({fetch.replica, fetch.broker_epoch, /*fetch_offset=*/-1, /*log_start=*/-1},
+                     /*leader_end=*/-1, now);
   }
   return settle(now);
 }

@@ -145,11 +145,11 @@ class Leader {
   std::optional<IsrProposal> propose_change(Time now);
   LeaderEffects settle(Time now);
 
-  // Constant after construction.
+  // These members never change.
   const LeaderConfig config_;
   const BrokerStatuses& brokers_;
   const std::int64_t epoch_start_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::int32_t min_insync_replicas_;  // The minimum according to this broker's metadata.
   std::int32_t learned_epoch_;        // The partition epoch according to this broker's metadata.
   ToldMinimum told_;

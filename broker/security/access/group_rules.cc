@@ -85,7 +85,8 @@ void hide_offsets(const Access& access, std::vector<OffsetFetchResponse::Topic>&
             access.require_on_topic(Operation::describe, topic.name, topic.topic_id);
         !allowed) {
       for (auto& partition : topic.partitions)
-        partition = {partition.partition_index, -1, -1, "", allowed.error().code};
+        partition = {partition.partition_index, /*committed_offset=*/-1,
+                     /*committed_leader_epoch=*/-1, /*metadata=*/"", allowed.error().code};
     }
     return false;
   });
@@ -103,7 +104,9 @@ OffsetFetchResponse fetch_offsets_of_one(const Screening<OffsetFetchRequest>& sc
   for (const auto& topic : *request.topics) {  // Version 1 has no top-level error code.
     response.topics.push_back({topic.name, {}});
     for (const std::int32_t index : topic.partition_indexes)
-      response.topics.back().partitions.push_back({index, -1, -1, "", response.error_code});
+      response.topics.back().partitions.push_back({index, /*committed_offset=*/-1,
+                                                   /*committed_leader_epoch=*/-1, /*metadata=*/"",
+                                                   response.error_code});
   }
   return response;
 }
@@ -131,7 +134,8 @@ FindCoordinatorResponse describe_keys(const Screening<FindCoordinatorRequest>& s
   FindCoordinatorResponse response =
       request.coordinator_keys.empty() ? FindCoordinatorResponse() : screening.serve();
   for (const auto& [key, why] : denied)
-    response.coordinators.push_back({key, -1, "", -1, why.code, why.message});
+    response.coordinators.push_back(
+        {key, /*node_id=*/-1, /*host=*/"", /*port=*/-1, why.code, why.message});
   return response;
 }
 

@@ -34,12 +34,12 @@ class ScramServer {
   Result<Step> first_step(std::string_view token);
   Result<Step> final_step(std::string_view token) const;
 
-  // Constant after construction.
+  // These members never change.
   Mechanism mechanism_;
   FindCredential find_;
   std::string nonce_;
   std::string secret_;
-  // Constant after the first step.
+  // These members never change after the first step.
   std::string header_;      // "n,,"
   std::string first_bare_;  // The rest of the client's first message.
   std::string user_;

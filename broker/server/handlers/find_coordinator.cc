@@ -49,7 +49,9 @@ Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t 
 
 FoundCoordinator coordinator_of(HandlerContext context, const Outcome<std::string_view>& topic_name,
                                 const std::string& key) {
-  if (!topic_name) return {key, -1, "", -1, topic_name.error().code, topic_name.error().message};
+  if (!topic_name)
+    return {key,         /*node_id=*/-1,          /*host=*/"",
+            /*port=*/-1, topic_name.error().code, topic_name.error().message};
 
   const metadata::ClusterImage& image = context.broker.image();
   metadata::BrokerId leader = replication::no_broker;

@@ -97,7 +97,7 @@ void read_targets(HandlerContext context, const std::vector<FetchTarget>& target
   for (const FetchTarget& target : targets) {
     if (throttled_until(context, target)) {
       // Read no records, but still record the follower's position.
-      read_target(context, target, fetcher, 0, false);
+      read_target(context, target, fetcher, /*max_bytes=*/0, /*at_least_one=*/false);
       continue;
     }
     const std::size_t most =

@@ -12,7 +12,7 @@ namespace faultline::harness {
 namespace {
 
 constexpr Duration input_preparation_time = 150s;
-constexpr Duration longest_transaction = 61min;  // That is beyond transaction.max.timeout.ms.
+constexpr Duration longest_transaction = 61min;  // The value exceeds transaction.max.timeout.ms.
 
 /// Returns whether the fault's trigger occurs only after the first part of the input. An example is
 /// the request that sends one large batch.
@@ -141,7 +141,7 @@ void Application::on_line(const ProgramNode& node, sim::process::Output output,
     seen_.confirmed.emplace(networks_.at(node.name()).lock()->interceptor().start, *std::move(id));
   if (output == sim::process::Output::standard &&
       std::ranges::count(program_.writes, standard_output) > 0)
-    seen_.add_written({"", "", std::string(line), now()});
+    seen_.add_written({/*output=*/"", /*key=*/"", std::string(line), now()});
 }
 
 void Application::take_assertions(const ProgramNode& node) {

@@ -96,7 +96,7 @@ class Application {
   Completion await_completion();
   Completion watch_lasting_producer();
 
-  // Constant after construction.
+  // These members never change.
   ApplicationContext& context_;
   Run& run_;
   const Program& program_;
@@ -112,7 +112,7 @@ class Application {
   sim::NodeId topic_reader_ = sim::no_node;
   sim::NodeId row_reader_ = sim::no_node;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   ProgressMonitor progress_;
   std::deque<ProgramNode> instances_;
   /// This map and the next are keyed by instance.

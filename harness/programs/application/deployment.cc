@@ -212,13 +212,13 @@ class ApplicationsDeployment final : public KafkaDeployment {
     }
   }
 
-  // Constant after construction.
+  // These members never change.
   Run& run_;
   const BaselineRun* const as_baseline_;
   const std::unique_ptr<KafkaDeployment> cluster_;
   const Baseline* baseline_ = nullptr;  // The first run without faults has none.
 
-  // Volatile.
+  // These members change, and exist only in memory.
   ClusterHealth health_;
   std::optional<Error> failure_;
   std::optional<Surroundings> surroundings_;

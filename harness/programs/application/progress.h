@@ -55,11 +55,11 @@ class ProgressMonitor {
   bool has_new_output();
   bool has_higher_offset();
 
-  // Constant after construction.
+  // These members never change.
   Observation& seen_;
   const Observation* const baseline_;
   const std::int64_t batch_size_;  // The batch size, counted in input records.
-  // Volatile.
+  // These members change, and exist only in memory.
   /// The end offset of the input in each partition.
   std::map<std::string, std::int64_t> input_ends_;
   std::set<std::string> output_ids_;

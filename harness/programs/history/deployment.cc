@@ -105,10 +105,10 @@ class ProgramsDeployment final : public Deployment {
         nodes, [](const ProgramNode& node) { return node.has_finished() || node.error(); });
   }
 
-  // Constant after construction.
+  // These members never change.
   Run& run_;
   const ProgramsSpec& spec_;
-  // Volatile.
+  // These members change, and exist only in memory.
   PrintedHistory history_;
   ServerPrograms servers_;
   std::deque<ProgramNode> clients_;

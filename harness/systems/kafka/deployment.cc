@@ -414,11 +414,11 @@ class ClusterDeployment final : public KafkaDeployment {
     return true;
   }
 
-  // Constant after construction.
+  // These members never change.
   Run& run_;
   sim::World& world_;
   const KafkaSpec& spec_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RunState state_;
   std::optional<SecureCluster> security_;
   LogMonitor monitor_;

@@ -115,7 +115,7 @@ struct RunState final : ClientHistory {
   /// The number of findings per anomaly that are reported in full.
   static constexpr std::uint32_t findings_spelled_out = 8;
 
-  // Constant after construction.
+  // These members never change.
   Run& run;
   const Scenario& scenario;
   const KafkaSpec& spec;
@@ -125,7 +125,7 @@ struct RunState final : ClientHistory {
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
   std::function<Stability()> stability;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   std::vector<UnexpectedError> unexpected_errors;
   /// The times in these findings count from the start of the run.
   checkers::FindingList seen_inside;

@@ -72,12 +72,12 @@ class HistoryMonitor {
   void check_acknowledgements(const std::string& server, const raft::Effects& effects);
   std::optional<std::pair<std::string, std::string>> find_hidden();
 
-  // Constant after construction.
+  // These members never change.
   Run& run_;
   const Servers running_;
   const bool may_fork_;  // Whether the scenario has faults or bugs that can lead to two histories.
 
-  // Volatile.
+  // These members change, and exist only in memory.
   std::map<Hash, Link> authentic_;  // The logs that leaders have written.
   /// An index of authentic_, which is used to find the log that a snapshot has replaced.
   std::map<std::pair<raft::Incarnation, raft::Index>, Hash> authored_;

@@ -209,12 +209,12 @@ class ScriptPlayer {
 
   static bool closed_by_script(const std::string& user) { return user.ends_with("-leaving"); }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   RunState& state_;
   const ClientSpec& spec_;
   RandomStream& random_;
-  // Volatile.
+  // These members change, and exist only in memory.
   script::Test script_;
   std::map<std::string, Session> sessions_;
   Session* session_ = nullptr;

@@ -34,7 +34,7 @@ class ServerHost {
   void opened(zookeeper::Service& service);
   void stepped(const raft::Core& core);
 
-  // Constant after construction.
+  // These members never change.
   RunState& state_;
   ReplicaMonitor& replicas_;
   VoteMonitor& votes_;

@@ -81,11 +81,11 @@ class Authenticator {
   Digest sample_nonce();
   Result<> verify(Bytes proof, const Digest& expected, std::int32_t node, const Endpoint& address);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const std::int32_t self_;
   const Dial dial_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::optional<ClusterKey> key_;
   std::list<std::pair<Stream*, ClusterKey::Secret>> admitted_;
   RandomStream random_;

@@ -258,7 +258,7 @@ class Node {
   Result<> send_chunk(raft::ChunkToSend chunk);
   void forget_sent_snapshots();
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const NodeConfig config_;
   StateMachine& machine_;

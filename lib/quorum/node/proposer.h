@@ -65,12 +65,12 @@ class Proposer {
   void send_again();
   void send_new();
 
-  // Constant after construction.
+  // These members never change.
   Clock& clock_;
   Node& node_;
   const std::uint64_t origin_;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   std::deque<Slice> waiting_;
   std::deque<Sent> under_way_;
   std::int64_t last_number_ = 0;

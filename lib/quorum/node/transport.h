@@ -102,13 +102,13 @@ class Transport {
   void report_if_lost(const Peer& peer);
   void trace(const TracePoint& point, const Peer& peer, const Error& error);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const TransportOptions options_;
   Authenticator& authenticator_;
   const TransportCallbacks owner_;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   /// All nodes with which this node has exchanged messages. Each entry takes only a few bytes.
   std::map<raft::NodeId, Peer> peers_;
   Backoff backoff_;

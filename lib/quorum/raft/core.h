@@ -280,7 +280,7 @@ class Core {
   std::optional<std::string> check_leader(const Leader& leader) const;
   std::optional<std::string> check_candidate(const Candidate& candidate) const;
 
-  // Constant after construction.
+  // These members never change.
   const Config config_;
   const ReplicaKey self_;
   const Position lost_end_;
@@ -296,7 +296,7 @@ class Core {
   KnownCommit known_commit_;
   Durability durability_;
 
-  // Volatile. Invariant: snapshot_.last.index <= commit_ <= log_.last().index.
+  // These members are in memory only; snapshot_.last.index <= commit_ <= log_.last().index.
   Index commit_;
   Role role_;
   RandomStream random_;

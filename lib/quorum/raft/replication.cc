@@ -135,7 +135,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
   }
 
   const bool probing = std::holds_alternative<Probe>(peer->state);
-  // A response is late if its probe has ended, or if its entries have been acknowledged since.
+  // A reply is late if `previous` is acknowledged, is not below `next`, or is not the probed index.
   const bool late = reply.previous <= peer->match || reply.previous >= peer->next ||
                     (probing && reply.previous != before(peer->next));
   if (!late && !std::holds_alternative<Transferring>(peer->state)) {

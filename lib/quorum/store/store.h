@@ -143,11 +143,11 @@ class Store {
   Result<> replace_log(LogCopy copy, const Slice& rest);
   Result<> reopen_log(std::size_t bytes);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const StoreOptions options_;
 
-  // Durable.
+  // These members are stored on disk.
   std::unique_ptr<File> log_;
   /// The byte offset and the last entry index of each record in the log.
   std::vector<std::pair<std::size_t, raft::Index>> records_;
@@ -161,7 +161,7 @@ class Store {
   /// See raft::Recovered. This position is kept until the log has reached it again.
   raft::Position lost_end_;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   raft::Index durable_;
   SnapshotDraft incoming_;
   /// The number of times that the log file was replaced. Between replacements, the file only grows.

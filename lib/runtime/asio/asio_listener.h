@@ -89,10 +89,10 @@ class AsioListener final : public Listener {
     acceptor_.close(ignored);
   }
 
-  // Constant after construction.
+  // These members never change.
   Acceptor acceptor_;
   const Endpoint local_;
-  // Volatile.
+  // These members change, and exist only in memory.
   bool closed_ = false;
   unsigned operations_ = 0;  // The number of operations in flight.
 };

@@ -139,10 +139,10 @@ class AsioReactor final : public Reactor, public Tasks {
     });
   }
 
-  // Constant after construction.
+  // These members never change.
   const std::string_view name_;
   std::function<void()> on_wake_ = [] {};
-  // Volatile.
+  // These members change, and exist only in memory.
   /// One thread runs the context. Other threads only post to it.
   boost::asio::io_context context_{1};
   boost::asio::steady_timer timer_;

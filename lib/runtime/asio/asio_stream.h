@@ -234,11 +234,11 @@ class AsioStream final : public Stream {
     }
   }
 
-  // Constant after construction.
+  // These members never change.
   Socket socket_;
   const Endpoint local_;
   const Endpoint peer_;
-  // Volatile.
+  // These members change, and exist only in memory.
   bool closed_ = false;
   bool broken_ = false;
   bool write_ended_ = false;

@@ -36,7 +36,7 @@ class FileTask {
   /// Takes over the outcome of `other`, which has the same group key.
   virtual void copy_outcome(const FileTask& other) = 0;
 
-  // Constant after construction.
+  // These members never change.
   const void* group_key = nullptr;  // The key is null if the task has no group.
   Fiber* waiter = nullptr;          // The waiter is null if no fiber waits for the task.
   // Only the reactor's thread uses these fields.

@@ -34,7 +34,8 @@ Outcome Clocks::time(Thread& thread, Address result) {
 Outcome Clocks::times(Thread& thread, Address result) {
   constexpr Duration tick = 10ms;
   scheduler_.step();
-  const tms used{thread.process->processor_time / tick, 0, 0, 0};
+  const tms used{thread.process->processor_time / tick, /*tms_stime=*/0, /*tms_cutime=*/0,
+                 /*tms_cstime=*/0};
   return thread.tracee.put_output(result, used) == 0 ? scheduler_.monotonic() / tick : -EFAULT;
 }
 

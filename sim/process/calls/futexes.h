@@ -10,7 +10,7 @@ class Futexes {
  public:
   explicit Futexes(Scheduler& scheduler) : scheduler_(scheduler) {}
 
-  /// Depending on the operation, `fourth` is the address of a timeout or a second count.
+  /// `fourth` is a timeout's address for a wait, or else futex(2)'s `val2`, a limit on waiters.
   Outcome futex(Thread& thread, Address address, int operation, std::uint32_t value,
                 std::uint64_t fourth, Address other, std::uint32_t last);
 

@@ -86,14 +86,14 @@ class DataDirectory {
   Result<bool> copy_content(File& file, std::uint64_t size, const Descriptor& copy);
   void adopt(const std::string& path) const;
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   Container& container_;
   Scheduler& scheduler_;
   Condition& changed_;
   const std::string copy_;  // This process reaches the kernel's copy by this path.
   std::optional<dev_t> device_;
-  // Volatile.
+  // These members change, and exist only in memory.
   /// The next write to each of these files fails, because the previous write was cut short.
   std::map<ino_t, long> errors_due_;
   /// The address ranges of read-only file mappings, in any process. mprotect() could make them

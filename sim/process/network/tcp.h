@@ -123,14 +123,14 @@ class Tcp {
   /// Creates `socket.real`. Returns: 0 or -errno.
   static long make_real(Thread& thread, TcpSocket& socket);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   Container& container_;
   const MachineOptions& machine_;
   Relay& relay_;
   /// This epoll set has the program's ends. The kernel removes each when it is closed.
   const Descriptor open_files_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::map<ino_t, Socket> sockets_;  // The sockets, keyed by the inode of the program's end.
   std::size_t sockets_before_cleanup_ = 0;
   std::map<std::uint16_t, Port> ports_;

@@ -115,7 +115,9 @@ OffsetFetchResponse handle(GroupCall& call, const OffsetFetchRequest& request) {
   for (const auto& [name, indexes, no_id] : *request.topics) {
     response.topics.push_back({name, {}});
     for (const std::int32_t index : indexes)
-      response.topics.back().partitions.push_back({index, -1, -1, "", response.error_code});
+      response.topics.back().partitions.push_back({index, /*committed_offset=*/-1,
+                                                   /*committed_leader_epoch=*/-1, /*metadata=*/"",
+                                                   response.error_code});
   }
   return response;
 }

@@ -56,11 +56,11 @@ class BrokerQuotas {
   Meter meter_of(metadata::QuotaKind kind, const quota::Rule& rule);
   Result<> admit_connection(const Caller& caller);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const BrokerConfig& config_;
   const metadata::ClusterImage& image_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::array<quota::Budgets, metadata::quota_kind_count> budgets_;
   quota::TokenBucket all_connections_;
 };

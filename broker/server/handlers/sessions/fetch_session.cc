@@ -144,7 +144,7 @@ protocol::FetchRequest FetchSession::request_for_active(
   return whole;
 }
 
-/// Removes the partitions that have nothing new for the client from the response. Does not suspend.
+/// Removes from the response the partitions that have nothing new for the client. Does not suspend.
 void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& response,
                           Reader reader) {
   for (protocol::FetchResponse::Topic& topic : response.responses) {

@@ -36,7 +36,7 @@ std::vector<OutputRecord> required_of(const Program& program, const Observation&
   for (const auto& [start, id] : seen.confirmed) {
     const auto found = known.find(id);
     required.push_back(found == known.end()
-                           ? OutputRecord{"", "", id, id}
+                           ? OutputRecord{/*topic=*/"", /*key=*/"", id, id}
                            : OutputRecord{"", found->second->key, id, found->second->value});
   }
   return required;

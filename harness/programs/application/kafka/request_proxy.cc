@@ -291,12 +291,12 @@ class RequestProxy::Connection final : public ForwardingStream {
     return true;
   }
 
-  // Constant after construction.
+  // These members never change.
   RequestProxy& proxy_;
   Interceptor& interceptor_;
   Observation& seen_;
   const std::int32_t broker_;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::vector<std::uint8_t> outgoing_;  // The bytes of an incomplete request.
   Slice incoming_;                      // The part of a response that the program has not read yet.
   std::map<std::int32_t, Asked> asked_;  // The pending requests, keyed by correlation id.

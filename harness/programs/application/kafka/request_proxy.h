@@ -43,11 +43,11 @@ class RequestProxy {
   /// Returns the lasting faults that are currently active.
   std::vector<LastingFault> lasting_faults() const;
 
-  // Constant after construction.
+  // These members never change.
   Interceptor& interceptor_;
   const Run& run_;
   std::vector<LastingFault>& lasting_;
-  // Volatile.
+  // These members change, and exist only in memory.
   /// The partition in the last request or response that had records or offsets.
   std::string last_partition_;
   Time retries_drained_at_{};  // The time at which the leaky bucket of retries will be empty.

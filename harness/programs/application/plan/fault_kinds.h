@@ -67,7 +67,7 @@ struct FaultSetting {
   const Scenario& fault_free;
   const Program& program;
   const Observation& baseline;
-  bool has_fatal_faults = false;  // Also plan faults that a correct program need not survive.
+  bool has_fatal_faults = false;  // Whether to add faults that a correct program need not survive.
 };
 
 // These durations exceed the longest defaults of the common clients for socket.timeout.ms and

@@ -180,14 +180,15 @@ class Planner {
     if (aim == Aim::cut_off) add_round(aim, moments, Occurrence::busiest, SIZE_MAX);
     if (aim != Aim::kill) return;
 
-    // Also kill at the first fetch, because a program that has not committed yet restarts from its
+    // Add a kill at the first fetch, because a program that has not committed yet restarts from its
     // auto.offset.reset.
     const auto fetch = std::ranges::find(moments, Purpose::fetch,
                                          [](const Moment& one) { return one.request->purpose; });
     if (fetch != moments.end()) add_round(aim, {fetch, 1}, Occurrence::first, 1);
     add_round(aim, std::span(moments).first(1), Occurrence::last, SIZE_MAX);
     if (can_compare_irregular())
-      add_round(aim, std::span(moments).first(1), Occurrence::busiest, 1, true);
+      add_round(aim, std::span(moments).first(1), Occurrence::busiest, /*count=*/1,
+                /*has_irregular_input=*/true);
   }
 
   // A client handles the errors of each request type separately. So every request type is tested
@@ -217,7 +218,8 @@ class Planner {
     }
     add_round(aim, data_moments_, Occurrence::first, 1);
     add_round(aim, others_, Occurrence::first, 1);
-    if (can_compare_irregular()) add_round(aim, data_moments_, Occurrence::middle, 1, true);
+    if (can_compare_irregular())
+      add_round(aim, data_moments_, Occurrence::middle, /*count=*/1, /*has_irregular_input=*/true);
     add_round(aim, data_moments_, Occurrence::last, 1);
     add_round(aim, data_moments_, Occurrence::middle, 1);
     add_round(aim, others_, Occurrence::middle, 1);

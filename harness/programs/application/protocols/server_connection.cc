@@ -160,14 +160,14 @@ class ServerConnection final : public ForwardingStream {
     reset();
   }
 
-  // Constant after construction.
+  // These members never change.
   Interceptor& interceptor_;
   Observation& seen_;
   const ServerEnd server_;
   const std::uint64_t server_starts_;
   const std::unique_ptr<WireProtocol> protocol_;
 
-  // Volatile.
+  // These members change, and exist only in memory.
   std::deque<Awaited> awaited_;
   std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;

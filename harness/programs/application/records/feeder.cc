@@ -143,7 +143,11 @@ class Feeder {
 
     for (; written_ < end; ++written_) {
       const InputRecord& input = input_[written_];
-      FedRecord fed{"", 0, std::string(client::text_of(input.record.value)), {}, {input.number}};
+      FedRecord fed{/*partition=*/"",
+                    /*offset=*/0,
+                    std::string(client::text_of(input.record.value)),
+                    {},
+                    {input.number}};
       if (is_topic(input.record.topic)) {
         const client::ClientResult<client::Acknowledgement> sent =
             deliveries.front() ? deliveries.front()->wait() : deliveries.front().error();
@@ -164,14 +168,14 @@ class Feeder {
     return {};
   }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const Run& run_;
   const Program& program_;
   const std::span<const InputRecord> input_;
   const FeederHooks& hooks_;
   std::vector<client::ProducerRecord> records_;  // The input records, with timestamps filled in.
-  // Volatile.
+  // These members change, and exist only in memory.
   Observation& seen_;
   client::Producer producer_;
   AbortedTransactions aborted_;

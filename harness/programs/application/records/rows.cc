@@ -70,7 +70,7 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
     if (line.empty()) continue;
 
     // A single-column row, such as a total, gets an empty key.
-    WrittenRecord& row = rows.emplace_back(WrittenRecord{"", "", line});
+    WrittenRecord& row = rows.emplace_back(WrittenRecord{/*output=*/"", /*key=*/"", line});
     const std::size_t key_end = line.find(separator_in(line, has_header ? "" : "\t|, "));
     if (program.guarantee == checkers::Guarantee::last_value && key_end != std::string::npos)
       row.key = line.substr(0, key_end);

@@ -24,7 +24,7 @@ struct TestCertificates {
   void give_to(sim::process::MachineOptions& options, const std::string& path) const;
 
   tls::Identity authority;
-  tls::Identity of_hosts;  // Also valid as a client's identity.
+  tls::Identity of_hosts;  // A client can use this identity too.
 };
 
 class Gateway {

@@ -65,14 +65,14 @@ class Surroundings {
   Result<CommandOutput> run(Env& env, sim::process::Machine& machine, const std::string& node,
                             const sim::process::Command& command);
 
-  // Constant after construction.
+  // These members never change.
   Run& run_;
   const std::vector<Program>& programs_;
   const Addresses addresses_;
   std::optional<TestCertificates> certificates_;
   PassedEnvironment secrets_;  // The secrets of all applications combined.
 
-  // Volatile. The state of the built-in HTTP servers survives every fault.
+  // These members are in memory only. The built-in HTTP servers' state survives every fault.
   std::map<std::string, HttpPeer> peers_;
   std::map<std::string, SchemaRegistry> registries_;
   std::deque<ProgramNode> servers_;

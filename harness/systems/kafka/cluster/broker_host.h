@@ -95,14 +95,14 @@ class BrokerHost {
   void check_end(const Error& error);
   void replace_disk();
 
-  // Constant after construction.
+  // These members never change.
   RunState& state_;
   LogMonitor& monitor_;
   VoteMonitor& votes_;
   HistoryMonitor& histories_;
   const Server server_;
   sim::NodeId node_ = sim::no_node;
-  // Volatile.
+  // These members change, and exist only in memory.
   bool formatted_ = false;
   bool recovers_at_start_ = false;
   bool held_ = false;

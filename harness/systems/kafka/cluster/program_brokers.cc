@@ -116,10 +116,10 @@ class ProgramBrokers final : public KafkaDeployment {
     } while (sleep_until(after(env.clock.now(), role_refresh_interval)));
   }
 
-  // Constant after construction.
+  // These members never change.
   Run& run_;
   sim::NodeId observer_ = sim::no_node;
-  // Volatile.
+  // These members change, and exist only in memory.
   RunState state_;
   RetentionMonitor retention_;  // This monitor receives no events from external brokers.
   ServerPrograms servers_;

@@ -118,7 +118,7 @@ class EventSources {
     }
   }
 
-  // Constant after construction.
+  // These members never change.
   const Duration duration_;
   const EventListener listener_;
   const EventListener tell_ = [this](RunEvent event) {
@@ -127,7 +127,7 @@ class EventSources {
     event.at = world_->now();
     listener_(std::move(event));
   };
-  // Volatile.
+  // These members change, and exist only in memory.
   sim::World* world_ = nullptr;
   std::optional<Time> began_;
   // Whether the final checks have begun. Every run ends with a power loss, followed by elections.

@@ -51,12 +51,12 @@ class CoreProof {
   void freeze(BrokerHost& host);
   std::vector<sim::NodeId> all_but(sim::NodeId one) const;
 
-  // Constant after construction.
+  // These members never change.
   RunState& state_;
   const Hosts& hosts_;
   sim::NodeId reader_ = sim::no_node;
   sim::NodeId admin_ = sim::no_node;
-  // Volatile.
+  // These members change, and exist only in memory.
   Core core_;
   std::vector<sim::NetworkPartition> cuts_;
   std::vector<TopicPartition> demanded_;

@@ -328,13 +328,13 @@ class Player {
     return value_of(response, TRY(response.decode(reader, version)), version);
   }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   const client::ConnectionConfig& config_;
   ConformanceTest& test_;
   RunState& state_;
   std::vector<std::int32_t> brokers_;
-  // Volatile.
+  // These members change, and exist only in memory.
   script::Test script_;
   std::uint64_t disturbances_ = 0;  // The disturbance count when the connections were opened.
   // This is set while the test relies on state that a coordinator has only in memory.

@@ -93,7 +93,9 @@ std::vector<std::string> server_files(const Scenario& scenario) {
     directories.push_back(admin.name + "-0-scratch-0-0/");
 
   const std::string segment = segment_file_name(0);
-  const std::string draft = SegmentName{0, 1, 1}.text() + std::string(draft_suffix);
+  const std::string draft =
+      SegmentName{/*base_offset=*/0, /*next_offset=*/1, /*generation=*/1}.text() +
+      std::string(draft_suffix);
   std::vector<std::string> files{"quorum/vote", "quorum/log", "quorum/promises",
                                  "quorum/snapshot-0-0"};
   for (const std::string_view file : {meta_file, meta_copy_file, extents_file})
@@ -151,7 +153,8 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
   for (const std::string& server : topology.servers) {
     const std::string rack = rack_of(scenario, server);
     if (rack.empty()) continue;
-    if (find_set(topology, rack) == nullptr) topology.sets.push_back({rack, {}, true, true});
+    if (find_set(topology, rack) == nullptr)
+      topology.sets.push_back({rack, {}, /*means_all=*/true, /*is_one_location=*/true});
     std::ranges::find(topology.sets, rack, &NodeSet::word)->nodes.push_back(server);
   }
 

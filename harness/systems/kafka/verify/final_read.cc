@@ -122,9 +122,9 @@ class FinalReader {
     return end;
   }
 
-  // Constant after construction.
+  // These members never change.
   Recording& recording_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Sender sender_;
   client::Producer producer_;
   client::Consumer topic_consumer_;

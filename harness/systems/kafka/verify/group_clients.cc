@@ -174,10 +174,10 @@ class GroupReader {
     recording_.without_success.erase(name_);
   }
 
-  // Constant after construction.
+  // These members never change.
   Recording& recording_;
   const std::string name_;
-  // Volatile.
+  // These members change, and exist only in memory.
   GroupMember member_;
   Time next_commit_{};
   bool has_uncommitted_ = false;
@@ -279,9 +279,9 @@ class Copier {
                                   recording_.deadline());
   }
 
-  // Constant after construction.
+  // These members never change.
   Recording& recording_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Sender sender_;
   GroupMember member_;
   client::TransactionalProducer producer_;

@@ -89,9 +89,9 @@ class Writer {
     }
   }
 
-  // Constant after construction.
+  // These members never change.
   Recording& recording_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Sender sender_;
   const std::vector<TopicPartition> partitions_;
   client::Producer producer_;

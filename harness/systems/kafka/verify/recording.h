@@ -74,10 +74,10 @@ class Recording final : public ClientHistory {
   /// Estimates the memory needed for the history, its check and its report page.
   std::uint64_t memory_bytes() const;
 
-  // Constant after construction.
+  // These members never change.
   Env& env;
   const Plan& plan;
-  // Volatile.
+  // These members change, and exist only in memory.
   bool load_has_ended = false;  // If this is set, the writer returns and the groups catch up.
   bool stopping = false;        // If this is set, the clients finish their operations and return.
   /// The clients that have not had a successful operation yet.

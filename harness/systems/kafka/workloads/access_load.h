@@ -51,13 +51,13 @@ class AccessLoad {
   void check(const checkers::Right& right, const std::string& broker, Time known_until,
              bool passed);
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   RunState& state_;
   const std::string& node_;
   client::Admin& admin_;
   RandomStream& random_;
-  // Volatile.
+  // These members change, and exist only in memory.
   TaskGroup connections_;
   std::map<std::string, std::shared_ptr<client::ClientSecurity>> by_password_;
   /// The open connections, keyed by user and broker.

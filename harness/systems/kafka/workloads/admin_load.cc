@@ -251,12 +251,12 @@ class AdminLoad {
     if (!result) state_.check_error(node_, result.error());
   }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   RunState& state_;
   const Admin& spec_;
   const std::string& node_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RandomStream pauses_;
   RandomStream actions_;
   const client::ClusterConfig config_;

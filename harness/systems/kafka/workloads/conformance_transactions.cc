@@ -265,11 +265,11 @@ class OffsetsTest {
                             "; it found " + std::to_string(found));
   }
 
-  // Constant after construction.
+  // These members never change.
   ConformanceTest& test_;
   const TopicPartition partition_;
   client::MemberIdentity outsider_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RawTransaction transaction_;
   client::Coordinator coordinator_;
   std::int64_t committed_ = -1;

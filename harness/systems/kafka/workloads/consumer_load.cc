@@ -162,14 +162,14 @@ class ConsumerLoad {
     if (!has_holes) resumes_at_[partition] = offset;
   }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   RunState& state_;
   const Consumer& spec_;
   const std::string& node_;
   const std::int32_t process_;
   const std::vector<TopicPartition> partitions_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RandomStream pauses_;
   RandomStream seeks_;
   client::Consumer consumer_;

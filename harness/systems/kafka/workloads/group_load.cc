@@ -104,12 +104,12 @@ class GroupLoad {
     commit_done_.notify_all();
   }
 
-  // Constant after construction.
+  // These members never change.
   Clock& clock_;
   RunState& state_;
   const Group& spec_;
   const CommitMode mode_;
-  // Volatile.
+  // These members change, and exist only in memory.
   Member member_;
   RandomStream checks_;
   Time next_commit_{};

@@ -72,7 +72,7 @@ class Member : public RecordedMember {
   void recover(const client::PartitionError& failed);
   void record_owned();
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   RunState& state_;
   const Members& spec_;
@@ -80,7 +80,7 @@ class Member : public RecordedMember {
   MemberLife& life_;
   const RandomSource source_;
   const std::vector<std::string> topics_;
-  // Volatile.
+  // These members change, and exist only in memory.
   RandomStream pauses_;
   RandomStream stays_;
   std::uint64_t joins_ = 0;

@@ -183,13 +183,13 @@ class PipelineLoad {
     return {};
   }
 
-  // Constant after construction.
+  // These members never change.
   Clock& clock_;
   RunState& state_;
   const Pipeline& spec_;
   MemberLife& life_;
   const std::vector<TopicPartition> partitions_;  // The partitions that the pipeline writes to.
-  // Volatile.
+  // These members change, and exist only in memory.
   Member member_;
   RandomStream targets_;
   RandomStream aborts_;

@@ -235,7 +235,7 @@ class ProducerLoad {
     state_.recorder.complete_send(operation, state_.now(), outcome, offsets, error);
   }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   RunState& state_;
   const Producer& spec_;
@@ -245,7 +245,7 @@ class ProducerLoad {
   const std::int32_t process_;
   const std::vector<TopicPartition> partitions_;
   const bool compacted_;  // Whether any of the partitions is compacted.
-  // Volatile.
+  // These members change, and exist only in memory.
   RandomStream pauses_;
   RandomStream batches_;
   RandomStream targets_;

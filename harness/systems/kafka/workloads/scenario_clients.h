@@ -49,13 +49,13 @@ class ScenarioClients {
   template <class Kind>
   void add_members(const Kind& spec, void (*program)(Env&, RunState&, const Kind&, MemberLife&));
 
-  // Constant after construction.
+  // These members never change.
   RunState& state_;
   Run& run_;
   std::uint32_t senders_ = 0;
   sim::NodeId setup_ = sim::no_node;
   sim::NodeId reader_ = sim::no_node;
-  // Volatile.
+  // These members change, and exist only in memory.
   std::deque<Client> clients_;
   FinalReads reads_;
   Time stopped_at_{};

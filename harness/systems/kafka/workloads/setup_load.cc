@@ -230,14 +230,14 @@ class FinalReader {
     return true;
   }
 
-  // Constant after construction.
+  // These members never change.
   Env& env_;
   RunState& state_;
   const std::uint32_t number_;
   const std::vector<TopicPartition> partitions_;
   FinalReads& reads_;
   const std::int32_t process_;
-  // Volatile.
+  // These members change, and exist only in memory.
   client::Admin admin_;
   client::Consumer consumer_;
   client::Producer producer_;

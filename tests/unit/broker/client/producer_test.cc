@@ -197,7 +197,7 @@ TEST_CASE(
           need(producer.send(record("orders", std::string(1, value), partition)));
       }
       need(producer.flush(no_deadline));
-      // `close` never handles the request, so there must be no duplicates.
+      // With Kind::close the broker disconnects before it appends, so retries add no duplicates.
       for (const std::int32_t partition : {0, 1})
         CHECK(simulated.cluster.values({"orders", partition}) == expected);
     });

@@ -104,7 +104,7 @@ TEST_CASE(
   for (const Cluster::Process& process : cluster.processes()) {
     if (process.controls && &process != &old) voters.push_back(process.sim);
   }
-  // Otherwise the old controller would notice that no voter responds.
+  // The frozen clock keeps the old controller from noticing that no voter responds.
   cluster.world().freeze_clock(old.sim);
   cluster.world().partition({old.sim}, voters);
   const auto leader = [&] { return broker.node->core().leader(); };

@@ -95,7 +95,7 @@ TEST_CASE("control: a controller that has a successor serves no read from its ow
   for (const Cluster::Process& process : cluster.processes()) {
     if (&process != &old) others.push_back(process.sim);
   }
-  // Otherwise the old controller would notice that no voter responds.
+  // The frozen clock keeps the old controller from noticing that no voter responds.
   cluster.world().freeze_clock(old.sim);
   cluster.world().partition({old.sim}, others);
   REQUIRE(cluster.run_until([&] { return has_successor(cluster, old); }, 10s));

@@ -284,7 +284,7 @@ TEST_CASE(
       REQUIRE(node.table() == committed);
     }
     node.budget = {};
-    node.write("end=1");  // Otherwise trailing tombstones and markers would stay.
+    node.write("end=1");  // Without this record, trailing tombstones and markers would stay.
     committed["end"] = "1";
     node.log->note_high_watermark(node.log->log_end());
     node.log->expire_producers(0s);

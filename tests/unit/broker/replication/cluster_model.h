@@ -83,13 +83,13 @@ struct Options {
 };
 
 struct Replica {
-  // Durable.
+  // These members are stored on disk.
   std::vector<Entry> log;  // Indexed by offset. Entries below `start` count as deleted.
   std::int64_t start = 0;
   std::int64_t durable_end = 0;  // A crash may lose the entries from this offset on.
   EpochCache saved_epochs;
   std::int64_t saved_watermark = 0;
-  // Volatile.
+  // These members change, and exist only in memory.
   bool up = true;
   std::int64_t broker_epoch = 0;
   EpochCache epochs;

@@ -67,8 +67,8 @@ TEST_CASE("epoch cache: a saved empty epoch never overrides a batch of a lower e
   // The replica led epoch 3 from offset 2. It then followed a leader whose batches up to offset 7
   // have epoch 1.
   noted.assign(3, 2);
-  noted.assign(4, 7);   // It led epoch 4 without writing a batch.
-  noted.assign(6, 10);  // It led epoch 6 last, also without a batch.
+  noted.assign(4, 7);   // The replica led epoch 4 without writing a batch.
+  noted.assign(6, 10);  // The replica led epoch 6 last, also without a batch.
   read.merge_noted(noted, 10);
   CHECK(read.entries() == std::vector<EpochStart>{{1, 0}, {4, 7}, {5, 7}, {6, 10}});
 }

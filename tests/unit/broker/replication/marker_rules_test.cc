@@ -21,7 +21,7 @@ TEST_CASE("markers: stale markers are refused, and a duplicate does not end the 
   CHECK(checked(5, false, {3, 41}) == MarkerVerdict::append);
   entry.transaction_start.reset();
   CHECK(checked(5, true, {3, -1}) == MarkerVerdict::needless);
-  CHECK(checked(5, false, {4, 40}) == MarkerVerdict::append);  // It fences the old coordinator.
+  CHECK(checked(5, false, {4, 40}) == MarkerVerdict::append);  // Fences the old coordinator.
 }
 
 TEST_CASE(

@@ -203,7 +203,7 @@ TEST_CASE(
   CHECK(second != first);
   world.run_for(500ms);
   CHECK_FALSE(world.core(first).may_lead());
-  CHECK(all_have(world, world.oracle().committed_end()));  // It continues as an observer.
+  CHECK(all_have(world, world.oracle().committed_end()));  // `first` is now an observer.
   REQUIRE_SOUND(world);
 }
 

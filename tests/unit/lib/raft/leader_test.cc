@@ -54,7 +54,7 @@ TEST_CASE(
   // The observer may have died, so it is probed.
   CHECK(asked(talk, add) == Rejection::not_caught_up);
   talk.hear(9, term, accepted(2));
-  CHECK(asked(talk, add) == Rejection::not_caught_up);  // That response predates the probe.
+  CHECK(asked(talk, add) == Rejection::not_caught_up);  // The response predates the probe.
   AppendAccepted response = accepted(2);
   response.read_round = 1;
   talk.hear(9, term, response);

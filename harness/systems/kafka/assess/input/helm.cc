@@ -39,8 +39,8 @@ Result<> add_server_values(std::string_view name, SettingsFile& file, const Yaml
     const Setting* setting = find_setting_loosely(Scope::broker, value.key);
     if (setting == nullptr || value.text.empty()) continue;
     const std::string number = value.text.substr(value.text.starts_with('_') ? 1 : 0);
-    file.statements.push_back(
-        {Scope::broker, std::string(setting->name), number, value.line, "", -1});
+    file.statements.push_back({Scope::broker, std::string(setting->name), number, value.line,
+                               /*topic=*/"", /*precedence=*/-1});
   }
 
   for (std::size_t i = before; i < file.statements.size(); ++i)
@@ -63,7 +63,8 @@ Result<> count_servers(std::string_view name, SettingsFile& file, const YamlNode
   file.brokers = TRY(count_in(name, values["broker"]["replicaCount"], 0));
   if (controller["controllerOnly"].text == "true" || file.controllers == 0) return {};
   file.brokers += file.controllers;
-  file.statements.push_back({Scope::broker, "process.roles", "broker,controller", 0, "", -2});
+  file.statements.push_back({Scope::broker, "process.roles", "broker,controller", /*line=*/0,
+                             /*topic=*/"", /*precedence=*/-2});
   return {};
 }
 

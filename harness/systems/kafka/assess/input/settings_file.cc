@@ -71,7 +71,8 @@ void add_defaults_of_libraries(SettingsFile& file) {
     return one.name.find("mp.messaging.outgoing.") != std::string::npos;
   };
   if (std::ranges::any_of(file.statements, is_of_smallrye))
-    file.statements.push_back({Scope::producer, "acks", "1", 0, "", -1});
+    file.statements.push_back(
+        {Scope::producer, "acks", "1", /*line=*/0, /*topic=*/"", /*precedence=*/-1});
 }
 
 // The image wurstmeister/kafka takes a list of NAME:PARTITIONS:REPLICAS.

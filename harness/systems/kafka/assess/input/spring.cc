@@ -94,8 +94,10 @@ class SpringTranslator {
     if (statements_.empty()) return {};
     // The listener container turns auto-commit off, and commits after each poll. The binder uses
     // acks=1.
-    statements_.push_back({Scope::consumer, "enable.auto.commit", "false", 0, "", implied});
-    if (has_binder_) statements_.push_back({Scope::producer, "acks", "1", 0, "", implied});
+    statements_.push_back(
+        {Scope::consumer, "enable.auto.commit", "false", /*line=*/0, /*topic=*/"", implied});
+    if (has_binder_)
+      statements_.push_back({Scope::producer, "acks", "1", /*line=*/0, /*topic=*/"", implied});
     return std::move(statements_);
   }
 
