@@ -50,8 +50,12 @@ std::map<std::string, std::string> serial_numbers_in(std::span<const WrittenReco
 
     const JsonValue columns = parse_json(row.value);
     if (!columns.is_object() || columns.size() < columns_min) return {};
-    if (!integer_value<std::uint64_t>(row.key)) return {};
-    if (!numbers.emplace(plain_text_of(*std::next(columns.begin())), row.key).second) return {};
+    if (columns.begin().key() != "id" || !integer_value<std::uint64_t>(row.key)) return {};
+
+    // A number in the second column may be a total, which identifies nothing.
+    const std::string natural_key = plain_text_of(*std::next(columns.begin()));
+    if (parse_json(natural_key).is_number()) return {};
+    if (!numbers.emplace(natural_key, row.key).second) return {};
   }
   return numbers;
 }
@@ -89,6 +93,7 @@ void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const Written
   for (WrittenRecord& row : rows) {
     JsonValue columns = parse_json(row.value);
     if (!columns.is_object() || columns.size() < 2) continue;
+    if (!integer_value<std::uint64_t>(row.key)) continue;
 
     const auto number = numbers.find(plain_text_of(*std::next(columns.begin())));
     if (number == numbers.end()) continue;

@@ -14,7 +14,7 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
 
 /// Replaces the serial numbers in `rows` with those in `baseline`, because a database numbers rows
 /// differently after a rollback. Rows are matched by their second column. Does nothing unless each
-/// baseline row of `output` starts with a serial number and a unique column. Pure.
+/// baseline row of `output` starts with a number named `id` and a unique text. Pure.
 void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline,
                           std::string_view output);
 

@@ -52,11 +52,17 @@ Comparison comparison_for(const std::vector<std::string>& forms) {
 
 TEST_CASE("records: a comparison ignores different serial numbers, but not different values") {
   using Lines = std::vector<std::string>;
-  Program program;
-  program.guarantee = checkers::Guarantee::last_value;
-  const auto is_same = [&](const Lines& without_faults, const Lines& with_faults) {
-    const std::vector<WrittenRecord> baseline = rows_in(without_faults, false, program);
-    std::vector<WrittenRecord> rows = rows_in(with_faults, false, program);
+  const auto rows_of = [](const std::string& header, Lines lines) {
+    Program program;
+    program.guarantee = checkers::Guarantee::last_value;
+    lines.insert(lines.begin(), header);
+    for (std::string& line : lines) std::ranges::replace(line, '|', '\t');
+    return rows_in(lines, true, program);
+  };
+  const auto is_same = [&](const Lines& without_faults, const Lines& with_faults,
+                           const std::string& header = "id|account|total") {
+    const std::vector<WrittenRecord> baseline = rows_of(header, without_faults);
+    std::vector<WrittenRecord> rows = rows_of(header, with_faults);
     adopt_serial_numbers(rows, baseline, "");
     join_rows_of_one_key(rows);
     return std::ranges::equal(rows, baseline, {}, &WrittenRecord::value, &WrittenRecord::value);
@@ -66,7 +72,10 @@ TEST_CASE("records: a comparison ignores different serial numbers, but not diffe
   CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|b|5", "2|a|6"}));
   CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|a|5", "2|b|6", "3|b|6"}));
   CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|b|6"}));
-  CHECK(!is_same({"1|5", "2|6"}, {"1|6", "2|5"}));
+  CHECK(!is_same({"1|a|5"}, {"NULL|a|5"}));
+  CHECK(!is_same({"1|5", "2|6"}, {"1|6", "2|5"}, "id|total"));
+  CHECK(!is_same({"1|50|3", "2|60|3"}, {"1|60|3", "2|50|3"}, "id|total|count"));
+  CHECK(!is_same({"100|a|z"}, {"103|a|z"}, "count|min|max"));
 }
 
 TEST_CASE("records: the strictest comparison that still distinguishes the records is chosen") {
