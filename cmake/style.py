@@ -108,6 +108,7 @@ LEGITIMATE_USES = {
     # The name of a random stream. Another name would change the run of every seed.
     "harness/systems/kafka/spec/sampling.cc": "controllers apart",
     "harness/systems/kafka/workloads/final_checks.cc": "survey",
+    "scenarios/hunt/damage.toml": "mend",
 }
 
 # Functions that only the compiler, a library or the patch of the mutants calls.

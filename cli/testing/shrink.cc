@@ -15,6 +15,7 @@
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
+#include "harness/scenario/aliases.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/impact_json.h"
 #include "reports/json_text.h"
@@ -142,7 +143,7 @@ ExitCode shrink(const ShrinkOptions& options) {
   }
   if (!prepare_runs(failure->scenario)) return ExitCode::usage;
 
-  failure->rule = options.rule;
+  failure->rule = harness::current_rule_name(options.rule);
   const auto started = std::chrono::steady_clock::now();
   const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
   const Result<harness::Failure> small = investigate_in_terminal(

@@ -9,6 +9,7 @@
 #include "cli/common/progress.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/report/artifact.h"
+#include "harness/scenario/aliases.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/explanation_text.h"
 #include "reports/impact_json.h"
@@ -71,7 +72,7 @@ ExitCode why(const WhyOptions& options) {
 
   const std::string page_folder = asked->folder;
   if (!options.rule.empty()) {
-    asked->rule = options.rule;
+    asked->rule = harness::current_rule_name(options.rule);
     asked->folder.clear();  // The existing page keeps its own rule.
   }
 
