@@ -56,9 +56,9 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   offset = std::min(offset, written_end_);  // Queued batches are always dropped.
   const SegmentPtr last = segments_.holding(offset);
   if (offset < last->next_offset) {
-    const Segment::Location position = TRY(last->find(context_.disk, timeout(), offset));
+    const Segment::Location location = TRY(last->find(context_.disk, timeout(), offset));
     // The log may start inside this batch.
-    offset = std::max(position.header.base_offset, log_start_);
+    offset = std::max(location.header.base_offset, log_start_);
   }
 
   TRY(promise_up_to(offset));

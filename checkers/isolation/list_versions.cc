@@ -81,12 +81,12 @@ std::span<const std::uint32_t> ListVersions::longest(Key key) const {
 }
 
 void ListVersions::place_elements() {
-  std::size_t indexes = 0;
+  std::size_t position_count = 0;
   for (Order& order : orders_) {
-    order.positions = indexes;
-    indexes += order.length + std::size_t{1};
+    order.positions = position_count;
+    position_count += order.length + std::size_t{1};
   }
-  positions_.resize(indexes);
+  positions_.resize(position_count);
   for (std::uint32_t key = 0; key < orders_.size(); ++key) {
     if (orders_[key].length != 0) place_elements_of(Key(key), orders_[key]);
   }

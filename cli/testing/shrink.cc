@@ -28,7 +28,7 @@ constexpr std::size_t line_width = 100;
 // Returns a text such as "needs all of: a, b". If that line is too long, each item gets its own
 // line.
 std::string needs_text(const harness::Shrunk& shrunk) {
-  const std::string head = shrunk.minimal ? "needs all of:" : "may not need all of what is left:";
+  const std::string head = shrunk.minimal ? "needs all of:" : "left (some may be unnecessary):";
   const std::string line = fmt::format("{} {}\n", head, fmt::join(shrunk.needs, ", "));
   return line.size() <= line_width
              ? line

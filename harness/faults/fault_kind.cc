@@ -237,7 +237,7 @@ constexpr std::array<FaultInfo, 55> table{{
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::lost_response,
      .name = "lost_response",
-     .what = "a program's connection breaks instead of one response"},
+     .what = "a program's connection breaks before a response arrives"},
     {.kind = FaultKind::late_response,
      .name = "late_response",
      .what = "one response to a program is late, and so are those after it",

@@ -55,7 +55,7 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::found_anew:
       return "was cut off from a cluster that the others had created again";
     case FaultKind::force_recovery: return "was made the only voter by force";
-    case FaultKind::lost_response: return "lost its connection instead of a response";
+    case FaultKind::lost_response: return "lost its connection before a response";
     case FaultKind::late_response:
       return "had a response delayed by " + in_seconds(fault.latency->low);
     case FaultKind::error_response:

@@ -168,7 +168,8 @@ class ScenarioChecker {
     if (fault.node == subject && !probe->has_subject)
       problems_.add(path + ".node", "'" + fault.when + "' has no subject");
     if (const NodeRole* role = find_role(topology_, fault.node); role != nullptr && role->awaited)
-      problems_.add(path + ".node", "a fault waits for this key or for 'when', not for both");
+      problems_.add(path + ".node",
+                    "a fault waits for a node in this role or for 'when', not for both");
   }
 
   void check_node(const std::string& path, const std::string& node, bool may_be_role) {

@@ -36,11 +36,11 @@ Result<Names::Location> Names::location_of(std::string_view path) const {
 }
 
 Result<std::shared_ptr<Inode>> Names::create(std::string_view path, bool directory) {
-  const Location position = TRY(location_of(path));
-  if (position.directory->entries.contains(position.name))
+  const Location location = TRY(location_of(path));
+  if (location.directory->entries.contains(location.name))
     return Error(Errc::already_exists, std::string(path));
   auto inode = std::make_shared<Inode>(next_inode_++, directory, std::string(path), used_);
-  change({Edit{position.directory, position.name, inode}});
+  change({Edit{location.directory, location.name, inode}});
   return inode;
 }
 
@@ -83,15 +83,15 @@ Result<> Names::link(std::string_view from, std::string_view to) {
 }
 
 Result<> Names::remove(std::string_view path, bool directory) {
-  const Location position = TRY(location_of(path));
-  const auto entry = position.directory->entries.find(position.name);
-  if (entry == position.directory->entries.end()) return Error(Errc::not_found, std::string(path));
+  const Location location = TRY(location_of(path));
+  const auto entry = location.directory->entries.find(location.name);
+  if (entry == location.directory->entries.end()) return Error(Errc::not_found, std::string(path));
   if (directory && !entry->second->is_directory)
     return Error(Errc::not_a_directory, std::string(path));
   if (!directory && entry->second->is_directory)
     return Error(Errc::invalid_argument, std::string(path) + " is a directory");
   if (!entry->second->entries.empty()) return Error(Errc::directory_not_empty, std::string(path));
-  change({Edit{position.directory, position.name, nullptr}});
+  change({Edit{location.directory, location.name, nullptr}});
   return {};
 }
 

@@ -24,17 +24,17 @@ Result<bool> PartitionLog::repair(const Slice& batches) {
 // Requires: segments_.lock(), write_lock_ and sync_lock_ are held, so that the batches stay where
 // they are.
 Result<bool> PartitionLog::repair_locked(const Slice& batches) {
-  const RepairLocation position =
+  const RepairLocation location =
       TRY(repair_location(batches, segments_, epochs_, written_end_, directory_));
-  Segment& segment = *position.segment;
+  Segment& segment = *location.segment;
   const std::shared_ptr<File> readable = TRY(segment.file(context_.disk, timeout()));
   // Read first, because a partial write to an unreadable sector would fail and fence the log.
-  const Slice old = TRY(readable->read_at(position.position, batches.size(), timeout().deadline()));
+  const Slice old = TRY(readable->read_at(location.position, batches.size(), timeout().deadline()));
   if (std::ranges::equal(old.bytes(), batches.bytes())) return false;
 
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
   const Result<> written =
-      file->write_at(position.position, std::span<const Slice>(&batches, 1), timeout().deadline());
+      file->write_at(location.position, std::span<const Slice>(&batches, 1), timeout().deadline());
   if (!written) {
     // A write that failed for lack of space has no later effect. After other failures the write may
     // still take effect later, when other batches may be at that position.
@@ -49,15 +49,15 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   }
 
   context_.trace.emit(trace_log_repaired,
-                      {{"log", directory_}, {"offset", position.begin}, {"bytes", batches.size()}});
+                      {{"log", directory_}, {"offset", location.begin}, {"bytes", batches.size()}});
   // Concurrent reads may have reported the same damage again, so discard their reports.
-  segment.suspects.erase(segment.suspects.lower_bound(position.begin),
-                         segment.suspects.lower_bound(position.end));
+  segment.suspects.erase(segment.suspects.lower_bound(location.begin),
+                         segment.suspects.lower_bound(location.end));
   // If the damage existed when the log was opened, the index was built from damaged batches. The
   // index stays unchanged if the segment has further damage.
   if (misleads_index(old, batches))
     static_cast<void>(segment.index_again(context_.disk, timeout()));
-  segments_.close_file(position.segment);
+  segments_.close_file(location.segment);
   return true;
 }
 

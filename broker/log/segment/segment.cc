@@ -144,9 +144,9 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   // begin at a lower offset.
   std::int64_t expected = offset;
   if (offset != read_on_offset_) {
-    const Location position = TRY(find(disk, timeout, offset));
-    start = position.position;
-    expected = position.header.base_offset;
+    const Location location = TRY(find(disk, timeout, offset));
+    start = location.position;
+    expected = location.header.base_offset;
   }
   const std::shared_ptr<File> file = TRY(this->file(disk, timeout));
 
@@ -252,18 +252,18 @@ Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, s
 }
 
 Result<> Segment::cut(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
-  const Location position = TRY(find(disk, timeout, offset));
+  const Location location = TRY(find(disk, timeout, offset));
   const std::shared_ptr<File> opened = TRY(writable_file(disk, timeout));
   ++cuts_;
-  const Result<> truncated = opened->truncate(position.position, timeout.deadline());
+  const Result<> truncated = opened->truncate(location.position, timeout.deadline());
   ++cuts_;
   TRY(truncated);
 
   index.clear();
   read_on_offset_ = -1;
-  written_bytes = position.position;
-  assigned_bytes = position.position;
-  next_offset = position.header.base_offset;
+  written_bytes = location.position;
+  assigned_bytes = location.position;
+  next_offset = location.header.base_offset;
   return index_again(disk, timeout);
 }
 

@@ -35,7 +35,7 @@ class InitialValues {
   bool empty() const { return of_all_.is_nil() && by_key_.empty(); }
   /// Returns whether initial values were given only for keys outside `keys`.
   bool misses(std::span<const std::string> keys) const;
-  /// Returns text for reports, such as "0" or "x=0, y=1 (told from the file)".
+  /// Returns text for reports, such as "0" or "x=0, y=1 (detected from the file)".
   std::string text() const;
 
  private:

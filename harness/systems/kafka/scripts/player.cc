@@ -11,6 +11,7 @@
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/scripts/messages.h"
 #include "harness/systems/kafka/scripts/rights.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -209,7 +210,9 @@ class Player {
       got = "in version " + std::to_string(*version) + " " +
             (response ? to_string(*response) : to_string(response.error()));
       // After a change of leaders, a follower may still pause because of a failed fetch.
-      const Time all_fetch_at = after(before.settled_since, ReplicasConfig().fetch_backoff);
+      const Duration pause =
+          is_like_kafka(state_.scenario) ? Duration(1s) : ReplicasConfig{}.fetch_backoff;
+      const Time all_fetch_at = after(before.settled_since, pause);
       const bool is_late =
           !step.is_awaited && env_.clock.now() - std::max(sent, all_fetch_at) > prompt_time();
       if (response && script_.accepts(step, *response)) {
