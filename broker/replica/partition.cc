@@ -183,7 +183,7 @@ void Partition::plan_flush() {
     while (moved) moved = flush_due_moved_.wait(flush_due_);
     if (moved.error() != Errc::timed_out) return;
     const Time deadline = after(std::exchange(flush_due_, no_deadline), host_.disk_timeout);
-    // Waiting starts the sync. A failure fences the log, and the log then reports the failure.
+    // This call starts the sync. Its result is ignored, because the log reports its own failure.
     static_cast<void>(log_->wait_durable(log_->ticket_up_to(log_->written_end()), deadline));
   });
 }

@@ -26,7 +26,7 @@ Attempt sample_random(const harness::Scenario& profile, std::uint64_t seed);
 /// profile's own `swarm` leaves enabled (Groce et al., "Swarm Testing", ISSTA 2012).
 Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed);
 
-/// Returns `parent` with different faults around the time `near`. Some of the faults wait for one
+/// Returns `parent` with different faults around `near`, a time. Some are triggered by one
 /// of `probes`. The seed is kept, so the run is the same up to the first change. Requires: `parent`
 /// comes from `profile`.
 Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near,

@@ -111,8 +111,8 @@ bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
   return true;
 }
 
-/// Returns whether the finding is ignored because the run has left the fault model. Findings from
-/// before it left and findings of the history checker still count.
+/// Returns whether the finding is ignored because the run has left the fault model. Two kinds still
+/// count: findings that predate that moment, and findings of the history checker.
 bool Run::is_waived(const checkers::Finding& finding) const {
   if (!is_beyond_fault_model() ||
       checkers::rule_of(finding.anomaly).checker == checkers::history_checker)

@@ -64,8 +64,8 @@ bool RefusedBatches::defers(const ProducerStream& stream, std::int32_t first_seq
   if (found == streams_.end()) return false;
   if (!sequence_precedes(found->second.missing.first, first_sequence)) return false;
 
-  // Stop deferring once the client has retried the same oldest batch for long enough. It has then
-  // abandoned the refused batch.
+  // The client may have abandoned the refused batch. So deferring ends when the client has retried
+  // the oldest deferred batch for long enough.
   std::optional<Deferred>& oldest = found->second.oldest_deferred;
   if (oldest && oldest->sequence == first_sequence) {
     oldest->last_seen = now;

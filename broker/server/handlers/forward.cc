@@ -20,9 +20,9 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
   return {};
 }
 
-// The controller has already made the change, so the request succeeds even if this broker is slow
-// to apply it, for example with thousands of new logs on a slow disk. A client that got no response
-// in time would retry, and be told that its own topic already exists.
+// Waits for a limited time until this broker has applied a change of the controller. The request
+// succeeds even if the wait times out, as with thousands of new logs on a slow disk. A client that
+// got no response in time would retry, and be told that its own topic already exists.
 void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline) {
   // This is half of request.timeout.ms. Clients close the connection after the full timeout.
   constexpr Duration longest = 15s;

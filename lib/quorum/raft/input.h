@@ -12,7 +12,7 @@
 
 namespace faultline::raft {
 
-/// Time has passed; due when next_deadline() is reached.
+/// Reports that time has passed. The driver sends a tick when next_deadline() is reached.
 struct Tick {};
 
 /// A message has arrived.

@@ -13,7 +13,7 @@
 namespace faultline::harness::assess {
 
 struct Risk {
-  std::string what;              // Begins with the setting and its value.
+  std::string what;              // Describes the risk, beginning with the setting and its value.
   std::optional<Change> remedy;  // If there is no remedy, the text in `what` gives the advice.
 };
 
