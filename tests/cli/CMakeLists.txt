@@ -1,77 +1,67 @@
-# The program itself, from the outside. The label keeps these out of the quick unit tests.
+# These tests run the program from the outside. The label `program` keeps them out of the unit
+# tests. The label `slow` keeps them out of the default tier: `./dev test --slow` runs them too.
 find_program(FAULTLINE_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
-foreach(name scenarios_smoke exit_codes)
-  add_test(NAME ${name}
-    COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline>
-      ${PROJECT_SOURCE_DIR}/scenarios)
-  set_tests_properties(${name} PROPERTIES LABELS program)
+
+# program_test(NAME SCRIPT [argument...]): the script, a path below tests/, gets the program and
+# the arguments.
+function(program_test NAME SCRIPT)
+  add_test(NAME ${NAME} COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/${SCRIPT}
+    $<TARGET_FILE:faultline> ${ARGN})
+  set_tests_properties(${NAME} PROPERTIES LABELS program)
+endfunction()
+
+function(slow_test NAME)
+  program_test(${NAME} ${ARGN})
+  set_tests_properties(${NAME} PROPERTIES LABELS "program;slow" COST 200 TIMEOUT 1800)
+endfunction()
+
+foreach(name run_program shrink_program why_program loss_program safety_program)
+  program_test(${name} cli/${name}.py)
+endforeach()
+foreach(name reference_program hunt_program report_program report_page)
+  program_test(${name} cli/${name}.py ${PROJECT_SOURCE_DIR})
 endforeach()
 
-foreach(name run_program shrink_program why_program loss_program assess_program safety_program)
-  add_test(NAME ${name}
-    COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline>)
-  set_tests_properties(${name} PROPERTIES LABELS program)
-endforeach()
+set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
+program_test(exit_codes cli/exit_codes.py ${scenarios})
+program_test(scenarios_sample cli/scenarios_smoke.py ${scenarios} --sample)
+slow_test(scenarios_smoke cli/scenarios_smoke.py ${scenarios})
 
-# The profile of Kafka against the recorded runs of Apache Kafka.
+set(corpus ${PROJECT_SOURCE_DIR}/checkers/corpus)
+program_test(check_program cli/check_program.py ${corpus})
+program_test(check_answers cli/check_answers.py ${corpus} --sample)
+slow_test(check_conversions cli/check_answers.py ${corpus})
+
+# The default tier has a sample of each slow suite. `-k` selects tests by a part of their name.
+program_test(assess_sample cli/assess_program.py -k acks_1_loses -k secrets -k mistakes)
+slow_test(assess_program cli/assess_program.py)
+
+program_test(servers_sample applications/servers_program.py
+  -k a_loss_is_found -k that_syncs -k could_not_see -k mistakes)
+slow_test(servers_program applications/servers_program.py)
+
+program_test(app_sample applications/app_program.py
+  -k of_the_readme -k seeds_repeat -k no_green_verdict -k must_deliver -k gets_its_remedy)
+slow_test(app_program applications/app_program.py App)
+slow_test(app_mistakes applications/app_program.py Mistakes)
+slow_test(app_verdicts applications/app_program.py Verdicts)
+# In real time, this test takes port 9092.
+set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
+
+program_test(services_sample applications/services_program.py
+  -k doubles_a_write -k dead_letter -k assertions)
+slow_test(app_servers applications/services_program.py Servers)
+slow_test(app_records applications/services_program.py Records)
+
+# This test compares the profile of Kafka with recorded runs of Apache Kafka.
 add_test(NAME fidelity
   COMMAND ${FAULTLINE_PYTHON} -B -m bench.fidelity --program $<TARGET_FILE:faultline> --recorded
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/tests)
-set_tests_properties(fidelity PROPERTIES LABELS program)
 
-# The generated pages, the completion, and the notification of systemd.
-add_test(NAME reference_program
-  COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/reference_program.py
-    $<TARGET_FILE:faultline> ${PROJECT_SOURCE_DIR})
-set_tests_properties(reference_program PROPERTIES LABELS program)
+# Every known bug is found, and none prints a failed assertion on the way. Other tests run many
+# seeds without the bugs.
+add_test(NAME known_bugs COMMAND faultline known-bugs --clean 1)
+set_tests_properties(known_bugs PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE" COST 100)
 
-# Every known bug is found, and none prints a failed assertion on the way; the seeds without it are
-# many elsewhere.
-add_test(NAME known_bugs COMMAND faultline known-bugs --clean 3)
-set_tests_properties(known_bugs PROPERTIES LABELS program FAIL_REGULAR_EXPRESSION "ENSURE")
-
-add_test(NAME hunt_program
-  COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/hunt_program.py $<TARGET_FILE:faultline>
-    ${PROJECT_SOURCE_DIR})
-set_tests_properties(hunt_program PROPERTIES LABELS program)
-
-# The corpus is checked as its manifest says, and `faultline check` keeps its promises to scripts.
-add_test(NAME check_corpus COMMAND faultline check ${PROJECT_SOURCE_DIR}/checkers/corpus)
-add_test(NAME check_program
-  COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_program.py $<TARGET_FILE:faultline>
-    ${PROJECT_SOURCE_DIR}/checkers/corpus)
-add_test(NAME check_answers
-  COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_answers.py $<TARGET_FILE:faultline>
-          ${PROJECT_SOURCE_DIR}/checkers/corpus)
-set_tests_properties(check_corpus check_program check_answers PROPERTIES LABELS program)
-
-# Reports: their files and formats, and the page in Chromium.
-foreach(name report_program report_page)
-  add_test(NAME ${name}
-    COMMAND ${FAULTLINE_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline>
-      ${PROJECT_SOURCE_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS program TIMEOUT 300)
-endforeach()
-
-add_test(NAME servers_program
-  COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/servers_program.py
-    $<TARGET_FILE:faultline>)
-set_tests_properties(servers_program PROPERTIES LABELS program COST 100)
-
-set(app_tests app_program app_mistakes app_verdicts)
-set(app_classes App Mistakes Verdicts)
-foreach(name class IN ZIP_LISTS app_tests app_classes)
-  add_test(NAME ${name}
-    COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/app_program.py
-      $<TARGET_FILE:faultline> ${class})
-  set_tests_properties(${name} PROPERTIES LABELS program COST 200)
-endforeach()
-foreach(class Servers Records)
-  string(TOLOWER app_${class} name)
-  add_test(NAME ${name}
-    COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/services_program.py
-      $<TARGET_FILE:faultline> ${class})
-  set_tests_properties(${name} PROPERTIES LABELS program COST 200 TIMEOUT 1800)
-endforeach()
-# In real time it takes port 9092.
-set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
+add_test(NAME check_corpus COMMAND faultline check ${corpus})
+set_tests_properties(fidelity known_bugs check_corpus PROPERTIES LABELS program)

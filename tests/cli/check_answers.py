@@ -442,8 +442,10 @@ def options_of(entry):
     ]
 
 
+# With --sample, only every 23rd history of the corpus is converted.
+stride = 23 if "--sample" in sys.argv else 1
 converted = 0
-for entry in json.loads(file("manifest.json"))["histories"]:
+for entry in json.loads(file("manifest.json"))["histories"][::stride]:
     timed = any(re.search(r"=\d+m?s|\.ms=", promise) for promise in entry.get("promise", []))
     for form in ("jsonl", "json", "edn", "jepsen-log", "porcupine", "sessions"):
         written = run("convert", "--to", form, "--about", entry["check"], text=file(entry["file"]))
@@ -455,5 +457,5 @@ for entry in json.loads(file("manifest.json"))["histories"]:
             f"{entry['file']} as {form}:\n{written.stdout}{ran.stdout}"
         )
         converted += 1
-assert converted > 800, converted
+assert converted > 800 // stride, converted
 print(f"{converted} conversions changed no verdict")

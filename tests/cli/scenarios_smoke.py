@@ -1,5 +1,5 @@
 """Tests that every scenario has its expected result for twenty seeds, or for fewer if a seed takes
-seconds.
+seconds. With --sample, a scenario that expects no finding gets two seeds, and the large ones none.
 
 The hunt's profiles and the scenarios of the known bugs have tests of their own.
 """
@@ -7,6 +7,7 @@ The hunt's profiles and the scenarios of the known bugs have tests of their own.
 import pathlib
 import subprocess
 import sys
+import tomllib
 
 program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
 LARGE = {
@@ -21,6 +22,11 @@ files = [
 ]
 assert len(files) >= 50, f"only {len(files)} scenarios in {folder}"
 runs = [[*files, "--seeds", "1..20"], *([name, *changes] for name, changes in LARGE.items())]
+if "--sample" in sys.argv:
+    failing = [file for file in files if "expect" in tomllib.loads(file.read_text())]
+    passing = [file for file in files if file not in failing]
+    runs = [[*failing, "--seeds", "1..20"], [*passing, "--seeds", "1..2"]]
+
 if any([subprocess.run([program, "run", "--no-shrink", *words]).returncode for words in runs]):
     sys.exit("not all scenarios are as expected")
 # This scenario proves something only if its topics do begin below their minimum: a broker without a
