@@ -1,6 +1,7 @@
 #include "runtime/fiber_stack.h"
 
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include <cstdint>
 
@@ -9,7 +10,6 @@
 namespace faultline {
 namespace {
 
-constexpr std::size_t page_bytes = 4096;
 constexpr std::size_t stacks_per_slab = 64;
 // Linux 6.13 added this constant. It is defined here because Debian's headers are older than the
 // kernels that this program runs on.
@@ -18,25 +18,28 @@ constexpr int madv_guard_install = 102;
 // An older free stack is trimmed, and has size 0 until it is taken again.
 constexpr std::size_t warm_stacks = 256;
 
+// A kernel for arm64 has pages of 4, 16 or 64 KiB.
+std::size_t page_bytes() { return static_cast<std::size_t>(getpagesize()); }
+
 void install_guard(std::byte* page) {
-  if (madvise(page, page_bytes, madv_guard_install) == 0) return;
-  ENSURE(mprotect(page, page_bytes, PROT_NONE) == 0);
+  if (madvise(page, page_bytes(), madv_guard_install) == 0) return;
+  ENSURE(mprotect(page, page_bytes(), PROT_NONE) == 0);
 }
 
 }  // namespace
 
 void trim_stack(const FiberStack& stack, const std::byte* sp) {
-  const auto address = reinterpret_cast<std::uintptr_t>(sp) & ~(page_bytes - 1);
+  const auto address = reinterpret_cast<std::uintptr_t>(sp) & ~(page_bytes() - 1);
   const auto low = reinterpret_cast<std::uintptr_t>(stack.low);
   if (address > low) madvise(stack.low, address - low, MADV_DONTNEED);
 }
 
 FiberStackPool::FiberStackPool(std::size_t usable_bytes) : usable_bytes_(usable_bytes) {
-  ENSURE(usable_bytes % page_bytes == 0);
+  ENSURE(usable_bytes % page_bytes() == 0);
 }
 
 FiberStackPool::~FiberStackPool() {
-  for (std::byte* slab : slabs_) munmap(slab, (usable_bytes_ + page_bytes) * stacks_per_slab);
+  for (std::byte* slab : slabs_) munmap(slab, (usable_bytes_ + page_bytes()) * stacks_per_slab);
 }
 
 FiberStack FiberStackPool::take() {
@@ -55,7 +58,7 @@ void FiberStackPool::give_back(FiberStack stack) {
 }
 
 void FiberStackPool::map_slab() {
-  const std::size_t stride = usable_bytes_ + page_bytes;
+  const std::size_t stride = usable_bytes_ + page_bytes();
   void* memory = mmap(nullptr, stride * stacks_per_slab, PROT_READ | PROT_WRITE,
                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   ENSURE(memory != MAP_FAILED);
@@ -66,7 +69,7 @@ void FiberStackPool::map_slab() {
   for (std::size_t i = stacks_per_slab; i-- > 0;) {
     std::byte* guard = slab + i * stride;
     install_guard(guard);
-    free_.push_back({guard + page_bytes, guard + stride});
+    free_.push_back({guard + page_bytes(), guard + stride});
   }
 }
 

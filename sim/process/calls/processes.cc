@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -41,17 +42,15 @@ int reap(Thread& thread) {
   return status;
 }
 
-// Maps Faultline's vDSO into the process. Returns its address, or -errno. Requires: the thread has
-// stopped at an execve event.
+// Maps Faultline's vDSO into the process. Returns its address, or -errno. Requires: the thread's
+// start is held.
 long map_vdso(Tracee& tracee) {
-  tracee.hold_start();
   const Address path = tracee.stack_pointer() - 256;
   tracee.write(path, Vdso::path, std::strlen(Vdso::path) + 1);
   const long file = tracee.call(SYS_openat, AT_FDCWD, path, O_RDWR);
   const long address = tracee.call(SYS_mmap, 0, Vdso::bytes, PROT_READ | PROT_WRITE | PROT_EXEC,
                                    MAP_SHARED, file, 0);
   tracee.call(SYS_close, file);
-  tracee.release_start();
   return address;
 }
 
@@ -192,7 +191,10 @@ void Processes::on_exec(Thread& thread) {
     return;
   }
 
+  tracee.hold_start();
+  if (!is_counter_trap_certain) tracee.call(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
   const long vdso = map_vdso(tracee);
+  tracee.release_start();
   if (vdso < 0)
     return scheduler_.fail(
         "cannot get its clock: it is built for another processor, or has no descriptor left");

@@ -192,7 +192,7 @@ void Container::serve_as_init(int requests) const {
 
     const Command command =
         requested_command({message.data(), static_cast<std::size_t>(length)}, options_.command);
-    const long child = ::syscall(SYS_fork);
+    const long child = ::syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0);
     if (child == 0)
       execute(command, 1, 2,
               options_.has_disk ? become_deterministic<true> : become_deterministic<false>);

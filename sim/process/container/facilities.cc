@@ -122,7 +122,9 @@ const std::vector<Facility>& facilities() {
       {"look up a child's files (openat2, faccessat2)", try_in_child(resolves_paths)},
       {"filter system calls (seccomp)", try_in_child(filters_calls)},
       {"switch random addresses off (personality)", try_in_child(fixes_addresses)},
-      {"trap reads of the cycle counter (prctl)", try_in_child(trap_counter_reads)},
+      {is_counter_trap_certain ? "trap reads of the cycle counter (prctl)"
+                               : "trap the cycle counter, if Linux is 6.12 or later (prctl)",
+       try_in_child(trap_counter_reads)},
       {"open a pseudo-terminal (/dev/ptmx)", try_in_child(opens_terminal)},
   };
   return all;
@@ -142,8 +144,8 @@ std::string_view facility_remedies() {
          "securityContext\n"
          "  Ubuntu 24.04 and GitHub's runners: sudo sysctl -w "
          "kernel.apparmor_restrict_unprivileged_userns=0\n"
-         "  Elsewhere: use Linux 5.12 or later on x86-64, without emulation, and allow user "
-         "namespaces and ptrace\n";
+         "  Elsewhere: use Linux 5.12 or later on x86-64 or arm64, without emulation, and allow "
+         "user namespaces and ptrace\n";
 }
 
 Error refused_by_machine(std::string_view action, int error) {

@@ -1,5 +1,5 @@
-// Declares the processor-specific parts of the supervisor. x86_64.cc is the only implementation so
-// far. The only other code that depends on the architecture is add_legacy_calls() in
+// Declares the processor-specific parts of the supervisor, which x86_64.cc and aarch64.cc define.
+// The only other code that depends on the architecture is add_legacy_calls() in
 // calls/call_table.cc.
 #pragma once
 
@@ -9,6 +9,10 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
+
+#if !defined(__x86_64__) && !defined(__aarch64__)
+#error "The supervisor exists for x86-64 and arm64. Another processor needs a file like aarch64.cc."
+#endif
 
 namespace faultline::sim::process {
 
@@ -25,6 +29,11 @@ struct Instruction {
 extern const Instruction call_instruction;
 /// The index of `child_tid` among the arguments of clone(2).
 extern const std::size_t child_id_argument;
+/// Whether a call's result is in the register of its first argument. For a restart, the kernel then
+/// takes that argument from a copy which it made at the latest entry, and which ptrace cannot set.
+extern const bool result_replaces_argument;
+/// Whether trap_counter_reads() has an effect on every kernel, and one that outlasts execve(2).
+extern const bool is_counter_trap_certain;
 
 /// A copy of the registers of a stopped thread.
 class Registers {
@@ -51,6 +60,7 @@ class Registers {
 
  private:
   user_regs_struct values_{};
+  [[maybe_unused]] int call_number_ = -1;  // Only arm64 keeps it apart from the registers.
 };
 
 /// From now on a read of the cycle counter raises SIGSEGV in this process and its descendants.

@@ -215,6 +215,7 @@ void Tracee::finish(long result) {
   // The kernel restarts a call only at the end of a real call, while it checks for signals. So make
   // a dummy call if necessary, and force that check.
   if (is_restart(result)) {
+    if (result_replaces_argument) rewind();
     if (!is_past_call_) call(SYS_getpid);
     interrupt();
   } else {

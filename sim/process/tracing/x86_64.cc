@@ -1,5 +1,6 @@
 // The implementation of architecture.h for x86-64. The sources are syscall(2), ptrace(2) and
 // vdso(7).
+#ifdef __x86_64__
 #include <elf.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -86,6 +87,8 @@ namespace faultline::sim::process {
 
 const Instruction call_instruction{0x050f, 2};
 const std::size_t child_id_argument = 3;
+const bool result_replaces_argument = false;
+const bool is_counter_trap_certain = true;
 
 void Registers::load(pid_t thread) { ::ptrace(PTRACE_GETREGS, thread, nullptr, &values_); }
 void Registers::store(pid_t thread) const { ::ptrace(PTRACE_SETREGS, thread, nullptr, &values_); }
@@ -153,3 +156,4 @@ VdsoCode vdso_code() {
 }
 
 }  // namespace faultline::sim::process
+#endif
