@@ -28,6 +28,8 @@ from ecosystem import (
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 from ecosystem.secured import ManyListeners, UpSecure
+from ecosystem.tutorials.follow import follow
+from ecosystem.tutorials.pages import PAGES
 
 
 @dataclass
@@ -364,4 +366,10 @@ TESTS = {
         "`examples/hunt/kubernetes.yaml` against the schema of Kubernetes",
         nodes=(),
     ),
+    **{
+        f"docs-{name}": EcosystemTest(
+            partial(follow, page), f"the commands of `{page.path}` do what it shows", nodes=()
+        )
+        for name, page in PAGES.items()
+    },
 }

@@ -1,0 +1,79 @@
+"""The pages whose commands are run, with what each one says only in prose.
+
+An entry names its steps by a piece of their command, or of the output that the page shows.
+"""
+
+from dataclasses import dataclass, field
+
+
+@dataclass
+class Page:
+    path: str
+    skipped: dict = field(default_factory=dict)  # The value is the reason.
+    typed_as: dict = field(default_factory=dict)  # In the value, {} is the page's command.
+    fail: tuple = ()  # These steps end with status 1, although the page shows no verdict.
+    varying: tuple = ()  # Regular expressions for output that differs from run to run.
+    downloads: bool = False
+
+
+def in_service(name):
+    return f'cd "$CLONE"/examples/services/{name} && {{}}'
+
+
+COMPILES = "it compiles"
+
+PAGES = {
+    "readme": Page(
+        "README.md",
+        skipped={"./dev build": COMPILES, "./dev test": COMPILES},
+        typed_as={
+            "HISTORY.edn": "cp checkers/corpus/list-G1c.edn HISTORY.edn && {}",
+            "cluster up --brokers": "B=$({})",
+            "HOST:PORT": "line='{}'; ${line/HOST:PORT/$B} --duration 5s",
+        },
+        fail=("HISTORY.edn", "hunt --bug", "journal/power-loss.toml"),
+    ),
+    "applications": Page("docs/applications/tutorial.md", downloads=True),
+    "services": Page(
+        "docs/applications/services.md",
+        skipped={"sudo apt install": "`./dev ecosystem` installs these packages"},
+        typed_as={
+            "mvn -q package": in_service("spring-postgres"),
+            "shop.py": in_service("outbox"),
+            "charge.py": in_service("payments"),
+            "-m venv": in_service("avro"),
+            "ledger.py": in_service("chain"),
+        },
+        downloads=True,
+    ),
+    "testing": Page("docs/testing/tutorial.md"),
+    "checkers": Page(
+        "docs/checkers/tutorial.md",
+        typed_as={"history.json: valid": "sed -i 4s/ok/info/ history.json && {}"},
+    ),
+    "broker": Page("docs/broker/tutorial.md"),
+    "zookeeper": Page(
+        "docs/zookeeper/tutorial.md",
+        typed_as={
+            "--data /tmp/zk": "{} & first_server=$!",
+            "cluster up": "kill $first_server && wait $first_server && {}",
+            # A reader types more slowly than Bob asks for the lock.
+            "ls -s $Z /lock": "until {} | grep 0000000001; do sleep 0.2; done >/dev/null; {}",
+        },
+        fail=("BadVersion",),
+        varying=(
+            r"\S+T\S+Z",  # a time
+            r"\d+(?= running)|(?<=:)\d{5}",  # a process or a port
+            r"leader|follower",
+            r"0x\w{15}|\w{32}(?=__lock)|(?<=token )\d+",  # a session, a lock or its token
+        ),
+    ),
+    "internals": Page(
+        "docs/internals/tutorial.md",
+        skipped={
+            "./dev test": COMPILES,
+            "git restore": "breaking the rule needs a build, so the hunt tests the correct program",
+        },
+        typed_as={"./dev hunt": "{} --runs 10"},
+    ),
+}
