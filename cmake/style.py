@@ -96,7 +96,7 @@ JSON_KEYS = r"""["'`](harm|harmed|harm_as_found|calm|mends|trouble|records_owed)
 LEGITIMATE_USES = {
     "cmake/style.py": ".*",
     "docs/internals/style.md": ".*",
-    "CHANGELOG.md": ".*",
+    "docs/compatibility.md": "exhibit|museum|surprise|mended",
     # The errors that tell the user of an old name the new one, and their tests.
     "cli/common/command_line.cc": "museum",
     "cli/testing/options.cc": "exhibit",
