@@ -30,7 +30,7 @@ extern const Instruction call_instruction;
 /// The index of `child_tid` among the arguments of clone(2).
 extern const std::size_t child_id_argument;
 /// Whether a call's result is in the register of its first argument. For a restart, the kernel then
-/// takes that argument from a copy which it made at the latest entry, and which ptrace cannot set.
+/// takes that argument from a copy which it made at the entry of the latest call.
 extern const bool result_replaces_argument;
 /// Whether trap_counter_reads() has an effect on every kernel, and one that outlasts execve(2).
 extern const bool is_counter_trap_certain;

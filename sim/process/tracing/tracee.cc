@@ -213,10 +213,11 @@ void Tracee::rewind() {
 
 void Tracee::finish(long result) {
   // The kernel restarts a call only at the end of a real call, while it checks for signals. So make
-  // a dummy call if necessary, and force that check.
+  // a dummy call if necessary, and force that check. It gets the thread's own arguments, because
+  // arm64 restarts with the first argument of the latest call.
   if (is_restart(result)) {
     if (result_replaces_argument) rewind();
-    if (!is_past_call_) call(SYS_getpid);
+    if (!is_past_call_) inject(SYS_getpid, arguments());
     interrupt();
   } else {
     registers_.skip_call();
