@@ -33,9 +33,12 @@ function(faultline_precompiled_header KIND)
   # same in every clone.
   set(result ${CMAKE_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.pch)
   set(folders $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
+  if(CMAKE_CROSSCOMPILING)
+    set(cross --target=${CMAKE_CXX_COMPILER_TARGET} --sysroot=${CMAKE_SYSROOT})
+  endif()
   add_custom_command(OUTPUT ${result}.sum
     DEPENDS ${result} VERBATIM COMMAND_EXPAND_LISTS
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -DFMT_SHARED
+    COMMAND ${CMAKE_CXX_COMPILER} ${cross} -std=c++20 -DFMT_SHARED
       "$<$<BOOL:${folders}>:-I$<JOIN:${folders},;-I>>" -E -P -x c++ ${header} -o ${result}.sum)
   add_custom_target(${target}_header DEPENDS ${result}.sum)
   add_dependencies(faultline_precompiled_headers ${target}_header)

@@ -24,6 +24,11 @@ set_target_properties(PkgConfig::re2 PROPERTIES INTERFACE_COMPILE_OPTIONS "")
 
 # Settings that change code generation must be the same in every object file.
 add_compile_options(-fno-omit-frame-pointer -fstack-clash-protection)
+# A seed must give the same run as on x86-64, where a char has a sign, and where a product is
+# rounded before something is added to it.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  add_compile_options(-fsigned-char -ffp-contract=off)
+endif()
 # Messages name sources as they lie in the tree, and a clone can take from ccache what another has
 # compiled.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)

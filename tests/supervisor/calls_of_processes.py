@@ -89,8 +89,8 @@ def a_wait_takes_the_signals_that_its_own_mask_allows():
     call("rt_sigsuspend", none, 8)
     call("ppoll", 0, 0, 0, none, 8)
     call("pselect6", 0, 0, 0, 0, 0, memory("2Q", ctypes.addressof(none), 8))
-    call("epoll_pwait", watched, memory(12), 1, -1, none, 8)
-    call("epoll_pwait2", watched, memory(12), 1, timespec(MOMENT))
+    call("epoll_pwait", watched, memory(16), 1, -1, none, 8)
+    call("epoll_pwait2", watched, memory(16), 1, timespec(MOMENT))
     call("rt_sigtimedwait", signals(SIGUSR1), 0, timespec(MOMENT), 8)
 
 
@@ -101,7 +101,7 @@ def a_signalfd_ends_each_kind_of_wait():
     watched = select.epoll()
     watched.register(file, select.EPOLLIN)
     for wait in (
-        ("epoll_wait", watched, memory(12), 1, -1),
+        ("epoll_wait", watched, memory(16), 1, -1),
         ("poll", memory("ihh", file, select.POLLIN, 0), 1, -1),
         ("select", file + 1, memory("Q", 1 << file)),
         ("sched_yield",),

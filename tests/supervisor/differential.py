@@ -1,6 +1,7 @@
 """differential.py SUPERVISE: tests that small programs get the same results on Linux and under the
 supervisor."""
 
+import platform
 import re
 import struct
 import subprocess
@@ -131,12 +132,39 @@ libc.pthread_spin_lock(lock)
         self.assertEqual(done.returncode, 0, done.stderr)
 
 
+class CycleCounter(unittest.TestCase):
+    def test_it_counts_simulated_nanoseconds(self):
+        kernel = tuple(map(int, re.findall(r"\d+", platform.release())[:2]))
+        if platform.machine() == "aarch64" and kernel < (6, 12):
+            self.skipTest("this kernel cannot trap the counter")
+        function = {
+            "x86_64": "0f31 48c1e220 4809d0 c3",  # rdtsc; shl $32, %rdx; or %rdx, %rax; ret
+            "aarch64": "40e03bd5 c0035fd6",  # mrs x0, cntvct_el0; ret
+        }[platform.machine()]
+        script = f"""
+import ctypes, mmap, time
+code = mmap.mmap(-1, 16, prot=mmap.PROT_READ | mmap.PROT_WRITE)
+code.write(bytes.fromhex("{function}"))
+address = ctypes.addressof(ctypes.c_char.from_buffer(code))
+ctypes.CDLL(None).mprotect(ctypes.c_void_p(address), 16, mmap.PROT_READ | mmap.PROT_EXEC)
+counter = ctypes.CFUNCTYPE(ctypes.c_long)(address)
+before = counter()
+time.sleep(1000)
+print(round((counter() - before) / 1e9))
+"""
+        self.assertEqual(supervised_text(sys.executable, "-c", script).stdout, "1000\n")
+
+
 class ProgramOf32Bits(unittest.TestCase):
     def setUp(self):
-        """Writes a program for i386 that only exits. The layout is that of elf(5)."""
-        base, code = 0x8048000, bytes.fromhex("b801000000 31db cd80")
+        """Writes a program for i386 or Arm that only exits. The layout is that of elf(5)."""
+        machine, flags, text = {
+            "x86_64": (3, 0, "b801000000 31db cd80"),
+            "aarch64": (40, 0x5000000, "0170a0e3 0000a0e3 000000ef"),
+        }[platform.machine()]
+        base, code = 0x8048000, bytes.fromhex(text)
         header = struct.pack(
-            "<16s2H5I6H", b"\x7fELF\1\1\1", 2, 3, 1, base + 84, 52, 0, 0, 52, 32, 1, 0, 0, 0
+            "<16s2H5I3H6x", b"\x7fELF\1\1\1", 2, machine, 1, base + 84, 52, 0, flags, 52, 32, 1
         )
         segment = struct.pack("<8I", 1, 0, base, base, 84 + len(code), 84 + len(code), 5, 4096)
         self.program = Path(self.enterContext(tempfile.TemporaryDirectory())) / "program"

@@ -13,6 +13,7 @@ LIBC = ctypes.CDLL(None, use_errno=True)
 LIBC.syscall.restype = ctypes.c_long
 SECCOMP = ctypes.CDLL("libseccomp.so.2")
 HERE = -100  # AT_FDCWD
+REMOVE_DIRECTORY = 0x200  # AT_REMOVEDIR
 MOMENT = 0.05  # seconds
 TESTS = {}
 SEEN = []
@@ -26,11 +27,36 @@ def see(*values):
     SEEN.extend(map(repr, values))
 
 
+# arm64 lacks these calls. The tests make the newer ones there, as its C library does.
+NEWER_FORMS = {
+    "creat": lambda path, mode: ("open", path, os.O_CREAT | os.O_WRONLY | os.O_TRUNC, mode),
+    "epoll_wait": lambda *rest: ("epoll_pwait", *rest),
+    "link": lambda old, new: ("linkat", HERE, old, HERE, new),
+    "mkdir": lambda *rest: ("mkdirat", HERE, *rest),
+    "mknod": lambda *rest: ("mknodat", HERE, *rest),
+    "open": lambda *rest: ("openat", HERE, *rest),
+    "pause": lambda: ("ppoll",),
+    "poll": lambda files, count, ms: ("ppoll", files, count, 0 if ms < 0 else timespec(ms / 1000)),
+    "rename": lambda old, new: ("renameat", HERE, old, HERE, new),
+    "rmdir": lambda path: ("unlinkat", HERE, path, REMOVE_DIRECTORY),
+    "select": lambda count, readable: ("pselect6", count, readable),
+    "signalfd": lambda *rest: ("signalfd4", *rest),
+    "symlink": lambda target, path: ("symlinkat", target, HERE, path),
+    "unlink": lambda path: ("unlinkat", HERE, path),
+}
+
+
 def raw(name, *arguments):
-    """Makes that very system call. Returns its result, or the name of its error."""
+    """Makes that very system call, if this processor has it. Returns its result, or the name of its
+    error."""
+    number = SECCOMP.seccomp_syscall_resolve_name(name.encode())
+    if number < 0 and name in ("alarm", "time"):
+        return getattr(LIBC, name)(*arguments)
+    if number < 0:
+        return raw(*NEWER_FORMS[name](*arguments))
+
     words = [each.fileno() if hasattr(each, "fileno") else each for each in arguments]
     words = [ctypes.c_long(each) if isinstance(each, int) else each for each in words]
-    number = SECCOMP.seccomp_syscall_resolve_name(name.encode())
     result = LIBC.syscall(ctypes.c_long(number), *words, *[ctypes.c_long()] * (6 - len(words)))
     return errno.errorcode[ctypes.get_errno()] if result == -1 else result
 
