@@ -103,8 +103,11 @@ foreach(folder
   add_subdirectory(${folder})
 endforeach()
 include(Install)
+include(Portable)
 if(FAULTLINE_TESTS)
   add_subdirectory(tests)
   include(Audits)
+elseif(CMAKE_CROSSCOMPILING)
+  add_subdirectory(tests/supervisor)  # tests/release/test_aarch64.py runs it in an emulator
 endif()
 faultline_fuzzer_list()

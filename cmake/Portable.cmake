@@ -1,0 +1,37 @@
+# faultline_portable: the program of a release, build/PRESET/portable/faultline, which needs only
+# glibc 2.34. It is a second link of the objects of `faultline`, with Debian 12's static libraries:
+# docs/internals/decisions/0040-portable-program.md.
+function(faultline_portable)
+  set(here ${PROJECT_SOURCE_DIR}/cmake/portable)
+  set(output ${CMAKE_BINARY_DIR}/portable)
+
+  if(CMAKE_CROSSCOMPILING)
+    set(cross --target=${CMAKE_C_COMPILER_TARGET} --sysroot=${CMAKE_SYSROOT} -fno-integrated-as)
+  endif()
+  add_custom_command(OUTPUT ${output}/libisal.a DEPENDS ${here}/isal.sh VERBATIM
+    COMMAND ${here}/isal.sh ${output}/libisal.a ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_C_COMPILER}
+      ${cross})
+
+  add_library(faultline_portable_support OBJECT EXCLUDE_FROM_ALL ${here}/fmt.cc ${here}/glibc.cc)
+  target_link_libraries(faultline_portable_support PRIVATE faultline_warnings fmt::fmt)
+  set_target_properties(faultline_portable_support PROPERTIES UNITY_BUILD OFF)
+
+  # The linker keeps the first copy of a template, so the optimised fmt comes before cold code.
+  add_executable(faultline_portable EXCLUDE_FROM_ALL
+    $<TARGET_OBJECTS:faultline_portable_support> $<TARGET_OBJECTS:faultline> ${output}/libisal.a)
+  add_dependencies(faultline_portable faultline)
+  get_target_property(libraries faultline LINK_LIBRARIES)
+  get_target_property(options faultline LINK_OPTIONS)
+  target_link_libraries(faultline_portable PRIVATE ${libraries} ${output}/libisal.a)
+  target_link_options(faultline_portable
+    PRIVATE ${options} -static-libstdc++ -static-libgcc LINKER:-z,noexecstack)
+  set_target_properties(faultline_portable PROPERTIES
+    OUTPUT_NAME faultline
+    RUNTIME_OUTPUT_DIRECTORY ${output}
+    SKIP_BUILD_RPATH ON
+    LINKER_LANGUAGE CXX
+    LINK_DEPENDS ${here}/link.sh
+    CXX_LINKER_LAUNCHER "${here}/link.sh;${output}/archives.txt")
+endfunction()
+
+faultline_portable()

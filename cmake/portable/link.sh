@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# link.sh LIST COMMAND...: runs a link command with the static archive in place of each shared
+# library. It writes the archives' paths to LIST, from which a release finds their licences.
+set -euo pipefail
+
+list=$1
+shift
+command=()
+: >"$list"
+for word in "$@"; do
+  case ${word##*/} in
+    # Portable.cmake supplies fmt and ISA-L. The program has compiled toml++ from its headers.
+    libfmt.so* | libisal.so* | libtomlplusplus.so*) continue ;;
+    libjemalloc.so*) archive=${word%.so*}_pic.a ;;
+    lib*.so | lib*.so.*) archive=${word%.so*}.a ;;
+    *) command+=("$word"); continue ;;
+  esac
+  if [[ ! -f $archive ]]; then
+    echo "$archive is missing. Install it, or build that library in cmake/Portable.cmake." >&2
+    exit 1
+  fi
+  command+=("$archive")
+  printf '%s\n' "$archive" >>"$list"
+done
+exec "${command[@]}"
