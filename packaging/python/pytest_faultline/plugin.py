@@ -1,0 +1,69 @@
+"""What pytest loads: two fixtures, and a test for each saved failure."""
+
+import re
+import zlib
+
+import pytest
+
+from . import Cluster, FaultlineError, GuaranteeBroken, Simulator, saved
+
+
+def pytest_addoption(parser):
+    parser.getgroup("faultline").addoption(
+        "--faultline-out",
+        default="faultline-reports",
+        metavar="DIR",
+        help="Folder for the pages of failures, relative to rootdir (default: faultline-reports)",
+    )
+
+
+def reports_folder(config):
+    return (config.rootpath / config.getoption("faultline_out")).resolve()
+
+
+def simulator_for(test):
+    # The checksum separates tests that have the same name in different files.
+    name = re.sub(r"[^\w-]+", "-", test.name, flags=re.ASCII)[:80].strip("-")
+    folder = f"{name}-{zlib.crc32(test.nodeid.encode()):08x}"
+    return Simulator(test.config.rootpath, reports_folder(test.config) / folder)
+
+
+@pytest.fixture
+def faultline(request):
+    """Tests an application under simulated faults: faultline.app(COMMAND, reads=, writes=)."""
+    return simulator_for(request.node)
+
+
+@pytest.fixture
+def faultline_cluster(tmp_path_factory):
+    """Three real Kafka-compatible brokers, with bootstrap_servers, kill(N) and restart(N)."""
+    with Cluster(tmp_path_factory.mktemp("faultline-cluster")) as cluster:
+        yield cluster
+
+
+def pytest_collect_file(file_path, parent):
+    if not file_path.name.endswith(saved.SUFFIX):
+        return None
+    # A new failure becomes a test only when the user has copied it, or names it.
+    is_new = file_path.parent.resolve() == reports_folder(parent.config)
+    if is_new and not parent.session.isinitpath(file_path):
+        return None
+    return SavedFile.from_parent(parent, path=file_path)
+
+
+class SavedFile(pytest.File):
+    def collect(self):
+        yield SavedFailure.from_parent(self, name=self.path.name.removesuffix(saved.SUFFIX))
+
+
+class SavedFailure(pytest.Item):
+    def runtest(self):
+        simulator_for(self).run(self.path, seed=saved.seed_of(self.path), no_shrink=True)
+
+    def repr_failure(self, excinfo, style=None):
+        if isinstance(excinfo.value, (GuaranteeBroken, FaultlineError)):
+            return str(excinfo.value)
+        return super().repr_failure(excinfo, style)
+
+    def reportinfo(self):
+        return self.path, 0, f"saved failure {self.name}"

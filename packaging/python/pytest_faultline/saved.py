@@ -1,0 +1,36 @@
+"""Saved failures: the scenario of a report, in a form that can be committed.
+
+A report names its directory and its interpreter by absolute paths. Another clone would then fail to
+start the application, or would silently test the code of the first clone.
+"""
+
+import json
+import os
+import re
+import sys
+
+SUFFIX = ".faultline.toml"
+
+
+def toml_string(text):
+    return json.dumps(str(text), ensure_ascii=False)
+
+
+def save(report_folder, root):
+    """Writes the report's scenario with paths relative to `root`. Returns: the new file."""
+    report = json.loads((report_folder / "report.json").read_text(encoding="utf-8"))
+    scenario = report["scenario"].replace(toml_string(sys.executable), '"python3"')
+    for spelling in (root, os.path.realpath(root)):
+        opening = toml_string(spelling).removesuffix('"')
+        scenario = scenario.replace(f'{opening}"', '"."').replace(f"{opening}/", '"./')
+
+    path = report_folder.with_name(report_folder.name + SUFFIX)
+    header = f"# A failure that Faultline has found: {report['anomaly']}.\n# seed {report['seed']}"
+    path.write_text(f"{header}\n\n{scenario}", encoding="utf-8")
+    return path
+
+
+def seed_of(path):
+    """Returns: the seed in a scenario's opening comment, or None."""
+    found = re.search(r"^# seed +(\d+)$", path.read_text(encoding="utf-8"), re.MULTILINE)
+    return found[1] if found else None
