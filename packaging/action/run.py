@@ -1,0 +1,113 @@
+"""The script of the GitHub Action: prepares the runner, runs one test, and writes the summary.
+
+action.yml passes the inputs as INPUT_* variables. The exit status is the program's.
+"""
+
+import html
+import json
+import os
+import pathlib
+import platform
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+
+RESTRICTION = "kernel.apparmor_restrict_unprivileged_userns"
+BAD_USAGE = 2
+NO_VERDICT = 6
+# GitHub drops a summary of more than 1 MiB, and an escaped character takes up to five bytes.
+SUMMARY_CHARACTERS_MAX = 100_000
+
+
+def append(variable, text):
+    with open(os.environ[variable], "a", encoding="utf-8") as file:
+        print(text, file=file)
+
+
+def find_program(name):
+    if platform.system() != "Linux":
+        raise ValueError(
+            f"Faultline runs only on Linux, and this runner has {platform.system()}. "
+            "Use an Ubuntu runner (Faultline's docs/installing.md)."
+        )
+    program = shutil.which(name)
+    if not program:
+        raise ValueError(
+            f"The input `program` is {name!r}, which is no executable file. "
+            "Unpack Faultline's tarball or install its wheel in an earlier step."
+        )
+    return os.path.abspath(program)
+
+
+def prepare_runner():
+    """Allows user namespaces on Ubuntu 24.04. If that fails, the test itself names the remedy."""
+    if not shutil.which("sysctl") or not shutil.which("sudo"):
+        return
+    if subprocess.run(["sysctl", "-n", RESTRICTION], capture_output=True).stdout.strip() == b"1":
+        subprocess.run(["sudo", "-n", "sysctl", "-w", f"{RESTRICTION}=0"])
+
+
+def is_json(text):
+    try:
+        json.loads(text)
+    except ValueError:
+        return False
+    return True
+
+
+def summarize(status, text, pages=()):
+    verdict = "passed" if status == 0 else f"failed with exit status {status}"
+    # Lines that begin with two colons are annotations, which are meant for the runner.
+    table = "\n".join(line for line in text.splitlines() if not line.startswith("::"))
+    escaped = html.escape(table[:SUMMARY_CHARACTERS_MAX], quote=False)
+    summary = f"### Faultline: {verdict}\n\n<pre>\n{escaped}\n</pre>\n"
+    for page in pages:
+        summary += f"\nThe artifact `{os.environ['INPUT_ARTIFACT']}` has the page `{page}`.\n"
+    append("GITHUB_STEP_SUMMARY", summary)
+    append("GITHUB_OUTPUT", f"exit-status={status}")
+
+
+def run_test():
+    program = find_program(os.environ["INPUT_PROGRAM"])
+    words = shlex.split(os.environ["INPUT_ARGUMENTS"].replace("\\\n", ""))
+    if not words or words[0] not in ("app", "run"):
+        raise ValueError("The input `arguments` must begin with `app` or `run`.")
+    if os.environ["INPUT_PREPARE"] == "true":
+        prepare_runner()
+
+    report = pathlib.Path(tempfile.mkdtemp(prefix="faultline-", dir=os.environ["RUNNER_TEMP"]))
+    append("GITHUB_OUTPUT", f"report={report}")
+    ran = subprocess.run(
+        [program, words[0], "--json", "--out", report / "pages", *words[1:]],
+        cwd=os.environ["INPUT_WORKING_DIRECTORY"],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",
+    )
+
+    status = ran.returncode if ran.returncode >= 0 else 128 - ran.returncode
+    text = ran.stderr
+    if is_json(ran.stdout):
+        (report / "result.json").write_text(ran.stdout, encoding="utf-8")
+    elif status == 0:
+        status, text = NO_VERDICT, f"These arguments have run no test.\n{text}{ran.stdout}"
+    print(text)
+    summarize(status, text, sorted(page.relative_to(report) for page in report.rglob("*.html")))
+    return status
+
+
+def main():
+    try:
+        return run_test()
+    except (ValueError, OSError) as error:
+        message = f"The test could not be started: {error}"
+        print(f"::error::{message}")
+        summarize(BAD_USAGE, message)
+        return BAD_USAGE
+
+
+if __name__ == "__main__":
+    sys.exit(main())
