@@ -132,7 +132,9 @@ with tempfile.TemporaryDirectory() as name:
         "checks.log=false",
     ]
     assert "Shrunk" not in call(1, "run", *failure, "--no-shrink")
-    said = call(1, "run", *failure, "--out", "found", "--verbose")
+    assert "Shrunk from seed 1" in call(1, "run", *failure)
+    # Without --shrink, the search has a few seconds, which a busy machine may use up.
+    said = call(1, "run", *failure, "--shrink", "--out", "found", "--verbose")
     assert re.search(
         r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said
     ), said
