@@ -1,0 +1,74 @@
+<!-- The JUnit extension. build.sh builds a copy of this folder, with the version and the program. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>faultline</groupId>
+  <artifactId>faultline-junit</artifactId>
+  <version>0-SNAPSHOT</version>
+  <description>Tests Kafka applications under faults, from JUnit</description>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- With a fixed time, the same sources give the same jar. -->
+    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <version>5.14.5</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- The jar has a renamed copy, so that the application under test keeps its own Gson. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>2.15.0</version>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
+  <build>
+    <finalName>faultline-junit</finalName>
+    <sourceDirectory>src</sourceDirectory>
+    <resources>
+      <resource><directory>resources</directory></resource>
+    </resources>
+    <plugins>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+        <configuration>
+          <compilerArgs><arg>-Xlint:all</arg><arg>-Werror</arg></compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.0</version>
+        <executions>
+          <execution><goals><goal>shade</goal></goals></execution>
+        </executions>
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <artifactSet>
+            <includes><include>com.google.code.gson:gson</include></includes>
+          </artifactSet>
+          <!-- install-file needs a jar with exactly one pom.xml. -->
+          <filters>
+            <filter>
+              <artifact>com.google.code.gson:gson</artifact>
+              <excludes><exclude>META-INF/**</exclude></excludes>
+            </filter>
+          </filters>
+          <relocations>
+            <relocation>
+              <pattern>com.google.gson</pattern>
+              <shadedPattern>faultline.junit.shaded.gson</shadedPattern>
+            </relocation>
+          </relocations>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,53 @@
+package faultline.junit;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Starts the applications and clusters of a test. {@link FaultlineExtension} supplies it. */
+public final class Faultline {
+  private final String testName;
+  private final List<Application> applications = new CopyOnWriteArrayList<>();
+  private final List<Cluster> clusters = new CopyOnWriteArrayList<>();
+
+  Faultline(String testName) { this.testName = testName; }
+
+  /** Describes an application that gets a JVM of its own, with the test's class path. */
+  public Application app(Class<?> main, String... arguments) {
+    var application = new Application(main, List.of(arguments), this::newFolder);
+    applications.add(application);
+    return application;
+  }
+
+  /** Starts real brokers, and waits until they serve. Each setting has the form KEY=VALUE. */
+  public Cluster cluster(int brokers, String... settings) {
+    var cluster = new Cluster(newFolder());
+    clusters.add(cluster);
+    cluster.start(brokers, settings);
+    return cluster;
+  }
+
+  void stopClusters() { clusters.forEach(Cluster::close); }
+
+  void requireAssertions() { applications.forEach(Application::requireAssertion); }
+
+  // The name is unique, so that parallel and repeated tests never share a page or a cluster.
+  private Path newFolder() {
+    try {
+      Path home = Files.createDirectories(Program.home());
+      for (int number = 1;; ++number) {
+        try {
+          return Files.createDirectory(home.resolve(testName + "-" + number));
+        } catch (FileAlreadyExistsException taken) {
+          continue;
+        }
+      }
+    } catch (IOException error) {
+      throw new FaultlineException(
+          "Cannot write into " + Program.home() + "; -Dfaultline.dir names another folder", error);
+    }
+  }
+}
