@@ -133,6 +133,11 @@ class Wheel(unittest.TestCase):
                 output = self.run_test("faultline", f"faultline.{call}", status=1)
                 self.assertIn(f"gave no verdict (exit status {status})", output)
 
+    def test_a_saved_failure_whose_fault_is_never_injected_fails(self):
+        saved = next(self.project.glob("failures/*.faultline.toml"))
+        saved.write_text(saved.read_text().replace("after Produce", "after EndTxn"))
+        self.assertIn("tested nothing", self.pytest("failures", status=1))
+
     def test_a_damaged_saved_failure_fails(self):
         for content in ("", "duration = ["):
             (self.project / "bad.faultline.toml").write_text(content)

@@ -58,7 +58,8 @@ class SavedFile(pytest.File):
 
 class SavedFailure(pytest.Item):
     def runtest(self):
-        simulator_for(self).run(self.path, seed=saved.seed_of(self.path), no_shrink=True)
+        result = simulator_for(self).run(self.path, seed=saved.seed_of(self.path), no_shrink=True)
+        saved.require_fault(self.path, result)
 
     def repr_failure(self, excinfo, style=None):
         if isinstance(excinfo.value, (GuaranteeBroken, FaultlineError)):
