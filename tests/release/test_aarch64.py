@@ -1,0 +1,96 @@
+"""Tests the release for arm64 in an emulator: the supervisor, two applications, and that a seed has
+the same hash as on x86-64."""
+
+import json
+import os
+import platform
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+import arm_machine
+from arm_machine import ROOT
+
+DIST = Path(os.environ["FAULTLINE_DIST"])
+APPLICATION = ROOT / "examples/applications/python/app.py"
+SCENARIOS = ("scenarios/random.toml", "scenarios/zookeeper/random.toml")
+
+
+def files_of_tree(*patterns):
+    return {str(path.relative_to(ROOT)): path for each in patterns for path in ROOT.glob(each)}
+
+
+def hashes(report):
+    return {seed["seed"]: seed["hash"] for seed in report["seeds"]}
+
+
+@unittest.skipUnless(
+    platform.machine() == "x86_64" and any(DIST.glob("*-linux-aarch64.tar.gz")),
+    "it tests what `./dev release --arch aarch64` makes on x86-64",
+)
+class Aarch64(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        arm_machine.prepare()
+
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def program(self, arch):
+        tarball = next(DIST.glob(f"*-linux-{arch}.tar.gz"), None)
+        self.assertTrue(tarball, f"run `./dev release --arch {arch}` first")
+        subprocess.run(["tar", "-xf", tarball, "-C", self.folder], check=True)
+        return next(self.folder.glob(f"*-{arch}/bin/faultline"))
+
+    def faultline(self, arguments, files, status=0):
+        """Runs the program in the emulator. Returns: its report."""
+        ended, text = arm_machine.run(
+            f"./faultline {arguments} 2> errors; status=$?; cat errors; exit $status",
+            files | {"faultline": self.program("aarch64")},
+        )
+        self.assertEqual(ended, status, text)
+        return json.JSONDecoder().raw_decode(text)[0]
+
+    def app(self, application, status):
+        return self.faultline(
+            "app --json --reads orders --writes invoices --records 30 --faults kill --runs 4 "
+            "--budget 15m -- python3 app.py",
+            {"app.py": application},
+            status,
+        )
+
+    def test_the_supervisor_agrees_with_linux(self):
+        supervise = ROOT / "build/aarch64/tests/supervisor/supervise"
+        self.assertTrue(supervise.exists(), "run `./dev build aarch64 test_supervisor` first")
+        libraries = ROOT.glob("build/sysroot-aarch64/usr/lib/aarch64-linux-gnu/*.so.*")
+        status, text = arm_machine.run(
+            "LD_LIBRARY_PATH=/work/lib python3 tests/supervisor/differential.py /work/supervise -v",
+            files_of_tree("tests/supervisor/*.py", "docs/internals/system-calls.md")
+            | {f"lib/{path.name}": path for path in libraries}
+            | {"supervise": supervise},
+        )
+        self.assertEqual(status, 0, text)
+        self.assertNotIn("skipped", text)
+
+    def test_a_faulty_application_loses_records(self):
+        self.assertIn("never reached 'invoices'", str(self.app(APPLICATION, status=1)))
+
+    def test_a_correct_application_holds(self):
+        fixed = self.folder / "fixed.py"
+        fixed.write_text(APPLICATION.read_text().replace("producer.poll(0)", "producer.flush()"))
+        self.app(fixed, status=0)
+
+    def test_a_seed_has_the_same_hash_as_on_x86_64(self):
+        native = self.program("x86_64")
+        for scenario in SCENARIOS:
+            with self.subTest(scenario):
+                options = "--json --seeds 1..5 --no-shrink"
+                here = subprocess.check_output(
+                    [native, "run", ROOT / scenario, *options.split()],
+                    cwd=self.folder,
+                    stderr=subprocess.DEVNULL,
+                )
+                there = self.faultline(f"run {scenario} {options}", files_of_tree(scenario))
+                self.assertEqual(len(hashes(there)), 5)
+                self.assertEqual(hashes(there), hashes(json.loads(here)))
