@@ -17,7 +17,7 @@ TEST_CASE("scenario file: an earlier spelling means the same as the current one"
                             const std::string& probe) {
     const std::string text =
         "branch = [{ at = '1s', " + key + " = true }]\nexpect.finding = '" + rule +
-        "'\nfault = [{ at = '1s', kind = 'crash', node = 'actor', when = '" + probe + "' }]";
+        "'\nfault = [{ at = '1s', kind = 'kill', node = 'actor', when = '" + probe + "' }]";
     const ReadScenario read = read_scenario(kafka_system(), text, "old");
     for (const Problem& problem : read.problems) FAIL(problem.message);
     return write_scenario(read.scenario);
