@@ -46,7 +46,7 @@ ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t
                             const std::string& client_file) {
   ClusterView view;
   if (addresses.empty()) {
-    view.failure_reason = "no broker runs";
+    view.failure_reason = "no broker is running";
     return view;
   }
   ClientSession session("cluster", {bootstrap_of(addresses), timeout_ms, client_file});
