@@ -60,7 +60,7 @@ add_test(NAME fidelity
 
 # Every known bug is found, and none prints a failed assertion on the way. Other tests run many
 # seeds without the bugs.
-add_test(NAME known_bugs COMMAND faultline known-bugs --clean 1)
+add_test(NAME known_bugs COMMAND faultline known-bugs --clean 3)
 set_tests_properties(known_bugs PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE" COST 100)
 
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
