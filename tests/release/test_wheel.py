@@ -83,11 +83,28 @@ class Wheel(unittest.TestCase):
         self.run_test("faultline_cluster", "os.kill(os.getpid(), 9)", status=-signal.SIGKILL)
         wait_for("the end of the brokers", self.brokers_have_stopped)
 
+    def test_a_cluster_ends_when_pytest_is_killed_during_a_command(self):
+        # flock holds the cluster's lock for a while, as `up` and `restart` do.
+        self.run_test(
+            "faultline_cluster",
+            "os.chdir(faultline_cluster.directory)",
+            "os.system(f'flock lock -c \"kill -9 {os.getpid()}; sleep 2\"')",
+            status=-signal.SIGKILL,
+        )
+        wait_for("the end of the brokers", self.brokers_have_stopped)
+
+    def test_the_path_keeps_its_order_if_it_has_the_python_of_the_tests(self):
+        script = "from pytest_faultline import program; print(program.search_path(), end='')"
+        ordered = f"/opt/java:{self.bin}:/usr/bin"
+        for path, expected in {ordered: ordered, "/usr/bin": f"{self.bin}:/usr/bin"}.items():
+            self.assertEqual(run(self.bin / "python3", "-c", script, env={"PATH": path}), expected)
+
     def test_two_clusters_run_side_by_side_and_report_errors(self):
         self.run_test(
             "faultline_cluster, tmp_path",
             "import pytest, pytest_faultline as plugin",
             "with plugin.Cluster(tmp_path, brokers=1, set={'num.partitions': 6}) as cluster:",
+            "    pytest.raises(plugin.FaultlineError, plugin.Cluster(tmp_path).__enter__)",
             "    cluster.pause(1)",
             "    cluster.resume(1)",
             "    cluster.create_topic('orders')",
@@ -99,11 +116,12 @@ class Wheel(unittest.TestCase):
     def test_a_saved_failure_tests_the_code_of_another_clone(self):
         output = self.run_test(
             "faultline",
-            "command = [sys.executable, os.path.abspath('app.py')]",
+            "command = [sys.executable, os.path.abspath('app.py'), f'--data={os.getcwd()}/data']",
             "faultline.app(command, reads='orders', writes=['invoices'], faults='kill', runs=2)",
             status=1,
         )
         saved = pathlib.Path(re.search(r"E +(/.*\.faultline\.toml)", output)[1])
+        self.assertIn('["python3", "./app.py", "--data=./data"]', saved.read_text())
         self.assertNotIn('"/', saved.read_text())
         self.assertNotIn(saved.name, self.pytest("--collect-only", status=0))
 

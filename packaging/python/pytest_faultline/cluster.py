@@ -6,6 +6,10 @@ import subprocess
 
 from . import program
 
+# The brokers are detached processes. This shell stops them when its input ends, so they also stop
+# if pytest is killed. It waits for the cluster's lock, because `down` fails beside another command.
+WATCHDOG = 'read -r line; flock "$1/lock" true; exec "$0" cluster down --dir "$1" --timeout 5s'
+
 
 class Cluster:
     """A cluster that runs inside a `with` block. Its brokers are numbered from 1.
@@ -20,12 +24,17 @@ class Cluster:
         self._options = program.flags({"brokers": brokers, **options})
 
     def __enter__(self):
-        # The brokers are detached processes. This shell stops them when its input ends, so they
-        # also stop if pytest is killed.
-        script = 'read -r line; exec "$0" cluster down --dir "$1" >/dev/null 2>&1'
+        # `up` would fail too, but the watchdog would then stop the brokers of another test.
+        if os.path.exists(os.path.join(self.directory, "cluster.json")):
+            raise program.FaultlineError(
+                f"{self.directory} has a cluster already. Give each cluster a folder of its own."
+            )
+
         self._watchdog = subprocess.Popen(
-            ["/bin/sh", "-c", script, program.path(), self.directory],
+            ["/bin/sh", "-c", WATCHDOG, program.path(), self.directory],
             stdin=subprocess.PIPE,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
             start_new_session=True,
         )
         try:

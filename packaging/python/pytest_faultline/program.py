@@ -3,6 +3,7 @@
 import os
 import pathlib
 import platform
+import shutil
 import signal
 import subprocess
 import sys
@@ -45,15 +46,22 @@ def flags(options):
     return words
 
 
+def search_path():
+    """Returns: a PATH whose `python3` has the test's packages, also without an active venv."""
+    folders, own = os.get_exec_path(), os.path.dirname(sys.executable)
+    # The order stays if it can, because /usr/bin in front would hide the user's `java` or `node`.
+    if shutil.which("python3") != os.path.join(own, "python3"):
+        folders.insert(0, own)
+    return os.pathsep.join(folders)
+
+
 def call(*arguments, directory=None):
     """Returns: the completed process, whatever its status."""
-    # `python3` in a command then has the test's packages, even if their environment is not active.
-    search_path = os.pathsep.join([os.path.dirname(sys.executable), *os.get_exec_path()])
     return subprocess.run(
         ["faultline", *map(str, arguments)],
         executable=path(),
         cwd=directory,
-        env={**os.environ, "PATH": search_path},
+        env={**os.environ, "PATH": search_path()},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         encoding="utf-8",

@@ -14,17 +14,18 @@ from .program import FaultlineError
 SUFFIX = ".faultline.toml"
 
 
-def toml_string(text):
-    return json.dumps(str(text), ensure_ascii=False)
+def replace_path(scenario, path, replacement):
+    """Replaces `path` where it begins a string, or a value as in "--config=PATH/app.ini"."""
+    in_toml = json.dumps(str(path), ensure_ascii=False)[1:-1]
+    return re.sub(rf'(?<=["=]){re.escape(in_toml)}(?=["/])', replacement, scenario)
 
 
 def save(report_folder, root):
     """Writes the report's scenario with paths relative to `root`. Returns: the new file."""
     report = json.loads((report_folder / "report.json").read_text(encoding="utf-8"))
-    scenario = report["scenario"].replace(toml_string(sys.executable), '"python3"')
+    scenario = replace_path(report["scenario"], sys.executable, "python3")
     for spelling in (root, os.path.realpath(root)):
-        opening = toml_string(spelling).removesuffix('"')
-        scenario = scenario.replace(f'{opening}"', '"."').replace(f"{opening}/", '"./')
+        scenario = replace_path(scenario, spelling, ".")
 
     path = report_folder.with_name(report_folder.name + SUFFIX)
     header = f"# A failure that Faultline has found: {report['anomaly']}.\n# seed {report['seed']}"
