@@ -9,6 +9,7 @@ import pathlib
 import platform
 import re
 import shutil
+import signal
 import socket
 import sys
 import tempfile
@@ -73,7 +74,15 @@ class Jar(unittest.TestCase):
 
     def probe(self, argument, *jvm_options, status=1):
         java = ["java", "-cp", f"{self.folder}:{self.classes}:{built_jar()}", *jvm_options]
-        return run(*java, "faultline.junit.Probe", argument, cwd=self.folder, status=status)
+        # Probe can kill its process group. The locale is that of a bare container.
+        command = ["setsid", "env", "LC_ALL=C", *java, "faultline.junit.Probe", argument]
+        return run(*command, cwd=self.folder, status=status)
+
+    def replace_program(self, script):
+        """The class path has this script before the jar's program."""
+        program = self.folder / f"faultline/junit/linux-{ARCH}/faultline"
+        program.parent.mkdir(parents=True, exist_ok=True)
+        program.write_text(f"#!/bin/sh\n{script}\n")
 
     def test_it_has_its_licences_and_no_class_of_another_package(self):
         with zipfile.ZipFile(built_jar()) as jar:
@@ -90,22 +99,28 @@ class Jar(unittest.TestCase):
         self.assertIn("FaultlineException", self.probe("--help"))
 
     def test_only_status_0_with_a_result_passes(self):
-        # The class path has this script before the jar's program.
-        script = self.folder / f"faultline/junit/linux-{ARCH}/faultline"
-        script.parent.mkdir(parents=True)
-        failure = '{"failure": {}}'
+        failure = '{"failure": {"rule": "output-lost"}}'
         for status, result, expected in [
             (0, "{}", ""),
             (0, "", "FaultlineException"),
             (1, "{}", "FaultlineException"),
+            (1, '{"failure": {"rule": "vacuous"}}', "FaultlineException"),
             (3, failure, "AssertionError"),
             (5, failure, "FaultlineException"),
             (6, "{}", "FaultlineException"),
             (130, "{}", "FaultlineException"),
         ]:
             with self.subTest(status=status, result=result):
-                script.write_text(f"#!/bin/sh\necho '{result}'\nexit {status}\n")
+                self.replace_program(f"echo '{result}'; exit {status}")
                 self.assertIn(expected, self.probe("-j1", status=1 if expected else 0))
+
+    def test_the_program_gets_the_settings_and_no_secret_as_an_argument(self):
+        self.replace_program('printf "%s," "$PASSWORD" "$@" >&2; echo {}')
+        self.assertRegex(
+            self.probe("settings", status=0),
+            "^a secret,app,--json,--no-github,--out,[^,]+,--guarantee,exactly-once,--env,PASSWORD,"
+            "--,[^,]+/java,-Dmode=a b,-cp,[^,]+,faultline.junit.Probe,an argument,$",
+        )
 
     def test_a_changed_program_is_replaced(self):
         program = self.folder / "build/faultline/bin/faultline"
@@ -120,8 +135,8 @@ class Jar(unittest.TestCase):
         found = self.probe("class-path", "-cp", "boot.jar", status=0)
         self.assertEqual(found, f"{self.classes}/:{built_jar()}")
 
-    def test_the_brokers_stop_if_the_jvm_dies(self):
-        port = int(self.probe("abandon-cluster", status=0).split(":")[-1])
+    def test_the_brokers_stop_if_the_group_of_the_jvm_is_killed_during_a_command(self):
+        port = int(self.probe("abandon-cluster", status=-signal.SIGKILL).split(":")[-1])
         wait_for("the port to close", lambda: not is_listening(port))
         wait_for("the broker to end", lambda: not run("pgrep", "-f", self.folder, status=None))
 
@@ -131,11 +146,12 @@ class Example(unittest.TestCase):
     def setUpClass(cls):
         """Runs the cheap tests once, which also downloads all that the clean root needs."""
         cls.project = copy_example(new_folder(cls.enterClassContext) / "project")
-        shutil.copy(SOURCES / "MisuseTest.java", cls.project / "src/test/java")
+        for source in SOURCES.glob("*Test.java"):
+            shutil.copy(source, cls.project / "src/test/java")
         shutil.rmtree(REPOSITORY / "faultline", ignore_errors=True)
         maven(cls.project, INSTALL, f"-Dfile={built_jar()}")
 
-        chosen = f"-Dtest=ClusterTest,MisuseTest,{SAVED_FAILURE}"
+        chosen = f"-Dtest=ClusterTest,MisuseTest,SettingsTest,SharedClusterTest,{SAVED_FAILURE}"
         output = maven(cls.project, "test", chosen, status=1)
         cls.outcomes = outcomes(cls.project)
         assert cls.outcomes, output
@@ -149,6 +165,15 @@ class Example(unittest.TestCase):
     def test_a_cluster_survives_a_kill_and_stops_after_its_test(self):
         self.assertEqual(self.outcomes["producerFindsTheNewLeader"], "passed")
         run("pgrep", "-f", self.project, status=1)
+
+    def test_a_cluster_of_a_class_serves_all_its_tests(self):
+        self.assertEqual(self.outcomes["pausesAndResumes"], "passed")
+        self.assertEqual(self.outcomes["takesCommandsFromTwoThreads"], "passed")
+
+    def test_the_settings_reach_the_application(self):
+        for name in ("inASearch", "inASavedFailure"):
+            with self.subTest(name):
+                self.assertIn('received a=1 "b" <c>', self.outcomes[name])
 
     def test_misuse_is_an_error(self):
         for name, message in {

@@ -74,13 +74,15 @@ public final class Application {
   /** Searches for a failure with {@code faultline app}. */
   public void assertHeld() {
     wasRun = true;
-    var words = new ArrayList<>(List.of("app", "--json", "--out", newFolder.get().toString()));
+    var words = new ArrayList<>(List.of("app", "--json", "--no-github"));
+    words.addAll(List.of("--out", newFolder.get().toString()));
     words.addAll(options);
     words.add("--");
     words.addAll(command());
 
     Call call = Call.run(words, environment);
-    check(call, call.json().has("failure"));
+    JsonObject failure = call.json().getAsJsonObject("failure");
+    check(call, failure != null && !failure.get("rule").getAsString().equals("vacuous"));
   }
 
   /**
@@ -100,7 +102,7 @@ public final class Application {
     String command = new Gson().toJson(command());
     String directory = new Gson().toJson(System.getProperty("user.dir"));
     var words = new ArrayList<>(List.of("run", savedFailure.toAbsolutePath().toString()));
-    words.addAll(List.of("--json", "--no-shrink", "--seed", seed.group(1)));
+    words.addAll(List.of("--json", "--no-github", "--no-shrink", "--seed", seed.group(1)));
     words.addAll(List.of("--out", newFolder.get().toString()));
     words.addAll(List.of("--set", "program[0].command=" + command));
     words.addAll(List.of("--set", "program[0].directory=" + directory));

@@ -9,9 +9,10 @@ import java.util.Map;
 /** Real brokers on free loopback ports, one process each. Their numbers begin at 1. */
 public final class Cluster implements AutoCloseable {
   // Brokers outlive the command that starts them. This shell stops them when its input closes,
-  // which also happens if the JVM is killed. A shutdown hook would miss that case.
+  // which also happens if the JVM is killed. A shutdown hook would miss that case. It waits for the
+  // cluster's lock, because `down` fails beside another command.
   private static final String WATCHDOG =
-      "trap '' HUP INT TERM; read -r line; exec \"$0\" cluster down --dir \"$1\" --timeout 5s";
+      "read -r line; flock \"$1/lock\" true; exec \"$0\" cluster down --dir \"$1\" --timeout 5s";
 
   private final Path directory;
   private final Process watchdog;
@@ -19,8 +20,9 @@ public final class Cluster implements AutoCloseable {
 
   Cluster(Path directory) {
     this.directory = directory;
+    // In a session of its own, the shell survives a signal to the JVM's process group.
     var shell = new ProcessBuilder(
-        "/bin/sh", "-c", WATCHDOG, Program.path().toString(), directory.toString());
+        "setsid", "/bin/sh", "-c", WATCHDOG, Program.path().toString(), directory.toString());
     shell.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
     try {
       watchdog = shell.start();
@@ -70,7 +72,8 @@ public final class Cluster implements AutoCloseable {
     watchdog.onExit().join();
   }
 
-  private Call control(String... arguments) {
+  // Parallel tests can share a cluster, and the program rejects two commands at once.
+  private synchronized Call control(String... arguments) {
     var words = new ArrayList<>(List.of("cluster"));
     words.addAll(List.of(arguments));
     words.addAll(List.of("--dir", directory.toString()));

@@ -13,7 +13,8 @@ public final class Faultline {
   private final List<Application> applications = new CopyOnWriteArrayList<>();
   private final List<Cluster> clusters = new CopyOnWriteArrayList<>();
 
-  Faultline(String testName) { this.testName = testName; }
+  // Without a UTF-8 locale, as in many containers, Java rejects a path that is not ASCII.
+  Faultline(String testName) { this.testName = testName.replaceAll("[^\\w.]+", "-"); }
 
   /** Describes an application that gets a JVM of its own, with the test's class path. */
   public Application app(Class<?> main, String... arguments) {

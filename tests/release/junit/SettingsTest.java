@@ -1,0 +1,35 @@
+// This application crashes with the settings that it has received, so each test's message shows
+// them. test_junit.py adds it to the example project.
+
+import faultline.junit.Application;
+import faultline.junit.Faultline;
+import faultline.junit.FaultlineExtension;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+@ExtendWith(FaultlineExtension.class)
+class SettingsTest {
+  public static void main(String[] arguments) {
+    throw new IllegalStateException(String.join(
+        " ", "received", System.getenv("MODE"), System.getProperty("mode"), arguments[0]));
+  }
+
+  @Test
+  void inASearch(Faultline faultline) {
+    application(faultline).writes("invoices").guarantee("exactly-once").assertHeld();
+  }
+
+  @Test
+  void inASavedFailure(Faultline faultline, @TempDir Path folder) throws Exception {
+    String saved = Files.readString(Path.of("src/test/failures/kill.toml"));
+    String withName = saved.replace("[[program]]", "[[program]]\npass_environment = ['MODE']");
+    application(faultline).assertSurvives(Files.writeString(folder.resolve("a.toml"), withName));
+  }
+
+  private static Application application(Faultline faultline) {
+    return faultline.app(SettingsTest.class, "<c>").env("MODE", "a=1").jvmOptions("-Dmode=\"b\"");
+  }
+}
