@@ -6,25 +6,40 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+env:
+  ACTIONLINT_VERSION: 1.7.12
 jobs:
-  build:
-    name: ${{ matrix.name }}
+  # One job makes both architectures, because the tests compare them and SHA256SUMS lists both.
+  portable:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - {name: x86_64, command: release --test, files: build/dist}
-          - {name: aarch64, command: release --arch aarch64, files: build/dist}
-          - {name: debian, command: package, files: build/package/*.deb}
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: .github/in-debian ./dev ${{ matrix.command }}
+      - name: Install actionlint for the tests, because Debian 12 lacks it
+        run: |
+          export CGO_ENABLED=0 GOBIN="$PWD/build/actionlint-$ACTIONLINT_VERSION/bin"
+          go install "github.com/rhysd/actionlint/cmd/actionlint@v$ACTIONLINT_VERSION"
+      - run: .github/in-debian sh -ec './dev release --arch aarch64; ./dev release --test'
+      - name: Check that the artifacts have the version of the tag
+        if: github.ref_type == 'tag'
+        run: ls "build/dist/faultline-${GITHUB_REF_NAME#v}-linux-x86_64.tar.gz"
       - uses: actions/upload-artifact@v4
         with:
-          name: faultline-${{ matrix.name }}
-          path: ${{ matrix.files }}
+          name: faultline-portable
+          path: build/dist
+          if-no-files-found: error
+  debian:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: .github/in-debian ./dev package
+      - uses: actions/upload-artifact@v4
+        with:
+          name: faultline-debian
+          path: build/package/*.deb
           if-no-files-found: error

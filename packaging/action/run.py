@@ -10,6 +10,7 @@ import pathlib
 import platform
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -69,6 +70,27 @@ def summarize(status, text, pages=()):
     append("GITHUB_OUTPUT", f"exit-status={status}")
 
 
+def run_program(command):
+    """Returns: the exit status, stdout and stderr."""
+    process = subprocess.Popen(
+        command,
+        cwd=os.environ["INPUT_WORKING_DIRECTORY"],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        encoding="utf-8",
+        errors="replace",
+    )
+    # After a timeout or a cancellation, the runner signals only this script. The program needs the
+    # signal too, so that it ends and reports what it has found.
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda received, _: process.send_signal(received))
+
+    stdout, stderr = process.communicate()
+    status = process.returncode if process.returncode >= 0 else 128 - process.returncode
+    return status, stdout, stderr
+
+
 def run_test():
     program = find_program(os.environ["INPUT_PROGRAM"])
     words = shlex.split(os.environ["INPUT_ARGUMENTS"].replace("\\\n", ""))
@@ -79,21 +101,13 @@ def run_test():
 
     report = pathlib.Path(tempfile.mkdtemp(prefix="faultline-", dir=os.environ["RUNNER_TEMP"]))
     append("GITHUB_OUTPUT", f"report={report}")
-    ran = subprocess.run(
-        [program, words[0], "--json", "--out", report / "pages", *words[1:]],
-        cwd=os.environ["INPUT_WORKING_DIRECTORY"],
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        encoding="utf-8",
-        errors="replace",
-    )
+    command = [program, words[0], "--json", "--out", report / "pages", *words[1:]]
+    status, result, text = run_program(command)
 
-    status = ran.returncode if ran.returncode >= 0 else 128 - ran.returncode
-    text = ran.stderr
-    if is_json(ran.stdout):
-        (report / "result.json").write_text(ran.stdout, encoding="utf-8")
+    if is_json(result):
+        (report / "result.json").write_text(result, encoding="utf-8")
     elif status == 0:
-        status, text = NO_VERDICT, f"These arguments have run no test.\n{text}{ran.stdout}"
+        status, text = NO_VERDICT, f"These arguments have run no test.\n{text}{result}"
     print(text)
     summarize(status, text, sorted(page.relative_to(report) for page in report.rglob("*.html")))
     return status

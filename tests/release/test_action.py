@@ -25,12 +25,13 @@ ACTIONLINT_VERSION = "1.7.12"
 
 
 def actionlint():
-    """Debian 12 has no actionlint, so it comes from the PATH or from conda-forge."""
+    """Debian 12 has no actionlint, so it comes from build/, the PATH or conda-forge."""
     home = ROOT / f"build/actionlint-{ACTIONLINT_VERSION}"
     if found := shutil.which(home / "bin/actionlint") or shutil.which("actionlint"):
         return found
-    if not shutil.which("micromamba"):
-        raise unittest.SkipTest("put actionlint on the PATH, or micromamba, which installs it")
+    assert shutil.which("micromamba"), (
+        f"actionlint is missing. Put it into {home}/bin, or install micromamba, which fetches it."
+    )
     source = ["--override-channels", "-c", "conda-forge", f"actionlint={ACTIONLINT_VERSION}"]
     run("micromamba", "create", "--yes", "--no-deps", "--prefix", home, *source)
     return home / "bin/actionlint"
@@ -112,6 +113,17 @@ class Action(unittest.TestCase):
                 self.step(status, **inputs)
                 self.assertIn(reason, self.summary)
 
+    def test_a_cancelled_step_reports_what_the_program_has_found(self):
+        for name in ("INT", "TERM"):
+            # The output exceeds a pipe's capacity, so the script is reading before the signal.
+            self.replace_command(
+                "search",
+                f"trap 'echo 3 runs held >&2; exit 130' {name}; seq 300000; kill -{name} $PPID\n"
+                "for _ in $(seq 300); do sleep 0.1; done",
+            )
+            self.step(130, program="search")
+            self.assertIn("3 runs held", self.summary)
+
     def test_only_a_restricted_runner_is_changed(self):
         self.assertNotIn("sudo", self.step(2, arguments="app"))
         self.replace_command("sysctl", "echo 1")
@@ -122,6 +134,10 @@ class Action(unittest.TestCase):
     def test_another_system_is_told_where_to_read_on(self):
         (self.runner / "platform.py").write_text("def system(): return 'Darwin'")
         self.assertRegex(self.step(2), "has Darwin.*docs/installing.md")
+
+    def test_the_release_workflow_installs_the_actionlint_of_these_tests(self):
+        workflow = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())
+        self.assertEqual(workflow["env"]["ACTIONLINT_VERSION"], ACTIONLINT_VERSION)
 
     def test_actionlint_accepts_our_workflows_and_the_example(self):
         # In a repository, actionlint also compares the example's inputs with action.yml.
