@@ -5,6 +5,7 @@ a root can be deleted.
 """
 
 import contextlib
+import fcntl
 import os
 import pathlib
 import shutil
@@ -149,14 +150,17 @@ class Container:
 
 
 def cached(name, make):
-    """A root that `make` fills once. It gets its name when it is complete."""
-    if not (CACHE / name).exists():
-        print(f"making the root {CACHE / name}", file=sys.stderr, flush=True)
-        unfinished = CACHE / "unfinished"
-        shutil.rmtree(unfinished, ignore_errors=True)
-        CACHE.mkdir(parents=True, exist_ok=True)
-        make(Root(unfinished))
-        unfinished.rename(CACHE / name)
+    """A root that `make` fills once. It gets its name when it is complete. All callers share one
+    lock, so `make` must not ask for another root."""
+    CACHE.mkdir(parents=True, exist_ok=True)
+    with open(CACHE / "lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (CACHE / name).exists():
+            print(f"making the root {CACHE / name}", file=sys.stderr, flush=True)
+            unfinished = CACHE / "unfinished"
+            shutil.rmtree(unfinished, ignore_errors=True)
+            make(Root(unfinished))
+            unfinished.rename(CACHE / name)
     return Root(CACHE / name)
 
 
