@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "base/shell_quote.h"
+#include "base/text.h"
 #include "cli/testing/consent.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/scenario/aliases.h"
@@ -57,6 +58,17 @@ std::string failure_file(const std::string& path) {
 
 namespace {
 
+/// Returns the seed of a saved failure, which is the line "# seed N" in the opening comment.
+std::optional<std::uint64_t> seed_in_comment(std::string_view scenario) {
+  constexpr std::string_view label = "# seed ";
+  for (const std::string_view line : list_items(scenario, "\r\n")) {
+    if (!line.starts_with('#')) break;
+    if (line.starts_with(label))
+      return integer_value<std::uint64_t>(without_blanks(line.substr(label.size())));
+  }
+  return std::nullopt;
+}
+
 // A failure and its origin are returned together, because the input may be a pipe, which can be
 // read only once.
 struct FailureAndSource {
@@ -74,6 +86,7 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   } else {
     failure.scenario =
         TRY(parse_scenario(argument.program, input.text, input.path, argument.settings));
+    failure.seed = seed_in_comment(input.text).value_or(failure.seed);
   }
 
   TRY(add_bugs(failure.scenario, argument.bugs));

@@ -59,7 +59,7 @@ void add_failure(CLI::App& sub, FailureArgument& failure,
   sub.add_option("FAILURE", failure.path, help)->required();
   sub.add_option_function<std::uint64_t>(
          "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; },
-         "The seed of a scenario; default: 1")
+         "The seed of a scenario; default: its line '# seed N', or 1")
       ->type_name("N");
   add_consent(sub, failure.allows_commands);
   add_changes(sub, failure.program, failure.settings, failure.bugs);
@@ -79,7 +79,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
 
   add_seeds_options(
       *sub, [&](harness::SeedRange seeds) { options.seeds = seeds; },
-      "seed 1, or that of the report");
+      "seed 1, or that of the saved failure");
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--twice", options.twice,
                 "Run every seed twice; if the two differ, show the first event that differs");

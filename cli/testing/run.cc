@@ -29,6 +29,7 @@
 #include "harness/report/index.h"
 #include "harness/report/live.h"
 #include "harness/run/run.h"
+#include "reports/explanation_text.h"
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
 
@@ -281,6 +282,9 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   if (!input.failure.hash.empty() && !totals.interrupted)
     output.notes = comparison_with_page(input.failure, campaign.report(input.failure.seed));
 
+  if (const std::string remedy = campaign.remedy(); !remedy.empty())
+    output.cause = reports::remedy_text(remedy);
+
   const harness::SeedReport* shown = campaign.seed_to_show();
   // A seed that behaved as expected is shown only if the user asked for that single seed, for an
   // artifact, or for shrinking.
@@ -301,8 +305,11 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
 
   if (options.json && !failure.explanation.chain.empty())
     json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-  if (!failure.written_to.empty())
-    output.notes.push_back({"report", failure.written_to + "/report.html"});
+  if (!failure.written_to.empty()) {
+    const std::string page = failure.written_to + "/report.html";
+    output.notes.push_back({"report", page});
+    json["failure"]["page"] = page;
+  }
   if (!options.shrink || !failure.shrunk) return output;
 
   const std::string file = options.out.empty()
@@ -379,6 +386,24 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
                  campaign.exit_code());
 }
 
+// Combines the results of the scenarios that were run. The failure is that of the first violation.
+nlohmann::ordered_json json_of_several(const nlohmann::ordered_json& results,
+                                       std::size_t scenario_count, ExitCode worst) {
+  nlohmann::ordered_json json{{"as_expected", worst == ExitCode::ok},
+                              {"exit_code", static_cast<int>(worst)},
+                              {"violated", false},
+                              {"scenarios_not_run", scenario_count - results.size()},
+                              {"scenarios", results}};
+  for (const nlohmann::ordered_json& result : results) {
+    if (!result.at("violated").get<bool>()) continue;
+
+    json["violated"] = true;
+    if (result.contains("failure")) json["failure"] = result.at("failure");
+    break;
+  }
+  return json;
+}
+
 // Prints a line for each scenario as soon as it ends. Then prints the total, and the command that
 // repeats the worst result.
 ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inputs) {
@@ -448,13 +473,8 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   if (!command.empty())
     fmt::print(to, "To repeat the worst:\n{}\n", coloured(to, Colour::plain, command));
 
-  if (options.json) {
-    const nlohmann::ordered_json json{{"as_expected", worst == ExitCode::ok},
-                                      {"exit_code", static_cast<int>(worst)},
-                                      {"scenarios_not_run", inputs.size() - all.size()},
-                                      {"scenarios", all}};
-    fmt::print("{}\n", reports::json_text(json, 2));
-  }
+  if (options.json)
+    fmt::print("{}\n", reports::json_text(json_of_several(all, inputs.size(), worst), 2));
   return tell_ci(options.ci, "scenarios", cases, seconds, worst);
 }
 

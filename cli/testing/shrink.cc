@@ -40,9 +40,8 @@ std::string failure_text(const harness::Shrunk& shrunk) {
 }
 
 Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
-  std::string text =
-      fmt::format("'{}', shrunk. Run it with --seed {}: {}\n{}", shrunk.scenario.name, shrunk.seed,
-                  failure_text(shrunk), needs_text(shrunk));
+  std::string text = fmt::format("'{}', shrunk: {}\nseed {}\n{}", shrunk.scenario.name,
+                                 failure_text(shrunk), shrunk.seed, needs_text(shrunk));
   text.pop_back();
   std::string comment = "# ";
   for (const char c : text) comment += c == '\n' ? std::string("\n# ") : std::string(1, c);

@@ -12,6 +12,11 @@
 namespace faultline::harness {
 namespace {
 
+constexpr const char* missed_faults_text = "no fault of the scenario was injected";
+constexpr const char* missed_faults_remedy =
+    "Let each fault's 'when' name an event that happens between its 'at' and the scenario's "
+    "'duration', and let its 'node' name one that runs then.";
+
 struct Total {
   std::string anomaly;
   std::uint64_t count = 0;
@@ -129,6 +134,13 @@ bool Campaign::found_enough() const {
   return scenario_.expect.finding.empty() || found() >= must_be_found();
 }
 
+// A fault is not injected if the event in its `when` does not happen, or if it finds no target.
+// One seed may miss its faults by chance, but if all do, the scenario has not tested what it says.
+bool Campaign::has_missed_all_faults() const {
+  const bool has_passed = violations_ == 0 && seeds_left_ == 0 && scenario_.expect.finding.empty();
+  return has_passed && !scenario_.faults.empty() && statistics_.faults.empty();
+}
+
 ExitCode worse_of(ExitCode a, ExitCode b) {
   constexpr std::array order{ExitCode::internal, ExitCode::not_deterministic,
                              ExitCode::safety_violated, ExitCode::liveness_violated,
@@ -157,6 +169,7 @@ const SeedReport* Campaign::worst_seed() const {
 ExitCode Campaign::exit_code() const {
   if (const SeedReport* worst = worst_seed()) return exit_code_of(*worst);
   if (seeds_left_ > 0) return ExitCode::interrupted;
+  if (has_missed_all_faults()) return ExitCode::vacuous;
   return found_enough() ? ExitCode::ok : ExitCode::safety_violated;
 }
 
@@ -186,16 +199,18 @@ std::string Campaign::headline() const {
 }
 
 Campaign::Verdict Campaign::verdict() const {
+  if (has_missed_all_faults())
+    return {std::string(to_string(SeedReport::Outcome::vacuous)), missed_faults_text};
+
   std::string rule = scenario_.expect.finding;
   std::uint64_t seeds = rule.empty() ? size() : found();
   std::string word = verdict_text("valid", impact());
 
   if (const SeedReport* worst = worst_seed()) {
     word = verdict_word(*worst);
-    const bool violated = worst->outcome == SeedReport::Outcome::safety ||
-                          worst->outcome == SeedReport::Outcome::liveness;
-    rule = violated && worst->divergence.empty() ? complaint_about(*worst, scenario_.expect).first
-                                                 : "";
+    rule = worst->has_violation() && worst->divergence.empty()
+               ? complaint_about(*worst, scenario_.expect).first
+               : "";
     seeds = static_cast<std::uint64_t>(std::ranges::count_if(reports_, [&](const auto& entry) {
       return rule.empty() ? verdict_word(entry.second) == word : entry.second.failed(rule);
     }));
@@ -231,6 +246,8 @@ std::string Campaign::complaint(const SeedReport& report) const {
                                               : complaint_about(report, scenario_.expect).second;
 }
 
+std::string Campaign::remedy() const { return has_missed_all_faults() ? missed_faults_remedy : ""; }
+
 std::string Campaign::interruption_text() const {
   constexpr std::size_t shown = 20;
   std::vector<std::uint64_t> failing;
@@ -247,6 +264,8 @@ std::string Campaign::expectation_text() const {
   const std::string& finding = scenario_.expect.finding;
   if (violations_ > 0)
     return fmt::format("NOT as expected: {} of {}", violations_, seeds_text(reports_.size()));
+  if (has_missed_all_faults()) return fmt::format("NOT as expected: {}", missed_faults_text);
+
   const std::string so_far = seeds_left_ > 0 ? "so far " : "";
   if (reports_.empty()) return "no seed has ended";
   if (finding.empty()) return so_far + "as expected: " + verdict_text("valid", impact());
@@ -308,10 +327,12 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
 }
 
 nlohmann::ordered_json Campaign::json(double wall_seconds) const {
+  const SeedReport* worst = worst_seed();
   nlohmann::ordered_json json{{"scenario", scenario_.name},
                               {"bugs", scenario_.bugs},
                               {"as_expected", exit_code() == ExitCode::ok},
                               {"exit_code", static_cast<int>(exit_code())},
+                              {"violated", worst != nullptr && worst->has_violation()},
                               {"expectation", expectation_text()},
                               {"headline", headline()},
                               {"harm", impact()},
@@ -383,6 +404,10 @@ std::vector<reports::TestCase> Campaign::test_cases(
                      fmt::format("{} found in {}, at least {} expected", finding,
                                  seeds_text(found()), must_be_found())});
   }
+  if (has_missed_all_faults())
+    cases.push_back({"injects a fault", file, Status::failure,
+                     std::string(checkers::anomaly::vacuous), missed_faults_text,
+                     missed_faults_remedy});
   if (seeds_left_ > 0)
     cases.push_back({"the remaining seeds", file, Status::skipped, "",
                      "interrupted with " + seeds_text(seeds_left_) + " not run"});

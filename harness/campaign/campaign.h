@@ -45,6 +45,8 @@ class Campaign {
   /// Describes a seed's unexpected result in one sentence. The text is empty if the result is as
   /// expected.
   std::string complaint(const SeedReport& report) const;
+  /// Says how to change a scenario that injected none of its faults. The text is otherwise empty.
+  std::string remedy() const;
   /// Lists what was found, tested and injected. `wall_seconds` is the duration of the whole
   /// campaign.
   std::vector<reports::Row> rows(double wall_seconds) const;
@@ -64,6 +66,7 @@ class Campaign {
   std::uint64_t found() const;
   std::uint64_t must_be_found() const;
   bool found_enough() const;
+  bool has_missed_all_faults() const;
   const SeedReport* worst_seed() const;
   std::string headline() const;
   std::string interruption_text() const;

@@ -41,6 +41,8 @@ struct SeedReport {
   std::string divergence;  // How the second run of --twice diverged. Empty if it did not.
   std::string crash;  // How the seed's worker died. If this is set, everything else is unknown.
 
+  /// Returns whether the run violated a rule of safety or liveness.
+  bool has_violation() const { return outcome == Outcome::safety || outcome == Outcome::liveness; }
   bool failed(std::string_view anomaly) const;
 };
 

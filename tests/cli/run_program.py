@@ -47,6 +47,27 @@ class Run(unittest.TestCase):
         self.assertNotIn("\033", said)
         return said.splitlines()
 
+    def test_a_scenario_whose_faults_all_miss_has_tested_nothing(self):
+        missing = '[[fault]]\nat = "0s"\nkind = "kill"\nnode = "actor"\nwhen = "log_truncated"\n'
+        (self.folder / "missing.toml").write_text(FAULT_FREE + missing)
+        lines = self.screen(1, "missing.toml", "--seeds", "1..2", "--junit", "junit.xml")
+        self.assertEqual(lines[0], "tested nothing: no fault of the scenario was injected")
+        self.assertRegex(lines[1], "^Remedy: ")
+        self.assertIn('<failure type="vacuous"', (self.folder / "junit.xml").read_text())
+
+    def test_a_copied_failure_keeps_its_seed(self):
+        self.call(1, "mine/bad/losing.toml", "--seed", "7", "--out", "out")
+        (self.folder / "out/losing-seed-7/scenario.toml").rename(self.folder / "copy.toml")
+        for options, seed in (((), 7), (("--seed", "8"), 8)):
+            result = json.loads(self.call(1, "copy.toml", "--json", *options).stdout)
+            self.assertEqual([run["seed"] for run in result["seeds"]], [seed])
+
+    def test_the_json_names_the_violation_and_its_page(self):
+        self.assertFalse(json.loads(self.call(0, "mine/good.toml", "--json").stdout)["violated"])
+        result = json.loads(self.call(1, "mine", "--json", "--out", "out").stdout)
+        self.assertTrue(result["violated"])
+        self.assertEqual(result["failure"]["page"], "out/losing-seed-1/report.html")
+
     def test_the_verdict_is_first_and_the_command_last(self):
         self.assertEqual(
             self.screen(0, "mine/good.toml", "--seeds", "1..3")[0], "valid: 3 of 3 seeds"
