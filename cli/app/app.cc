@@ -182,7 +182,9 @@ class AppTest {
     const std::string verdict = is_vacuous ? "tested nothing" : "cannot test";
     fmt::print(stderr, "{}: {}\n", coloured(stderr, Colour::red, verdict), error.detail);
     if (options_.json)
-      fmt::print("{}\n", reports::json_text({{"verdict", verdict}, {"reason", error.detail}}, 2));
+      fmt::print("{}\n",
+                 reports::json_text(
+                     {{"verdict", verdict}, {"violated", false}, {"reason", error.detail}}, 2));
     const reports::TestCase only{.name = "without faults",
                                  .status = reports::TestCase::Status::error,
                                  .message = error.detail};
@@ -194,11 +196,10 @@ class AppTest {
     const std::string rule(harness::program_rules::crashed);
     fmt::print(options_.json ? stderr : stdout, "{}: {}\n",
                coloured(options_.json ? stderr : stdout, Colour::red, "failed"), crashes);
-    const nlohmann::ordered_json json{{"verdict", "failed"},
-                                      {"exit_code", static_cast<int>(ExitCode::safety_violated)},
-                                      {"runs", 0},
-                                      {"wall_seconds", seconds()},
-                                      {"failure", {{"rule", rule}, {"text", crashes}}}};
+    const nlohmann::ordered_json json{
+        {"verdict", "failed"},       {"exit_code", static_cast<int>(ExitCode::safety_violated)},
+        {"violated", true},          {"runs", 0},
+        {"wall_seconds", seconds()}, {"failure", {{"rule", rule}, {"text", crashes}}}};
     if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
     const reports::TestCase only{"without faults", "", reports::TestCase::Status::failure, rule,
                                  crashes};

@@ -92,6 +92,7 @@ std::string verdict_of(const AppResult& result) {
   }
 
   if (result.exit_code() == ExitCode::internal) return "no verdict";
+  if (!result.search.worst->report.has_violation()) return "tested nothing";
   if (result.finding.rule == harness::program_rules::stalled) return "stalled";
   if (result.finding.rule == harness::program_rules::assertion_failed) return "failed";
   const harness::WarningInfo* warning = warning_of_rule(result.finding.rule);
@@ -108,9 +109,10 @@ std::string summary_of(const AppResult& result) {
   std::string runs = fmt::format("{} with faults, {:.0f} s", count_text(result.search.runs, "run"),
                                  result.seconds);
   const std::vector<std::string> untried = untried_kinds(result.search);
-  if (untried.empty()) return runs;
-  return fmt::format("no failure in {}; {} of fault had no run", runs,
-                     count_text(untried.size(), "kind"));
+  if (!untried.empty())
+    return fmt::format("no failure in {}; {} of fault had no run", runs,
+                       count_text(untried.size(), "kind"));
+  return result.search.required_runs_left == 0 ? runs : runs + "; the search was cut short";
 }
 
 std::string failure_text(const KindResult& kind) {
@@ -331,6 +333,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   const AppSearch& search = result.search;
   nlohmann::ordered_json json{{"verdict", verdict_of(result)},
                               {"exit_code", static_cast<int>(result.exit_code())},
+                              {"violated", search.worst && search.worst->report.has_violation()},
                               {"guarantee", result.options.guarantee},
                               {"like", result.options.like},
                               {"without_faults",

@@ -164,7 +164,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "Guides: docs/applications/tutorial.md, and services.md beside it for databases and HTTP.\n"
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the "
       "program cannot be tested,\n"
-      "3 it stalls, 5 no verdict, 6 incomplete: a kind of fault had no run, 130 interrupted with "
+      "3 it stalls, 5 internal error, 6 incomplete: a kind of fault had no run, 130 interrupted "
+      "with "
       "no failure so far.");
   sub->callback([&] { line.command = [&] { return test_app(options); }; });
 }

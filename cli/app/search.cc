@@ -69,6 +69,16 @@ bool is_worse(const harness::SeedReport& report, const harness::SeedReport& than
   return faults_injected_in(report) < faults_injected_in(than);
 }
 
+/// Returns how many runs of the plan contain `runs_with_faults`. The plan also has runs without
+/// faults, which repeat what a baseline has shown.
+std::uint64_t runs_needed_for(std::uint64_t runs_with_faults, const harness::FaultPlan& plan) {
+  std::uint64_t needed = std::min<std::uint64_t>(runs_with_faults, UINT64_MAX / 2);
+  for (std::uint64_t number = 0; number < needed && number < plan.runs.size(); ++number) {
+    if (!plan.runs[number].aim) ++needed;
+  }
+  return needed;
+}
+
 class Search {
  public:
   Search(const AppOptions& options, const harness::FaultPlan& plan)
@@ -77,7 +87,7 @@ class Search {
         budget_seconds_(options.budget_ns
                             ? std::chrono::duration<double>(Duration(*options.budget_ns)).count()
                             : default_budget_seconds),
-        wanted_(std::min<std::uint64_t>(options.runs, UINT64_MAX / 2)) {}
+        wanted_(runs_needed_for(options.runs, plan)) {}
 
   void run() {
     const harness::PoolEvents events{

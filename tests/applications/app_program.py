@@ -97,6 +97,12 @@ class Verdicts(InFolder):
             (self.folder / "junit.xml").read_text().count('<error type="incomplete"'), 12
         )
 
+    def test_a_limit_counts_only_the_runs_with_faults(self):
+        options = (*IN_AND_OUT, "--faults", "kill", "--runs", 1)
+        result = self.app(0, *options, "--", PYTHON, COPIER, "read-uncommitted")
+        self.assertEqual([result["faults"][kind]["runs"] for kind in ("none", "kill")], [1, 1])
+        self.assertIn("the search was cut short", result["text"])
+
     def test_a_correct_program_is_waited_for(self):
         for name, kind in (
             ("slow-flush", "kill"),
