@@ -1,6 +1,9 @@
 #include "harness/programs/application/records/rows.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
+
 #include "base/text.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/json.h"
@@ -37,27 +40,52 @@ std::string row_as_json(const std::vector<std::string>& names,
   return plain_text_of(row);
 }
 
-/// Returns a map from each row's second column to its serial number. The map is empty unless every
-/// row of `output` has a numeric key, a unique second column and at least one more column.
-std::map<std::string, std::string> serial_numbers_in(std::span<const WrittenRecord> rows,
-                                                     std::string_view output) {
-  // With two columns, the number is the only key that the row has.
-  constexpr std::size_t columns_min = 3;
+bool is_named_like_key(const std::string& column) {
+  static const RE2 name_of_key("(?i:(.*_)?(id|pk|key|no))|.*[a-z]I[dD]");
+  static const RE2 name_of_aggregate("(?i)(min|max|first|last|latest).*");
+  return RE2::FullMatch(column, name_of_key) && !RE2::FullMatch(column, name_of_aggregate);
+}
 
-  std::map<std::string, std::string> numbers;
-  for (const WrittenRecord& row : rows) {
-    if (row.output != output) continue;
+/// Returns the row's columns if the first one may be a serial number, or else null.
+JsonValue columns_with_serial_number(const WrittenRecord& row) {
+  JsonValue columns = parse_json(row.value);
+  if (!columns.is_object() || columns.empty()) return nullptr;
+  if (!is_named_like_key(columns.begin().key())) return nullptr;
+  if (!integer_value<std::uint64_t>(row.key)) return nullptr;
+  return columns;
+}
 
-    const JsonValue columns = parse_json(row.value);
-    if (!columns.is_object() || columns.size() < columns_min) return {};
-    if (columns.begin().key() != "id" || !integer_value<std::uint64_t>(row.key)) return {};
+using NaturalKey = std::vector<std::string>;
 
-    // A number in the second column may be a total, which identifies nothing.
-    const std::string natural_key = plain_text_of(*std::next(columns.begin()));
-    if (parse_json(natural_key).is_number()) return {};
-    if (!numbers.emplace(natural_key, row.key).second) return {};
+/// Returns the `width` columns that follow the row's serial number, if they can be a key and leave
+/// a column for the value. A number may be a total, so it counts only if it is named like a key.
+std::optional<NaturalKey> natural_key_in(const JsonValue& columns, std::size_t width) {
+  if (columns.size() < width + 2) return std::nullopt;
+
+  NaturalKey key;
+  for (auto column = std::next(columns.begin()); key.size() < width; ++column) {
+    key.push_back(plain_text_of(*column));
+    if (parse_json(key.back()).is_number() && !is_named_like_key(column.key())) return std::nullopt;
   }
-  return numbers;
+  return key;
+}
+
+/// Returns the serial number of each row of `output`, by the narrowest natural key that is unique.
+/// The map is empty if there is no such key.
+std::map<NaturalKey, std::string> serial_numbers_in(std::span<const WrittenRecord> rows,
+                                                    std::string_view output) {
+  for (std::size_t width = 1;; ++width) {
+    std::map<NaturalKey, std::string> numbers;
+    bool is_unique = true;
+    for (const WrittenRecord& row : rows) {
+      if (row.output != output) continue;
+
+      const std::optional<NaturalKey> key = natural_key_in(columns_with_serial_number(row), width);
+      if (!key) return {};
+      if (!numbers.emplace(*key, row.key).second) is_unique = false;
+    }
+    if (is_unique) return numbers;
+  }
 }
 
 }  // namespace
@@ -88,14 +116,16 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
 
 void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline,
                           std::string_view output) {
-  const std::map<std::string, std::string> numbers = serial_numbers_in(baseline, output);
+  const std::map<NaturalKey, std::string> numbers = serial_numbers_in(baseline, output);
+  if (numbers.empty()) return;
+  const std::size_t width = numbers.begin()->first.size();
 
   for (WrittenRecord& row : rows) {
-    JsonValue columns = parse_json(row.value);
-    if (!columns.is_object() || columns.size() < 2) continue;
-    if (!integer_value<std::uint64_t>(row.key)) continue;
+    JsonValue columns = columns_with_serial_number(row);
+    const std::optional<NaturalKey> key = natural_key_in(columns, width);
+    if (!key) continue;
 
-    const auto number = numbers.find(plain_text_of(*std::next(columns.begin())));
+    const auto number = numbers.find(*key);
     if (number == numbers.end()) continue;
 
     row.key = number->second;
