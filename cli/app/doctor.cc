@@ -26,6 +26,14 @@ ExitCode doctor(bool as_json) {
     json["checks"][std::string(facility.action)] = result;
   }
 
+  if (is_ready && !sim::process::has_private_proc()) {
+    const std::string warning =
+        "Parts of /proc are hidden, so a program finds another process or none in /proc/PID.\n"
+        "If yours reads that, give Docker --security-opt systempaths=unconfined.";
+    fmt::print(to, "\nWarning: {}\n", warning);
+    json["warning"] = warning;
+  }
+
   if (!is_ready) fmt::print(to, "\nTo allow all of them:\n{}", sim::process::facility_remedies());
   if (as_json) fmt::print("{}\n", reports::json_text(json, 2));
   return is_ready ? ExitCode::ok : ExitCode::failed;

@@ -67,6 +67,10 @@ bool mounts() {
   return make_read_only("/") && ::mount("tmpfs", "/dev/shm", "tmpfs", 0, nullptr) == 0;
 }
 
+bool mounts_proc() {
+  return ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
+}
+
 bool mounts_overlay() {
   if (!mounts() || ::chdir("/dev/shm") != 0) return false;
   for (const char* name : {"lower", "upper", "work"}) ::mkdir(name, 0700);
@@ -136,6 +140,8 @@ Result<> check_facilities() {
   }
   return {};
 }
+
+bool has_private_proc() { return try_in_child(mounts_proc, container_namespaces) == 0; }
 
 std::string_view facility_remedies() {
   return "  Docker: docker run --security-opt seccomp=unconfined --security-opt "

@@ -19,6 +19,9 @@ struct Facility {
 const std::vector<Facility>& facilities();
 /// Returns the error of refused_by_machine() for the first facility that the kernel refuses.
 Result<> check_facilities();
+/// Returns whether programs get a /proc of their own. Linux refuses that where parts of /proc are
+/// hidden, as in Docker. Most programs run without it.
+bool has_private_proc();
 
 /// Returns instructions for allowing all facilities in Docker, Kubernetes, Ubuntu and GitHub's
 /// runners.
