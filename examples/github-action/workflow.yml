@@ -17,5 +17,5 @@ jobs:
         with:
           program: tools/bin/faultline
           arguments: >-
-            app --reads orders --writes invoices --faults kill --runs 4
+            app --reads orders --writes invoices --faults kill
             -- /usr/bin/python3 app.py

@@ -2,5 +2,5 @@
 
 
 def test_no_order_is_lost(faultline):
-    # Without `faults` and `runs`, Faultline tries every kind of fault.
-    faultline.app("python3 app.py", reads="orders", writes="invoices", faults="kill", runs=4)
+    # Without `faults`, Faultline tries every kind of fault.
+    faultline.app("python3 app.py", reads="orders", writes="invoices", faults="kill")

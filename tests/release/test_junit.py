@@ -180,7 +180,7 @@ class Example(unittest.TestCase):
             "noAssertion": "Billing was not tested",
             "noMainMethod": "main",
             "unknownBroker": "7",
-            "staleFailure": "No fault of .* was injected",
+            "staleFailure": "no fault of the scenario was injected",
         }.items():
             with self.subTest(name):
                 self.assertRegex(self.outcomes[name], f"(?s)^error: .*{message}")

@@ -9,8 +9,6 @@ import os
 import re
 import sys
 
-from .program import FaultlineError
-
 SUFFIX = ".faultline.toml"
 
 
@@ -31,20 +29,3 @@ def save(report_folder, root):
     header = f"# A failure that Faultline has found: {report['anomaly']}.\n# seed {report['seed']}"
     path.write_text(f"{header}\n\n{scenario}", encoding="utf-8")
     return path
-
-
-def seed_of(path):
-    """Returns: the seed in a scenario's opening comment, or None."""
-    found = re.search(r"^# seed +(\d+)$", path.read_text(encoding="utf-8"), re.MULTILINE)
-    return found[1] if found else None
-
-
-def require_fault(path, result):
-    """Raises FaultlineError if the scenario has faults, and the runs in `result` injected none."""
-    __tracebackhide__ = True
-    has_faults = "[[fault]]" in path.read_text(encoding="utf-8")
-    if has_faults and not any(seed["ordered"] for seed in result["seeds"]):
-        raise FaultlineError(
-            f"No fault of {path.name} was injected, so it tested nothing. Change the fault's "
-            "'when' to a request that the application still sends."
-        )

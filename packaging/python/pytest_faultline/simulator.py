@@ -6,11 +6,9 @@ A call raises unless the guarantee has held, so a test cannot pass through a for
 import json
 import pathlib
 import shlex
+import warnings
 
 from . import program, saved
-
-# The exit statuses for violated safety and liveness. Status 1 can also mean "tested nothing".
-VIOLATED = (1, 3)
 
 
 class GuaranteeBroken(AssertionError):
@@ -38,15 +36,12 @@ class Simulator:
         """Tests an application. The keyword arguments are options of `faultline app`."""
         __tracebackhide__ = True
         words = shlex.split(command) if isinstance(command, str) else command
-        out = self._next_folder()
-        ran, result = self._call("app", out, *program.flags(options), "--", *words)
-        failure = result.get("failure")
-        if ran.returncode not in VIOLATED or not failure or failure["rule"] == "vacuous":
+        ran, result = self._call("app", *program.flags(options), "--", *words)
+        if not result.get("violated"):
             return require_held(ran, result)
 
-        message, page = ran.stderr.rstrip(), None
-        if failure.get("page"):
-            page = self._root / failure["page"]
+        message, page = ran.stderr.rstrip(), self._page_in(result)
+        if page:
             kept = saved.save(page.parent, self._root)
             message += f"\nTo keep it as a test, copy this file among your tests:\n{kept}"
         raise GuaranteeBroken(message, result, page)
@@ -54,19 +49,14 @@ class Simulator:
     def run(self, scenario, **options):
         """Runs a scenario. The keyword arguments are options of `faultline run`."""
         __tracebackhide__ = True
-        out = self._next_folder()
-        ran, result = self._call("run", out, *program.flags(options), "--", scenario)
-        is_broken = any(
-            finding["failure"] and finding["severity"] in ("safety", "liveness")
-            for campaign in result.get("scenarios", [result])
-            for seed in campaign.get("seeds", [])
-            for finding in seed.get("findings", [])
-        )
-        if ran.returncode not in VIOLATED or not is_broken:
+        ran, result = self._call("run", *program.flags(options), "--", scenario)
+        if not result.get("violated"):
             return require_held(ran, result)
+        raise GuaranteeBroken(ran.stderr.rstrip(), result, self._page_in(result))
 
-        page = max(out.rglob("report.html"), key=lambda path: path.stat().st_mtime, default=None)
-        raise GuaranteeBroken(ran.stderr.rstrip(), result, page)
+    def _page_in(self, result):
+        page = result.get("failure", {}).get("page")
+        return self._root / page if page else None
 
     def _next_folder(self):
         """Each call has its own folder, so that a later call does not replace a page."""
@@ -74,7 +64,8 @@ class Simulator:
         suffix = f"-{self._call_count}" if self._call_count > 1 else ""
         return self._out.with_name(self._out.name + suffix)
 
-    def _call(self, subcommand, out, *arguments):
+    def _call(self, subcommand, *arguments):
+        out = self._next_folder()
         ran = program.call(
             subcommand, "--json", "--no-github", "--out", out, *arguments, directory=self._root
         )
@@ -94,4 +85,7 @@ def require_held(ran, result):
             f"Faultline gave no verdict (exit status {ran.returncode})."
         )
     print(ran.stderr, end="")
+    # pytest hides the output of a test that passes, but shows its warnings.
+    if result.get("required_runs_left"):
+        warnings.warn("`runs` or `budget` has cut Faultline's search short.", stacklevel=3)
     return result

@@ -11,7 +11,7 @@ class BillingTest {
   @Test
   void losesNoOrder(Faultline faultline) {
     var billing = faultline.app(Billing.class).reads("orders").writes("invoices");
-    billing.faults("kill").runs(1).assertHeld();
+    billing.faults("kill").assertHeld();
   }
 
   @Test

@@ -1,17 +1,13 @@
 package faultline.junit;
 
 import com.google.gson.Gson;
-import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.nio.file.Files;
+import com.google.gson.JsonElement;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A main class to test in the simulator. Nothing runs before one of the two assertions is called.
@@ -19,11 +15,6 @@ import java.util.regex.Pattern;
  * FaultlineException if there is no verdict.
  */
 public final class Application {
-  // Exit statuses of the program. Status 1 can also mean that nothing was tested.
-  private static final int SAFETY_VIOLATED = 1;
-  private static final int LIVENESS_VIOLATED = 3;
-  private static final Pattern SEED = Pattern.compile("(?m)^# seed +(\\d+)$");
-
   private final Class<?> main;
   private final List<String> arguments;
   private final Supplier<Path> newFolder;
@@ -80,9 +71,7 @@ public final class Application {
     words.add("--");
     words.addAll(command());
 
-    Call call = Call.run(words, environment);
-    JsonObject failure = call.json().getAsJsonObject("failure");
-    check(call, failure != null && !failure.get("rule").getAsString().equals("vacuous"));
+    check(Call.run(words, environment));
   }
 
   /**
@@ -92,30 +81,17 @@ public final class Application {
    */
   public void assertSurvives(Path savedFailure) {
     wasRun = true;
-    String scenario = read(savedFailure);
-    Matcher seed = SEED.matcher(scenario);
-    if (!seed.find())
-      throw new FaultlineException(savedFailure + " has no line '# seed N'. "
-          + "Copy the scenario.toml beside the page of a failure, with its comments.");
 
     // These JSON values are also valid TOML.
     String command = new Gson().toJson(command());
     String directory = new Gson().toJson(System.getProperty("user.dir"));
     var words = new ArrayList<>(List.of("run", savedFailure.toAbsolutePath().toString()));
-    words.addAll(List.of("--json", "--no-github", "--no-shrink", "--seed", seed.group(1)));
+    words.addAll(List.of("--json", "--no-github", "--no-shrink"));
     words.addAll(List.of("--out", newFolder.get().toString()));
     words.addAll(List.of("--set", "program[0].command=" + command));
     words.addAll(List.of("--set", "program[0].directory=" + directory));
 
-    Call call = Call.run(words, environment);
-    JsonObject result = call.json();
-    check(call, result.has("why"));
-
-    // "ordered" counts the injected faults of the scenario; "faults" counts other kills too.
-    JsonObject run = result.getAsJsonArray("seeds").get(0).getAsJsonObject();
-    if (scenario.contains("[[fault]]") && run.getAsJsonObject("ordered").isEmpty())
-      throw new FaultlineException("No fault of " + savedFailure + " was injected, so it tested "
-          + "nothing. Change the fault's 'when' to a request that the application still sends.");
+    check(Call.run(words, environment));
   }
 
   void requireAssertion() {
@@ -124,21 +100,13 @@ public final class Application {
           main.getName() + " was not tested. Call assertHeld() or assertSurvives().");
   }
 
-  private static void check(Call call, boolean hasFailure) {
-    boolean isViolated = call.status() == SAFETY_VIOLATED || call.status() == LIVENESS_VIOLATED;
-    if (isViolated && hasFailure)
+  private static void check(Call call) {
+    JsonElement violated = call.json().get("violated");
+    if (violated != null && violated.getAsBoolean())
       throw new AssertionError(call.text());
     if (call.status() != 0)
       throw call.error();
     System.out.println(call.text());
-  }
-
-  private static String read(Path savedFailure) {
-    try {
-      return Files.readString(savedFailure);
-    } catch (IOException error) {
-      throw new FaultlineException("Cannot read the saved failure", error);
-    }
   }
 
   private Application repeated(String option, String... values) {
