@@ -49,7 +49,7 @@ void Progress::show(std::uint64_t done, std::string_view note) {
   next_ =
       now + (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
 
-  const std::string of_all = total_ == 0 ? "" : fmt::format(" of {}", total_);
+  const std::string of_all = total_ == 0 ? "" : fmt::format(" of {}", std::max(total_, done));
   const std::string metrics = fmt::format("{}{} {}, {:.1f}/s{}", done, of_all, unit_,
                                           static_cast<double>(done) / seconds(), note);
   if (!terminal_) {

@@ -122,7 +122,7 @@ std::vector<SettingsSection> settings_sections() {
       std::move(security_entries));
 
   add("Topic settings",
-      "A topic gets these from `faultline topic create --config` and `faultline config set topic`.",
+      "A topic gets these from `faultline topic create --set` and `faultline config set topic`.",
       topic_entries);
   add("Topic defaults",
       "These settings of a broker apply to each topic that has no value of its own. If a file "

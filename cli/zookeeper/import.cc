@@ -115,8 +115,9 @@ Result<> import_files(const ImportOptions& options) {
   fmt::print("imported {} znodes up to zxid {}, with {} transactions from the logs\n",
              state.tree.size(), zxid, replayed);
   if (!state.sessions.empty())
-    fmt::print("{} sessions cannot be resumed; their ephemeral znodes stay until they expire\n",
-               state.sessions.size());
+    fmt::print(
+        "sessions that cannot be resumed: {}; their ephemeral znodes stay until they expire\n",
+        state.sessions.size());
   return {};
 }
 
