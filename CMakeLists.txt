@@ -17,6 +17,7 @@ option(FAULTLINE_COVERAGE "Count the lines and branches of the servers that a ru
 option(FAULTLINE_TSAN "ThreadSanitizer (clang: gcc 12 costs 870 KB a fiber)" OFF)
 set(FAULTLINE_PROFILE "" CACHE STRING
   "\"use\" the profile under cmake/, or \"record\" a new one (clang 19)")
+option(FAULTLINE_LIGHT "Optimise lightly and without the profile, to compile sooner (clang)" OFF)
 
 option(FAULTLINE_UNITY
   "Compile the sources of a component as one unit: faster for all of them, slower for one" ON)

@@ -17,7 +17,8 @@ add_executable(faultline ${sources})
 # Its names of ZooKeeper's wire would meet those of Kafka's.
 set_source_files_properties(zookeeper/znode.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(faultline PRIVATE ${root})
-target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}"
+  FAULTLINE_LIGHT=$<IF:$<BOOL:${FAULTLINE_LIGHT}>,true,false>)
 target_link_libraries(faultline
   PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt faultline::commands
     faultline::kafka faultline::assess faultline::verify faultline::formats faultline::log_checker

@@ -27,11 +27,18 @@ void sort_commands(CLI::App& app) {
   list("Look things up", {"reference"});
 }
 
+std::string version_text() {
+  constexpr bool is_light_build = FAULTLINE_LIGHT;
+  std::string text = "faultline " FAULTLINE_VERSION;
+  if (is_light_build) text += " (lightly optimised; `./dev build --full` makes a faster program)";
+  return text;
+}
+
 void add_all_commands(CLI::App& app, CommandLine& line) {
   app.description(
       "Faultline: a deterministic simulator, with a Kafka-compatible broker and a "
       "ZooKeeper-compatible service");
-  app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
+  app.set_version_flag("--version", version_text());
 
   add_app_command(app, line);
   add_assess_command(app, line);

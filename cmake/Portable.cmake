@@ -1,4 +1,4 @@
-# faultline_portable: the program of a release, build/PRESET/portable/faultline, which needs only
+# faultline_portable: the program of a release, in build/PRESET/portable, which needs only
 # glibc 2.34. It is a second link of the objects of `faultline`, with Debian 12's static libraries:
 # docs/internals/decisions/0040-portable-program.md.
 function(faultline_portable)
@@ -25,8 +25,8 @@ function(faultline_portable)
   target_link_libraries(faultline_portable PRIVATE ${libraries} ${output}/libisal.a)
   target_link_options(faultline_portable
     PRIVATE ${options} -static-libstdc++ -static-libgcc LINKER:-z,noexecstack)
+  # With the output name `faultline`, `ninja faultline` would build this target too.
   set_target_properties(faultline_portable PROPERTIES
-    OUTPUT_NAME faultline
     RUNTIME_OUTPUT_DIRECTORY ${output}
     SKIP_BUILD_RPATH ON
     LINKER_LANGUAGE CXX

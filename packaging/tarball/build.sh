@@ -70,7 +70,7 @@ pack_lgpl_sources() {
 
 rm -rf "$stage"
 mkdir -p "$stage/bin" "$out"
-"$arch-linux-gnu-strip" -o "$stage/bin/faultline" "$portable/faultline"
+"$arch-linux-gnu-strip" -o "$stage/bin/faultline" "$portable/faultline_portable"
 stage_licences
 pack "faultline-$version-linux-$arch" -C "$stage" . -C "$ROOT" ./scenarios
 pack_lgpl_sources
