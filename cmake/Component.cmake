@@ -101,11 +101,14 @@ function(faultline_hot_library TARGET SOURCES)
   endif()
 endfunction()
 
-# faultline_test(NAME [HOT] [DEPS component...] [LIBS target...]): every *.cc of this folder as one
-# Catch2 executable and one CTest. HOT is for a test that spends its time in its own code, such as a
-# brute-force reference model: it is compiled with -O1.
+# faultline_test(NAME [HOT] [SLOW] [DEPS component...] [LIBS target...]): every *.cc of this folder
+# as one Catch2 executable and one CTest.
+#
+#   HOT   the test spends its time in its own code, such as a brute-force reference model, so it is
+#         compiled with -O1
+#   SLOW  the cases with the tag [slow] are a second CTest, NAME_slow, in the slow tier
 function(faultline_test NAME)
-  cmake_parse_arguments(ARG "HOT" "" "DEPS;LIBS" ${ARGN})
+  cmake_parse_arguments(ARG "HOT;SLOW" "" "DEPS;LIBS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   set(target test_${NAME})
   add_executable(${target} ${sources})
@@ -121,8 +124,12 @@ function(faultline_test NAME)
   endforeach()
   target_compile_definitions(${target}
     PRIVATE FAULTLINE_TESTDATA="${PROJECT_SOURCE_DIR}/tests/testdata")
-  add_test(NAME ${NAME} COMMAND ${target} WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
-  set_tests_properties(${NAME} PROPERTIES LABELS unit)
+  add_test(NAME ${NAME} COMMAND ${target} $<$<BOOL:${ARG_SLOW}>:~[slow]> COMMAND_EXPAND_LISTS)
+  set_tests_properties(${NAME} PROPERTIES LABELS unit PROCESSORS 2)
+  if(ARG_SLOW)
+    add_test(NAME ${NAME}_slow COMMAND ${target} [slow])
+    set_tests_properties(${NAME}_slow PROPERTIES LABELS "unit;slow" PROCESSORS 2)
+  endif()
   if(NOT TARGET unit_tests)
     add_custom_target(unit_tests)
   endif()

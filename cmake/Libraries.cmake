@@ -60,6 +60,7 @@ if(FAULTLINE_TESTS)
   # Catch2's main takes a minute with sanitizers: built once, plain.
   add_library(faultline_catch_main STATIC ${PROJECT_SOURCE_DIR}/tests/support/catch_main.cc)
   set_target_properties(faultline_catch_main PROPERTIES UNITY_BUILD OFF)
+  target_include_directories(faultline_catch_main INTERFACE ${PROJECT_SOURCE_DIR}/tests/support)
   target_link_libraries(faultline_catch_main PUBLIC Catch2::Catch2)
   target_compile_options(faultline_catch_main PRIVATE -O0 -g0 -fno-sanitize=all)
 endif()

@@ -7,7 +7,7 @@ find_program(FAULTLINE_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
 function(program_test NAME SCRIPT)
   add_test(NAME ${NAME} COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/${SCRIPT}
     $<TARGET_FILE:faultline> ${ARGN})
-  set_tests_properties(${NAME} PROPERTIES LABELS program)
+  set_tests_properties(${NAME} PROPERTIES LABELS program PROCESSORS 2)
 endfunction()
 
 function(slow_test NAME)
@@ -21,6 +21,9 @@ endforeach()
 foreach(name reference_program hunt_program report_program report_page)
   program_test(${name} cli/${name}.py ${PROJECT_SOURCE_DIR})
 endforeach()
+# This test times the browser, so no other test runs beside it.
+slow_test(large_page cli/report_page.py ${PROJECT_SOURCE_DIR} --large)
+set_tests_properties(large_page PROPERTIES RUN_SERIAL ON)
 
 set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
 program_test(exit_codes cli/exit_codes.py ${scenarios})
@@ -41,7 +44,7 @@ program_test(servers_sample applications/servers_program.py
 slow_test(servers_program applications/servers_program.py)
 
 program_test(app_sample applications/app_program.py
-  -k of_the_readme -k seeds_repeat -k no_green_verdict -k must_deliver -k gets_its_remedy)
+  -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_remedy)
 slow_test(app_program applications/app_program.py App)
 slow_test(app_mistakes applications/app_program.py Mistakes)
 slow_test(app_verdicts applications/app_program.py Verdicts)
@@ -64,4 +67,4 @@ add_test(NAME known_bugs COMMAND faultline known-bugs --clean 3)
 set_tests_properties(known_bugs PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE" COST 100)
 
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
-set_tests_properties(fidelity known_bugs check_corpus PROPERTIES LABELS program)
+set_tests_properties(fidelity known_bugs check_corpus PROPERTIES LABELS program PROCESSORS 2)

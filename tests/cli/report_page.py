@@ -1,5 +1,5 @@
-"""report_page.py PROGRAM SOURCES: tests report.html in headless Chromium, in the way that a reader
-uses the page."""
+"""report_page.py PROGRAM SOURCES [--large]: tests report.html in headless Chromium, in the way
+that a reader uses the page. With --large, it tests only the page of a very long run."""
 
 import os
 import pathlib
@@ -10,7 +10,7 @@ import tempfile
 
 from browser import Browser
 
-program, sources = (pathlib.Path(word).resolve() for word in sys.argv[1:])
+program, sources = (pathlib.Path(word).resolve() for word in sys.argv[1:3])
 UNCLEAN = sources / "scenarios/replication/unclean-election.toml"
 PAGE = "explained/report.html"
 WORDS = ("#headline", "#chain li", "#promise", "#command", "#covered dd")
@@ -341,26 +341,29 @@ def a_million_events_open_in_three_seconds():
     assert span() < 60 and arrows()
 
 
+TESTS = (
+    everything_is_visible,
+    without_scripts_the_timeline_is_there,
+    zoom_and_pan_move_the_view,
+    filters_take_away_what_they_name,
+    a_message_is_decoded_on_hover,
+    the_keyboard_is_enough,
+    light_dark_and_paper_are_readable,
+    histories_of_other_systems_get_the_same_page,
+    a_cycle_joins_the_operations_that_prove_it,
+    a_failure_of_a_group_shows_owners_and_offsets,
+    a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset,
+    a_page_of_zookeeper_has_no_words_of_kafka,
+    a_broken_property_is_plotted,
+    a_late_message_that_causes_a_step_stands_out,
+)
+LARGE_TESTS = (a_million_events_open_in_three_seconds,)
+
 with tempfile.TemporaryDirectory() as scratch, Browser() as browser:
     os.chdir(scratch)
-    call("why", UNCLEAN, "--no-shrink", "--branches", "1", "--out", "explained")
-    for test in (
-        everything_is_visible,
-        without_scripts_the_timeline_is_there,
-        zoom_and_pan_move_the_view,
-        filters_take_away_what_they_name,
-        a_message_is_decoded_on_hover,
-        the_keyboard_is_enough,
-        light_dark_and_paper_are_readable,
-        histories_of_other_systems_get_the_same_page,
-        a_cycle_joins_the_operations_that_prove_it,
-        a_failure_of_a_group_shows_owners_and_offsets,
-        a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset,
-        a_page_of_zookeeper_has_no_words_of_kafka,
-        a_broken_property_is_plotted,
-        a_late_message_that_causes_a_step_stands_out,
-        a_million_events_open_in_three_seconds,
-    ):
+    shorter = ("--set", "duration=12s")
+    call("why", UNCLEAN, *shorter, "--no-shrink", "--branches", "1", "--out", "explained")
+    for test in LARGE_TESTS if "--large" in sys.argv else TESTS:
         test()
         assert not browser.problems(), browser.problems()
         assert not collisions(), collisions()

@@ -1,5 +1,6 @@
 """Tests that every scenario has its expected result for twenty seeds, or for fewer if a seed takes
-seconds. With --sample, a scenario that expects no finding gets two seeds, and the large ones none.
+seconds. With --sample, a scenario gets one seed, or five if it expects a finding. The large ones
+get none.
 
 The hunt's profiles and the scenarios of the known bugs have tests of their own.
 """
@@ -25,7 +26,7 @@ runs = [[*files, "--seeds", "1..20"], *([name, *changes] for name, changes in LA
 if "--sample" in sys.argv:
     failing = [file for file in files if "expect" in tomllib.loads(file.read_text())]
     passing = [file for file in files if file not in failing]
-    runs = [[*failing, "--seeds", "1..20"], [*passing, "--seeds", "1..2"]]
+    runs = [[*failing, "--seeds", "1..5"], [*passing, "--seed", "1"]]
 
 if any([subprocess.run([program, "run", "--no-shrink", *words]).returncode for words in runs]):
     sys.exit("not all scenarios are as expected")

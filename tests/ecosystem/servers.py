@@ -49,7 +49,9 @@ def kafka(program, _folder):
     fetch("kafka")
     scenarios = sorted((servers.EXAMPLES / "kafka").rglob("*.toml"))
     for scenario in scenarios:
-        result = servers.run(program, "kafka", scenario)
+        # A power loss sometimes keeps all unsynced data, so one seed may lose nothing.
+        seeds = "1..3" if scenario.stem == "all-lose-power" else "1"
+        result = servers.run(program, "kafka", scenario, "--seeds", seeds)
         expect(result["as_expected"], f"{scenario.name}: {result['expectation']}")
     return f"{len(scenarios)} scenarios end as they expect"
 

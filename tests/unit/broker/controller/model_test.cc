@@ -13,6 +13,7 @@
 
 #include "broker/catalog/bugs.h"
 #include "cluster_fixture.h"
+#include "tier.h"
 
 namespace faultline::controller::testing {
 namespace {
@@ -283,7 +284,7 @@ TEST_CASE("controller: a clean election loses no committed record, in any order 
   int clean = 0;
   int unclean = 0;
   int commits = 0;
-  for (std::uint64_t seed = 1; seed <= 6000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= for_this_tier(6000U); ++seed) {
     Model model(seed);
     INFO("seed " << seed);
     REQUIRE(model.run(steps) == "");
@@ -291,9 +292,9 @@ TEST_CASE("controller: a clean election loses no committed record, in any order 
     unclean += model.unclean_elections();
     commits += model.committed();
   }
-  CHECK(clean > 10'000);
-  CHECK(unclean > 100);
-  CHECK(commits > 10'000);
+  CHECK(clean > for_this_tier(10'000));
+  CHECK(unclean > for_this_tier(100));
+  CHECK(commits > for_this_tier(10'000));
 }
 
 TEST_CASE("controller: the model detects each known controller bug") {

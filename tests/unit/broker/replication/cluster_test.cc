@@ -4,13 +4,14 @@
 
 #include "broker/catalog/bugs.h"
 #include "cluster_model.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::replication;
 
 namespace {
 
-constexpr std::uint64_t right_seeds = 5000;
+const std::uint64_t right_seeds = for_this_tier(5000U);
 constexpr std::uint64_t bug_seeds = 5000;
 
 model::Options options_for(std::uint64_t seed) {

@@ -8,6 +8,7 @@
 #include "naive_log_checker.h"
 #include "random_history.h"
 #include "some_rules.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::checkers;
@@ -23,10 +24,10 @@ std::map<std::string, std::uint64_t> counts_of(const Verdict& verdict) {
 }  // namespace
 
 TEST_CASE(
-    "log checker: agrees with the definitions on 200,000 random histories, and every anomaly "
+    "log checker: agrees with the definitions on random histories, and every anomaly "
     "occurs in them") {
   std::map<std::string, std::uint64_t> histories_with;
-  for (std::uint64_t seed = 0; seed < 200000; ++seed) {
+  for (std::uint64_t seed = 0; seed < for_this_tier(200000U); ++seed) {
     RandomStream random = RandomSource(seed).stream("nonsense");
     const LogHistory history = nonsense_history(random);
     LogPromises rules;
@@ -52,7 +53,7 @@ TEST_CASE(
         anomaly::nonmonotonic_send, anomaly::int_nonmonotonic_send, anomaly::int_send_skip,
         anomaly::precommitted_read}) {
     INFO(name);
-    CHECK(histories_with[std::string(name)] > 100);
+    CHECK(histories_with[std::string(name)] > for_this_tier(100U));
   }
 }
 

@@ -11,12 +11,13 @@
 #include "base/random.h"
 #include "checkers/isolation/check_transactions.h"
 #include "random_transactions.h"
+#include "tier.h"
 
 namespace faultline::transactions {
 namespace {
 
 constexpr std::uint64_t executions_seed = 77;
-constexpr std::uint32_t executions = 60'000;
+const std::uint32_t executions = for_this_tier(60'000U);
 
 using State = std::map<std::uint32_t, std::uint32_t>;  // what each key holds
 

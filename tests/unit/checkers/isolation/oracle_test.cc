@@ -10,12 +10,13 @@
 #include "naive_transactions.h"
 #include "planted_cycle.h"
 #include "random_transactions.h"
+#include "tier.h"
 
 namespace faultline::transactions {
 namespace {
 
 constexpr std::uint64_t seed = 2024;
-constexpr std::uint32_t histories = 200'000;
+const std::uint32_t histories = for_this_tier(200'000U);
 
 bool is_visibility(const std::string& name) { return name.find("-cycle") != std::string::npos; }
 
@@ -161,7 +162,7 @@ std::string missing(const NaiveCounts& met, std::vector<std::string> names) {
   std::string result;
   for (const std::string& name : names) {
     const auto it = met.find(name);
-    if (it == met.end() || it->second < 20)
+    if (it == met.end() || it->second < for_this_tier(20U))
       result += name + " " + std::to_string(it == met.end() ? 0 : it->second) + ", ";
   }
   return result;
@@ -278,7 +279,7 @@ TEST_CASE(
                       << to_text(plan));
     }
   }
-  CHECK(met["forced G-nonadjacent"] > 100);
+  CHECK(met["forced G-nonadjacent"] > for_this_tier(100U));
 }
 
 }  // namespace

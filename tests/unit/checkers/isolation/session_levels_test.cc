@@ -11,11 +11,12 @@
 #include "base/random.h"
 #include "checkers/isolation/check_transactions.h"
 #include "planned_history.h"
+#include "tier.h"
 
 namespace faultline::transactions {
 namespace {
 
-constexpr std::uint32_t session_histories = 200'000;
+const std::uint32_t session_histories = for_this_tier(200'000U);
 
 // Transaction 0 is the initial state. Each other one reads, and then writes its own number.
 struct SessionHistory {

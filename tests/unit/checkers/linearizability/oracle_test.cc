@@ -6,12 +6,13 @@
 
 #include "checkers/linearizability/check.h"
 #include "samples.h"
+#include "tier.h"
 
 namespace faultline::linearizability {
 namespace {
 
 constexpr std::uint64_t seed = 20260722;
-constexpr int histories = 200'000;
+const int histories = for_this_tier(200'000);
 
 // Compares the checker with the oracle on random histories. Counts the valid and invalid histories,
 // to ensure that both occur.

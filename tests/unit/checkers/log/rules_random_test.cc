@@ -5,6 +5,7 @@
 
 #include "naive_rules.h"
 #include "random_rules_history.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::checkers;
@@ -129,10 +130,10 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "log rules: a cycle is found exactly where the dependencies have one, on 30,000 random "
+    "log rules: a cycle is found exactly where the dependencies have one, on random "
     "histories") {
   std::map<std::string, std::uint64_t> histories_with;
-  for (std::uint64_t seed = 0; seed < 30000; ++seed) {
+  for (std::uint64_t seed = 0; seed < for_this_tier(30000U); ++seed) {
     RandomStream random = RandomSource(seed).stream("cycles");
     const checkers::LogHistory history = NonsenseRules(random).run();
     if (has_conflicts(history)) continue;
@@ -169,6 +170,6 @@ TEST_CASE(
   for (const std::string_view name :
        {"G0", "G1c", "G-single", "G1c-process", "G1c-realtime", "G-single-realtime"}) {
     INFO(name);
-    CHECK(histories_with[std::string(name)] > 20);
+    CHECK(histories_with[std::string(name)] > for_this_tier(20U));
   }
 }

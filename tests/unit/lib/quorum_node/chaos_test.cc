@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "nemesis.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::quorum;
@@ -94,9 +95,9 @@ TEST_CASE(
     "quorum node: after any faults, all nodes converge and have each acknowledged command exactly "
     "once") {
   Totals totals;
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) run(seed, totals);
-  CHECK(totals.acknowledged > 50000);
-  CHECK(totals.installed > 200);
-  CHECK(totals.failed > 200);
-  CHECK(totals.wiped > 50);
+  for (std::uint64_t seed = 1; seed <= for_this_tier(200U); ++seed) run(seed, totals);
+  CHECK(totals.acknowledged > for_this_tier(50000U));
+  CHECK(totals.installed > for_this_tier(200));
+  CHECK(totals.failed > for_this_tier(200));
+  CHECK(totals.wiped > for_this_tier(50));
 }

@@ -1,1 +1,1 @@
-faultline_test(raft DEPS raft LIBS rapidcheck)
+faultline_test(raft SLOW DEPS raft LIBS rapidcheck)

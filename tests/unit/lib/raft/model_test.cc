@@ -5,6 +5,7 @@
 
 #include "chaos.h"
 #include "quorum/catalog/bugs.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::raft;
@@ -52,7 +53,7 @@ TEST_CASE(
     "model: no seed violates the guarantees in Figure 3 of the Raft paper, and a healed majority "
     "makes progress") {
   ChaosResult total;
-  constexpr std::uint64_t seeds = 400;
+  const std::uint64_t seeds = for_this_tier(400U);
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     ChaosOptions options;
     options.seed = seed;
@@ -62,19 +63,19 @@ TEST_CASE(
     add(total, result);
   }
   // These checks ensure that the runs did real work.
-  CHECK(total.steps > 500'000);
-  CHECK(total.committed > 10'000);
-  CHECK(total.leaders > 1'000);
-  CHECK(total.crashes > 5'000);
-  CHECK(total.wipes > 500);
-  CHECK(total.voter_changes > 200);
-  CHECK(total.snapshots > 2'000);
-  CHECK(total.reads > 500);
-  CHECK(total.transfers > 200);
+  CHECK(total.steps > for_this_tier(500'000U));
+  CHECK(total.committed > for_this_tier(10'000U));
+  CHECK(total.leaders > for_this_tier(1'000U));
+  CHECK(total.crashes > for_this_tier(5'000U));
+  CHECK(total.wipes > for_this_tier(500U));
+  CHECK(total.voter_changes > for_this_tier(200U));
+  CHECK(total.snapshots > for_this_tier(2'000U));
+  CHECK(total.reads > for_this_tier(500U));
+  CHECK(total.transfers > for_this_tier(200U));
   CHECK(total.checked_progress > seeds * 9 / 10);
 }
 
-TEST_CASE("model: each known bug is found, and the same hunt without it finds nothing") {
+TEST_CASE("model: each known bug is found, and the same hunt without it finds nothing", "[slow]") {
   const ChaosOptions fixed_voters{
       .churn = true, .voters = 5, .members_change = false, .wipes = false};
   const ChaosOptions changing_voters{
