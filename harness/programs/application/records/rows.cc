@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/text.h"
 #include "harness/programs/application/records/channel.h"
@@ -41,7 +42,7 @@ std::string row_as_json(const std::vector<std::string>& names,
 }
 
 bool is_named_like_key(const std::string& column) {
-  static const RE2 name_of_key("(?i:(.*_)?(id|pk|key|no))|.*[a-z]I[dD]");
+  static const RE2 name_of_key("(?i:.*_(id|key|no))|.*[a-z]I[dD]");
   static const RE2 name_of_aggregate("(?i)(min|max|first|last|latest).*");
   return RE2::FullMatch(column, name_of_key) && !RE2::FullMatch(column, name_of_aggregate);
 }
@@ -50,7 +51,10 @@ bool is_named_like_key(const std::string& column) {
 JsonValue columns_with_serial_number(const WrittenRecord& row) {
   JsonValue columns = parse_json(row.value);
   if (!columns.is_object() || columns.empty()) return nullptr;
-  if (!is_named_like_key(columns.begin().key())) return nullptr;
+
+  // A column with another name, such as invoice_no, may be a result that the program computes.
+  const std::string name = in_lower_case(columns.begin().key());
+  if (name != "id" && name != "pk") return nullptr;
   if (!integer_value<std::uint64_t>(row.key)) return nullptr;
   return columns;
 }
@@ -120,18 +124,21 @@ void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const Written
   if (numbers.empty()) return;
   const std::size_t width = numbers.begin()->first.size();
 
-  for (WrittenRecord& row : rows) {
+  // A repeated number or an unknown key shows that the columns are not what their names suggest,
+  // or that the output is wrong anyway. Then no row is changed.
+  std::vector<WrittenRecord> renumbered(rows.begin(), rows.end());
+  std::set<std::string> own_numbers;
+  for (WrittenRecord& row : renumbered) {
     JsonValue columns = columns_with_serial_number(row);
     const std::optional<NaturalKey> key = natural_key_in(columns, width);
-    if (!key) continue;
+    if (!key || !numbers.contains(*key)) return;
+    if (!own_numbers.insert(row.key).second) return;
 
-    const auto number = numbers.find(*key);
-    if (number == numbers.end()) continue;
-
-    row.key = number->second;
+    row.key = numbers.at(*key);
     columns.front() = row.key;
     row.value = plain_text_of(columns);
   }
+  std::ranges::move(renumbered, rows.begin());
 }
 
 std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows) {

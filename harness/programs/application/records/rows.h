@@ -15,7 +15,7 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
 /// Replaces the serial numbers in `rows` with those in `baseline`, because a database numbers rows
 /// differently after a rollback. Rows are matched by their natural key: the fewest columns after
 /// the first that are unique in the baseline rows of `output`. Does nothing unless the first column
-/// is a number with a name such as `id` or `balance_id`. Pure.
+/// is a unique number named `id` or `pk`. Pure.
 void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline,
                           std::string_view output);
 

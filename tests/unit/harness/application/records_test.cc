@@ -76,10 +76,10 @@ TEST_CASE("records: a comparison ignores different serial numbers, but not diffe
   CHECK(!is_same({"1|5", "2|6"}, {"1|6", "2|5"}, "id|total"));
   CHECK(!is_same({"1|50|3", "2|60|3"}, {"1|60|3", "2|50|3"}, "id|total|count"));
   CHECK(!is_same({"100|a|z"}, {"103|a|z"}, "count|min|max"));
-  CHECK(!is_same({"100|a|z"}, {"103|a|z"}, "paid|account|state"));
-  CHECK(!is_same({"100|a|z"}, {"103|a|z"}, "last_id|account|state"));
+  CHECK(!is_same({"100|a|z"}, {"103|a|z"}, "invoice_no|account|state"));
+  CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|a|5", "1|b|6"}));
+  CHECK(!is_same({"1|50|3", "2|60|3"}, {"1|60|3", "2|50|3"}, "id|last_id|count"));
 
-  CHECK(is_same({"1|a|5", "2|b|6"}, {"1|b|6", "34|a|5"}, "balance_id|account|total"));
   CHECK(is_same({"1|70|5", "2|80|6"}, {"1|80|6", "34|70|5"}, "pk|accountId|total"));
   CHECK(is_same({"1|a|x|5", "2|a|y|6"}, {"1|a|y|6", "9|a|x|5"}, "id|shop|product|total"));
   CHECK(!is_same({"1|a|x|5", "2|a|y|6"}, {"1|a|y|5", "2|a|x|6"}, "id|shop|product|total"));
