@@ -57,9 +57,10 @@ void add_assertions(std::map<std::string, bool>& is_met, const harness::SeedRepo
 }
 
 int severity_of(const harness::SeedReport& report) {
+  if (!report.has_violation()) return 0;
   if (exit_code_of_run(report) == ExitCode::safety_violated)
     return metric_of(report, "records_lost") > 0 ? 3 : 2;
-  return exit_code_of_run(report) == ExitCode::liveness_violated ? 1 : 0;
+  return 1;
 }
 
 // A loss ranks above any other failure. If two failures are equally severe, the failure with fewer

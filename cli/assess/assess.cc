@@ -218,7 +218,7 @@ class AssessCommand {
                                      ? row.first_aborted()->seed
                                      : row.worst(AssessColumn::lost).seed;
       const std::string head = fmt::format(
-          "# {}. To repeat the run: faultline run FILE --seed {}\n", row.fault->title, seed);
+          "# {}. To repeat the run: faultline run FILE\n# seed {}\n", row.fault->title, seed);
       const harness::Scenario scenario =
           TRY(scenario_of(harness::assess::PlannedRun{assessment_.setup, row.fault, seed}));
       TRY(harness::save_output(fmt::format("{}/{}.toml", options_.out, row.fault->name),

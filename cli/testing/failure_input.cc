@@ -58,13 +58,16 @@ std::string failure_file(const std::string& path) {
 
 namespace {
 
-/// Returns the seed of a saved failure, which is the line "# seed N" in the opening comment.
+/// Returns the seed of a saved failure, which is in the first line that begins with "# seed N".
 std::optional<std::uint64_t> seed_in_comment(std::string_view scenario) {
   constexpr std::string_view label = "# seed ";
-  for (const std::string_view line : list_items(scenario, "\r\n")) {
-    if (!line.starts_with('#')) break;
-    if (line.starts_with(label))
-      return integer_value<std::uint64_t>(without_blanks(line.substr(label.size())));
+  for (const std::string_view line : list_items(scenario, "\n")) {
+    if (line.starts_with('[')) break;  // Only the part before the first table counts.
+    if (!line.starts_with(label)) continue;
+
+    const std::string_view rest = without_blanks(line.substr(label.size()));
+    if (const auto seed = integer_value<std::uint64_t>(rest.substr(0, rest.find_first_of(" \r"))))
+      return seed;
   }
   return std::nullopt;
 }

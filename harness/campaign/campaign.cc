@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "harness/campaign/tested_rows.h"
 #include "reports/impact_json.h"
@@ -141,6 +142,20 @@ bool Campaign::has_missed_all_faults() const {
   return has_passed && !scenario_.faults.empty() && statistics_.faults.empty();
 }
 
+// Names the kinds of written faults that no seed has injected. Random faults are left to chance, so
+// they are mentioned only if there was none at all.
+std::string Campaign::missed_kinds_text() const {
+  if (!scenario_.chaos.families.empty() && statistics_.faults.empty())
+    return "; no fault was injected";
+
+  std::set<std::string> missed;
+  for (const FaultSpec& fault : scenario_.faults) {
+    const std::string kind(info_of(fault.kind).name);
+    if (!statistics_.faults.contains(kind)) missed.insert(kind);
+  }
+  return missed.empty() ? "" : fmt::format("; no {} was injected", fmt::join(missed, " or "));
+}
+
 ExitCode worse_of(ExitCode a, ExitCode b) {
   constexpr std::array order{ExitCode::internal, ExitCode::not_deterministic,
                              ExitCode::safety_violated, ExitCode::liveness_violated,
@@ -224,6 +239,7 @@ Campaign::Verdict Campaign::verdict() const {
       fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
   if (violations_ == 0 && seeds_left_ == 0 && !found_enough())
     metrics += fmt::format(", at least {} expected", must_be_found());
+  if (violations_ == 0 && seeds_left_ == 0 && rule.empty()) metrics += missed_kinds_text();
 
   const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
     return std::ranges::count(entry.second.exemptions, data_and_service, &Exemption::subject) > 0;

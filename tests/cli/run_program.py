@@ -55,9 +55,14 @@ class Run(unittest.TestCase):
         self.assertRegex(lines[1], "^Remedy: ")
         self.assertIn('<failure type="vacuous"', (self.folder / "junit.xml").read_text())
 
+        pause = '[[fault]]\nat = "0s"\nkind = "pause"\nfor = "10ms"\n'
+        (self.folder / "part.toml").write_text(FAULT_FREE + missing + pause)
+        self.assertEqual(self.screen(0, "part.toml")[0], "valid: 1 of 1 seed; no kill was injected")
+
     def test_a_copied_failure_keeps_its_seed(self):
         self.call(1, "mine/bad/losing.toml", "--seed", "7", "--out", "out")
-        (self.folder / "out/losing-seed-7/scenario.toml").rename(self.folder / "copy.toml")
+        saved = (self.folder / "out/losing-seed-7/scenario.toml").read_text()
+        (self.folder / "copy.toml").write_text(f"# seed data: none\n\n{saved}", newline="\r\n")
         for options, seed in (((), 7), (("--seed", "8"), 8)):
             result = json.loads(self.call(1, "copy.toml", "--json", *options).stdout)
             self.assertEqual([run["seed"] for run in result["seeds"]], [seed])
