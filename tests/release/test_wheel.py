@@ -156,6 +156,23 @@ class Wheel(unittest.TestCase):
         saved.write_text(saved.read_text().replace("after Produce", "after EndTxn"))
         self.assertIn("tested nothing", self.pytest("failures", status=1))
 
+    def test_the_application_imports_from_the_pythonpath_of_pytest(self):
+        (self.project / "src").mkdir()
+        (self.project / "app.py").rename(self.project / "src/app.py")
+        (self.project / "pytest.ini").write_text("[pytest]\npythonpath = src\n")
+        call = "faultline.app('python3 -m app', reads='orders', writes='invoices', faults='kill')"
+        output = self.run_test("faultline", call, status=1)
+        self.assertIn("GuaranteeBroken: at-least-once is broken", output)
+
+    def test_an_interrupt_shows_the_results_so_far(self):
+        output = self.run_test(
+            "faultline",
+            "os.system(f'(sleep 5; kill -INT {os.getpid()}) &')",
+            "faultline.run('power-loss', seeds=100000)",
+            status=2,
+        )
+        self.assertIn("interrupted, so far valid", output)
+
     def test_a_damaged_saved_failure_fails(self):
         for content in ("", "duration = ["):
             (self.project / "bad.faultline.toml").write_text(content)

@@ -1,5 +1,6 @@
 """What pytest loads: two fixtures, and a test for each saved failure."""
 
+import os
 import re
 import zlib
 
@@ -21,11 +22,20 @@ def reports_folder(config):
     return (config.rootpath / config.getoption("faultline_out")).resolve()
 
 
+def environment_for(config):
+    """Lets the application import from the folders in pytest's setting `pythonpath`."""
+    folders = [str(folder) for folder in config.getini("pythonpath")]
+    if not folders:
+        return {}
+    return {"PYTHONPATH": os.pathsep.join(filter(None, [*folders, os.getenv("PYTHONPATH")]))}
+
+
 def simulator_for(test):
     # The checksum separates tests that have the same name in different files.
     name = re.sub(r"[^\w-]+", "-", test.name, flags=re.ASCII)[:80].strip("-")
     folder = f"{name}-{zlib.crc32(test.nodeid.encode()):08x}"
-    return Simulator(test.config.rootpath, reports_folder(test.config) / folder)
+    config = test.config
+    return Simulator(config.rootpath, reports_folder(config) / folder, environment_for(config))
 
 
 @pytest.fixture
@@ -45,7 +55,8 @@ def pytest_collect_file(file_path, parent):
     if not file_path.name.endswith(saved.SUFFIX):
         return None
     # A new failure becomes a test only when the user has copied it, or names it.
-    is_new = file_path.parent.resolve() == reports_folder(parent.config)
+    report = file_path.with_name(file_path.name.removesuffix(saved.SUFFIX))
+    is_new = report.is_dir() and file_path.parent.resolve() == reports_folder(parent.config)
     if is_new and not parent.session.isinitpath(file_path):
         return None
     return SavedFile.from_parent(parent, path=file_path)

@@ -3,11 +3,15 @@
 import os
 import pathlib
 import platform
+import re
 import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 from collections.abc import Mapping
+
+PROGRESS_LINE = re.compile(r"\d+ [\w ]+, [\d.]+/s")
 
 
 class FaultlineError(Exception):
@@ -55,18 +59,43 @@ def search_path():
     return os.pathsep.join(folders)
 
 
-def call(*arguments, directory=None):
-    """Returns: the completed process, whatever its status."""
-    return subprocess.run(
-        ["faultline", *map(str, arguments)],
-        executable=path(),
-        cwd=directory,
-        env={**os.environ, "PATH": search_path()},
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        encoding="utf-8",
-        errors="replace",
-    )
+def read_text(process):
+    """Returns: the program's stderr. Its progress is passed on at once, which `pytest -s` shows."""
+    lines = []
+    for line in process.stderr:
+        if PROGRESS_LINE.match(line):
+            print(line, end="", file=sys.stderr, flush=True)
+        else:
+            lines.append(line)
+    return "".join(lines)
+
+
+def call(*arguments, directory=None, environment=None):
+    """Returns: the completed process, whatever its status. Ctrl-C shows the results so far."""
+    with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
+        process = subprocess.Popen(
+            ["faultline", *map(str, arguments)],
+            executable=path(),
+            cwd=directory,
+            env={**os.environ, "PATH": search_path(), **(environment or {})},
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=subprocess.PIPE,
+            encoding="utf-8",
+            errors="replace",
+        )
+        with process:
+            try:
+                text = read_text(process)
+                process.wait()
+            except KeyboardInterrupt:
+                process.send_signal(signal.SIGINT)
+                raise KeyboardInterrupt(read_text(process)) from None
+            finally:
+                process.kill()
+
+        output.seek(0)
+        return subprocess.CompletedProcess(process.args, process.returncode, output.read(), text)
 
 
 def output_of(*arguments):

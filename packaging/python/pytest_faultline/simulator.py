@@ -27,9 +27,10 @@ class Simulator:
     it has not, and FaultlineError if there is no verdict.
     """
 
-    def __init__(self, root, out):
+    def __init__(self, root, out, environment=None):
         self._root = pathlib.Path(root).absolute()
         self._out = self._root / out
+        self._environment = environment
         self._call_count = 0
 
     def app(self, command, **options):
@@ -66,9 +67,8 @@ class Simulator:
 
     def _call(self, subcommand, *arguments):
         out = self._next_folder()
-        ran = program.call(
-            subcommand, "--json", "--no-github", "--out", out, *arguments, directory=self._root
-        )
+        words = subcommand, "--json", "--no-github", "--out", out, *arguments
+        ran = program.call(*words, directory=self._root, environment=self._environment)
         try:
             result = json.loads(ran.stdout)
         except ValueError:
@@ -88,4 +88,8 @@ def require_held(ran, result):
     # pytest hides the output of a test that passes, but shows its warnings.
     if result.get("required_runs_left"):
         warnings.warn("`runs` or `budget` has cut Faultline's search short.", stacklevel=3)
+    names = {name for row in result.get("faults", {}).values() for name in row["warnings"]}
+    if names:
+        listed = ", ".join(sorted(names))
+        warnings.warn(f"Faultline warns of {listed}. `pytest -rP` says more.", stacklevel=3)
     return result
