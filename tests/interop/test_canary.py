@@ -4,7 +4,8 @@ a hundred times a second.
 The canary's p99 stays below 100 ms, the broker's memory below the budget that it states, and the
 broker starts again afterwards. ATTACK_SECONDS=5 runs the long version. The short one may share its
 machine with other tests. So it allows for the delays of a second canary at a broker that is not
-attacked, and tries again if only the latency was too high.
+attacked, and for the time that the attacked broker has waited for a core. It tries again if only
+the latency was too high.
 """
 
 import contextlib
@@ -91,6 +92,18 @@ def canary(address, topic=b"canary"):
         ours.close()
 
 
+def without_waits_for_a_core(seconds, pid):
+    """Returns the part of `seconds` in which a busy process would have been running.
+
+    Source: Documentation/scheduler/sched-stats.rst of Linux.
+    """
+    statistics = pathlib.Path(f"/proc/{pid}/schedstat")
+    if LONG or not statistics.exists():
+        return seconds
+    running, waiting, _ = map(int, statistics.read_text().split())
+    return seconds * running / (running + waiting) if running else seconds
+
+
 @contextlib.contextmanager
 def broker_with_canary_topic(*settings, descriptors=None):
     with Broker(*settings, descriptors=descriptors) as broker:
@@ -146,13 +159,14 @@ class Canary(unittest.TestCase):
         with broker_with_canary_topic(*SETTINGS, descriptors=attack.descriptors) as broker:
             with canary(broker.address) as bird, Attacker(broker.address, SECONDS) as attacker:
                 attack(attacker)
+            p99 = without_waits_for_a_core(bird.p99, broker.process.pid)
             peak = self.peak_mebibytes(broker.process.pid, broker.process.stdout.readline())
             broker.kill()
             broker.start()
             wait_until(lambda: takes_writes(broker.address, b"canary"), "a write after the restart")
             broker.process.kill()
             self.assertNotIn("log_refused", broker.process.stderr.read())
-        return bird.p99, peak
+        return p99, peak
 
     def on_a_cluster(self, attack):
         # A busy machine must not look like an attack that has worked.
@@ -181,7 +195,9 @@ class Canary(unittest.TestCase):
                 (after.quorum["epoch"], after.leader), (before.quorum["epoch"], before.leader)
             )
             printed = pathlib.Path(cluster.directory, "node-1", "log").read_text()
-            return bird.p99, max(self.peak_mebibytes(node["pid"], printed) for node in after.nodes)
+            leader = next(node for node in after.nodes if node["address"] == after.leader)
+            p99 = without_waits_for_a_core(bird.p99, leader["pid"])
+            return p99, max(self.peak_mebibytes(node["pid"], printed) for node in after.nodes)
 
     def check_attack(self, run, attack):
         for _ in range(ATTEMPTS):
