@@ -9,6 +9,7 @@ import fcntl
 import os
 import pathlib
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -17,6 +18,10 @@ import time
 CACHE = pathlib.Path(__file__).resolve().parents[2] / "build" / "debian-roots"
 COMMAND_SECONDS = 600
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
+
+# A shell starts a job in the background with SIGINT ignored. The commands of the tests would
+# inherit that, and some tests interrupt them.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 def run(*command, status=0, **options):

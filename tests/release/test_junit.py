@@ -99,14 +99,13 @@ class Jar(unittest.TestCase):
         self.assertIn("FaultlineException", self.probe("--help"))
 
     def test_only_status_0_with_a_result_passes(self):
-        failure = '{"failure": {"rule": "output-lost"}}'
         for status, result, expected in [
             (0, "{}", ""),
             (0, "", "FaultlineException"),
             (1, "{}", "FaultlineException"),
-            (1, '{"failure": {"rule": "vacuous"}}', "FaultlineException"),
-            (3, failure, "AssertionError"),
-            (5, failure, "FaultlineException"),
+            (1, '{"violated": false}', "FaultlineException"),
+            (3, '{"violated": true}', "AssertionError"),
+            (5, '{"violated": false, "failure": {"rule": "crash"}}', "FaultlineException"),
             (6, "{}", "FaultlineException"),
             (130, "{}", "FaultlineException"),
         ]:
