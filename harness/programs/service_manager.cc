@@ -19,8 +19,8 @@ constexpr TracePoint program_printed{"program.printed"};
 }  // namespace
 
 Duration RestartDelay::after(Duration lifetime) {
-  return std::exchange(next_, lifetime < restart_delay_max ? std::min(next_ * 2, restart_delay_max)
-                                                           : RestartDelay().next_);
+  if (lifetime >= restart_delay_max) *this = {};
+  return std::exchange(next_, std::min(next_ * 2, restart_delay_max));
 }
 
 std::string how_it_ended(const sim::process::Exit& exit) {

@@ -9,6 +9,7 @@
 #include "harness/programs/application/kafka/responses.h"
 #include "harness/programs/application/progress.h"
 #include "harness/programs/application/records/input_schedule.h"
+#include "harness/programs/service_manager.h"
 
 namespace faultline::harness {
 namespace {
@@ -38,6 +39,14 @@ std::pair<WireLog::Message, WireLog::Message> exchange_of_one_partition(protocol
 }
 
 }  // namespace
+
+TEST_CASE("programs: the restart delay grows in a crash loop, and is reset by one long run") {
+  RestartDelay delay;
+  for (const Duration expected : {1s, 2s, 4s, 8s, 16s, 16s}) CHECK(delay.after(1s) == expected);
+
+  CHECK(delay.after(60s) == 1s);
+  CHECK(delay.after(1s) == 2s);
+}
 
 TEST_CASE("programs: silence alone does not end a run") {
   using enum Completion;
