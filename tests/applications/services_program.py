@@ -38,6 +38,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
 http.server.HTTPServer(("", 8080), Handler).serve_forever()
 """
+# It sends ApiVersions, closes its sending side, and fails unless a response arrives.
+HALF_CLOSING = """
+import socket, struct
+broker = socket.create_connection(("localhost", 9092))
+broker.sendall(struct.pack(">ihhih", 10, 18, 0, 1, -1))
+broker.shutdown(socket.SHUT_WR)
+assert broker.recv(4)
+"""
 os.environ["PATH"] = f"{os.path.dirname(PYTHON)}:{os.environ['PATH']}"
 
 
@@ -269,6 +277,10 @@ class Records(InFolder):
             0, *options, "--broker-address", "events.example.com:9096", *SERVICE, "copy", *settings
         )
         self.assertTrue(result["repeats"])
+
+    def test_the_gateway_passes_responses_on_after_a_half_close(self):
+        start = ("sh", "-c", '"$1" -c "$0" && exec "$@"', HALF_CLOSING, *SERVICE[3:], "copy")
+        self.app(0, *IN_AND_OUT, "--tls", *ONE_KILL, *SERVICE[:3], *start)
 
     def test_a_success_obliges_and_a_service_that_never_recovers_stalls(self):
         options = (

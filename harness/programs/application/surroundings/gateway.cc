@@ -77,7 +77,11 @@ Result<> Gateway::serve(std::unique_ptr<Stream>& to_program, Stream& to_server, 
   responses.spawn("responses", [&] {
     if (!copy_stream(to_server, *to_program)) to_program->reset();
   });
-  return copy_stream(*to_program, to_server);
+  TRY(copy_stream(*to_program, to_server));
+
+  // A program that has only shut down its sending side still waits for responses.
+  responses.join();
+  return {};
 }
 
 }  // namespace faultline::harness
