@@ -42,9 +42,12 @@ std::string row_as_json(const std::vector<std::string>& names,
 }
 
 bool is_named_like_key(const std::string& column) {
-  static const RE2 name_of_key("(?i:.*_(id|key|no))|.*[a-z]I[dD]");
-  static const RE2 name_of_aggregate("(?i)(min|max|first|last|latest).*");
-  return RE2::FullMatch(column, name_of_key) && !RE2::FullMatch(column, name_of_aggregate);
+  // PostgreSQL folds a name such as orderId to lower case, so "id" needs no separator.
+  static const RE2 name_of_key("(?i).*(id|_key|_no)");
+  static const RE2 name_of_aggregate("(?i:min|max|first|last|latest)(id|[_A-Z].*)");
+  static const RE2 name_of_amount("(?i).*paid|.*valid|(.*_|min|max|high.*|low.*|best)?bid");
+  if (RE2::FullMatch(column, name_of_aggregate)) return false;
+  return RE2::FullMatch(column, name_of_key) && !RE2::FullMatch(column, name_of_amount);
 }
 
 /// Returns the row's columns if the first one may be a serial number, or else null.

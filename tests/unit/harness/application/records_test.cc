@@ -79,7 +79,11 @@ TEST_CASE("records: a comparison ignores different serial numbers, but not diffe
   CHECK(!is_same({"100|a|z"}, {"103|a|z"}, "invoice_no|account|state"));
   CHECK(!is_same({"1|a|5", "2|b|6"}, {"1|a|5", "1|b|6"}));
   CHECK(!is_same({"1|50|3", "2|60|3"}, {"1|60|3", "2|50|3"}, "id|last_id|count"));
+  CHECK(!is_same({"1|50|3", "2|60|3"}, {"1|60|3", "2|50|3"}, "id|amount_paid|count"));
+  CHECK(!is_same({"1|50|3", "2|60|3"}, {"1|60|3", "2|50|3"}, "id|highest_bid|count"));
 
+  CHECK(is_same({"1|70|5", "2|80|6"}, {"1|80|6", "34|70|5"}, "id|jobid|total"));
+  CHECK(is_same({"1|70|5", "2|80|6"}, {"1|80|6", "34|70|5"}, "id|miner_id|total"));
   CHECK(is_same({"1|70|5", "2|80|6"}, {"1|80|6", "34|70|5"}, "pk|accountId|total"));
   CHECK(is_same({"1|a|x|5", "2|a|y|6"}, {"1|a|y|6", "9|a|x|5"}, "id|shop|product|total"));
   CHECK(!is_same({"1|a|x|5", "2|a|y|6"}, {"1|a|y|5", "2|a|x|6"}, "id|shop|product|total"));
