@@ -92,6 +92,10 @@ class Servers(unittest.TestCase):
             "event for event", self.text_of(1, "run", page, "--no-shrink", "--allow-commands")
         )
 
+        broken = command(0, ["false"])
+        told = self.text_of(1, "run", page.parent / "scenario.toml", "--allow-commands", *broken)
+        self.assertIn("tested nothing", told)
+
     def test_a_server_that_syncs_loses_nothing_and_its_seeds_repeat(self):
         self.journal(0, *SYNCING, "--seeds", "1..3", "--twice")
 
