@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
-#include <set>
 
 #include "harness/campaign/tested_rows.h"
 #include "reports/impact_json.h"
@@ -70,6 +69,18 @@ std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   for (const auto& [name, count] : counts)
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
   return text.empty() ? "nothing" : text;
+}
+
+// Returns the largest number of faults of this kind that one seed has injected.
+std::uint64_t most_injected(const std::map<std::uint64_t, SeedReport>& reports,
+                            std::string_view kind) {
+  std::uint64_t most = 0;
+  for (const auto& [seed, report] : reports) {
+    for (const FaultCount& faults : report.ordered) {
+      if (faults.kind == kind) most = std::max(most, faults.count);
+    }
+  }
+  return most;
 }
 
 // Returns the rule and the description of a seed's unexpected failure.
@@ -142,18 +153,33 @@ bool Campaign::has_missed_all_faults() const {
   return has_passed && !scenario_.faults.empty() && statistics_.faults.empty();
 }
 
-// Names the kinds of written faults that no seed has injected. Random faults are left to chance, so
-// they are mentioned only if there was none at all.
-std::string Campaign::missed_kinds_text() const {
+// Says which written faults no seed has injected. That is only a warning, because a corrected
+// program may rightly stop sending the request for which a second fault waits. Random faults are
+// left to chance, so they are mentioned only if there was none at all.
+std::vector<std::string> Campaign::warnings() const {
   if (!scenario_.chaos.families.empty() && statistics_.faults.empty())
-    return "; no fault was injected";
+    return {"no fault was injected"};
 
-  std::set<std::string> missed;
-  for (const FaultSpec& fault : scenario_.faults) {
-    const std::string kind(info_of(fault.kind).name);
-    if (!statistics_.faults.contains(kind)) missed.insert(kind);
+  std::map<std::string, std::uint64_t> written;
+  for (const FaultSpec& fault : scenario_.faults) ++written[std::string(info_of(fault.kind).name)];
+
+  std::vector<std::string> texts;
+  for (const auto& [kind, count] : written) {
+    const std::uint64_t injected = most_injected(reports_, kind);
+    if (injected == 0) {
+      texts.push_back(fmt::format("no {} was injected", kind));
+    } else if (injected < count) {
+      texts.push_back(
+          fmt::format("no seed injected more than {} of {} {} faults", injected, count, kind));
+    }
   }
-  return missed.empty() ? "" : fmt::format("; no {} was injected", fmt::join(missed, " or "));
+  return texts;
+}
+
+bool Campaign::has_unexpected_violation() const {
+  return std::ranges::any_of(reports_, [&](const auto& entry) {
+    return entry.second.has_violation() && !as_expected(entry.second);
+  });
 }
 
 ExitCode worse_of(ExitCode a, ExitCode b) {
@@ -239,7 +265,9 @@ Campaign::Verdict Campaign::verdict() const {
       fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
   if (violations_ == 0 && seeds_left_ == 0 && !found_enough())
     metrics += fmt::format(", at least {} expected", must_be_found());
-  if (violations_ == 0 && seeds_left_ == 0 && rule.empty()) metrics += missed_kinds_text();
+  if (violations_ == 0 && seeds_left_ == 0 && rule.empty()) {
+    for (const std::string& warning : warnings()) metrics += "; " + warning;
+  }
 
   const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
     return std::ranges::count(entry.second.exemptions, data_and_service, &Exemption::subject) > 0;
@@ -343,12 +371,12 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
 }
 
 nlohmann::ordered_json Campaign::json(double wall_seconds) const {
-  const SeedReport* worst = worst_seed();
   nlohmann::ordered_json json{{"scenario", scenario_.name},
                               {"bugs", scenario_.bugs},
                               {"as_expected", exit_code() == ExitCode::ok},
                               {"exit_code", static_cast<int>(exit_code())},
-                              {"violated", worst != nullptr && worst->has_violation()},
+                              {"violated", has_unexpected_violation()},
+                              {"warnings", warnings()},
                               {"expectation", expectation_text()},
                               {"headline", headline()},
                               {"harm", impact()},

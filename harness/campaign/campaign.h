@@ -68,7 +68,8 @@ class Campaign {
   bool found_enough() const;
   bool has_missed_all_faults() const;
   const SeedReport* worst_seed() const;
-  std::string missed_kinds_text() const;
+  bool has_unexpected_violation() const;
+  std::vector<std::string> warnings() const;
   std::string headline() const;
   std::string interruption_text() const;
   std::string expectation_text() const;

@@ -59,6 +59,11 @@ class Run(unittest.TestCase):
         (self.folder / "part.toml").write_text(FAULT_FREE + missing + pause)
         self.assertEqual(self.screen(0, "part.toml")[0], "valid: 1 of 1 seed; no kill was injected")
 
+        kill = '[[fault]]\nat = "0s"\nkind = "kill"\n'
+        (self.folder / "half.toml").write_text(FAULT_FREE + missing + kill)
+        result = json.loads(self.call(0, "half.toml", "--json").stdout)
+        self.assertEqual(result["warnings"], ["no seed injected more than 1 of 2 kill faults"])
+
     def test_a_copied_failure_keeps_its_seed(self):
         self.call(1, "mine/bad/losing.toml", "--seed", "7", "--out", "out")
         saved = (self.folder / "out/losing-seed-7/scenario.toml").read_text()

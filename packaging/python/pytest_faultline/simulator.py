@@ -86,6 +86,8 @@ def require_held(ran, result):
         )
     print(ran.stderr, end="")
     # pytest hides the output of a test that passes, but shows its warnings.
+    for warning in result.get("warnings", ()):
+        warnings.warn(f"Faultline warns: {warning}.", stacklevel=3)
     if result.get("required_runs_left"):
         warnings.warn("`runs` or `budget` has cut Faultline's search short.", stacklevel=3)
     names = {name for row in result.get("faults", {}).values() for name in row["warnings"]}
