@@ -53,7 +53,7 @@ void Progress::show(std::uint64_t done, std::string_view note) {
   const std::string metrics = fmt::format("{}{} {}, {:.1f}/s{}", done, of_all, unit_,
                                           static_cast<double>(done) / seconds(), note);
   if (!terminal_) {
-    std::fprintf(stderr, "%s\n", metrics.c_str());
+    std::fprintf(stderr, "progress: %s\n", metrics.c_str());
     return;
   }
 

@@ -1,5 +1,5 @@
 // Shows the progress of a campaign or other long work on stderr: as a bar on a terminal, and
-// otherwise as an occasional line.
+// otherwise as an occasional line that begins with "progress: ". The wrappers rely on that prefix.
 #pragma once
 
 #include <chrono>

@@ -61,7 +61,8 @@ def is_json(text):
 def summarize(status, text, pages=()):
     verdict = "passed" if status == 0 else f"failed with exit status {status}"
     # Lines that begin with two colons are annotations, which are meant for the runner.
-    table = "\n".join(line for line in text.splitlines() if not line.startswith("::"))
+    lines = text.splitlines()
+    table = "\n".join(line for line in lines if not line.startswith(("::", "progress: ")))
     escaped = html.escape(table[:SUMMARY_CHARACTERS_MAX], quote=False)
     summary = f"### Faultline: {verdict}\n\n<pre>\n{escaped}\n</pre>\n"
     for page in pages:
@@ -70,13 +71,16 @@ def summarize(status, text, pages=()):
     append("GITHUB_OUTPUT", f"exit-status={status}")
 
 
-def run_program(command):
-    """Returns: the exit status, stdout and stderr."""
+def run_program(command, output):
+    """Writes stdout to the file `output`, and copies stderr to the job's log as it arrives.
+
+    Returns: the exit status and stderr.
+    """
     process = subprocess.Popen(
         command,
         cwd=os.environ["INPUT_WORKING_DIRECTORY"],
         stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
+        stdout=output,
         stderr=subprocess.PIPE,
         encoding="utf-8",
         errors="replace",
@@ -86,9 +90,13 @@ def run_program(command):
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda received, _: process.send_signal(received))
 
-    stdout, stderr = process.communicate()
-    status = process.returncode if process.returncode >= 0 else 128 - process.returncode
-    return status, stdout, stderr
+    lines = []
+    for line in process.stderr:
+        print(line, end="", flush=True)
+        lines.append(line)
+
+    status = process.wait()
+    return status if status >= 0 else 128 - status, "".join(lines)
 
 
 def run_test():
@@ -102,13 +110,16 @@ def run_test():
     report = pathlib.Path(tempfile.mkdtemp(prefix="faultline-", dir=os.environ["RUNNER_TEMP"]))
     append("GITHUB_OUTPUT", f"report={report}")
     command = [program, words[0], "--json", "--out", report / "pages", *words[1:]]
-    status, result, text = run_program(command)
+    with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
+        status, text = run_program(command, output)
+        output.seek(0)
+        result = output.read()
 
     if is_json(result):
         (report / "result.json").write_text(result, encoding="utf-8")
     elif status == 0:
         status, text = NO_VERDICT, f"These arguments have run no test.\n{text}{result}"
-    print(text)
+        print(text)
     summarize(status, text, sorted(page.relative_to(report) for page in report.rglob("*.html")))
     return status
 

@@ -118,10 +118,12 @@ class Action(unittest.TestCase):
             # The output exceeds a pipe's capacity, so the script is reading before the signal.
             self.replace_command(
                 "search",
-                f"trap 'echo 3 runs held >&2; exit 130' {name}; seq 300000; kill -{name} $PPID\n"
+                f"trap 'echo 3 runs held >&2; exit 130' {name}\n"
+                f"yes 'progress: 1 run' | head -n 20000 >&2; kill -{name} $PPID\n"
                 "for _ in $(seq 300); do sleep 0.1; done",
             )
-            self.step(130, program="search")
+            self.assertIn("progress: 1 run", self.step(130, program="search"))
+            self.assertNotIn("progress", self.summary)
             self.assertIn("3 runs held", self.summary)
 
     def test_only_a_restricted_runner_is_changed(self):

@@ -3,15 +3,12 @@
 import os
 import pathlib
 import platform
-import re
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 from collections.abc import Mapping
-
-PROGRESS_LINE = re.compile(r"\d+ [\w ]+, [\d.]+/s")
 
 
 class FaultlineError(Exception):
@@ -63,7 +60,7 @@ def read_text(process):
     """Returns: the program's stderr. Its progress is passed on at once, which `pytest -s` shows."""
     lines = []
     for line in process.stderr:
-        if PROGRESS_LINE.match(line):
+        if line.startswith("progress: "):
             print(line, end="", file=sys.stderr, flush=True)
         else:
             lines.append(line)

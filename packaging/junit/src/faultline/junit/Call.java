@@ -47,7 +47,7 @@ record Call(int status, String stdout, String stderr) {
   }
 
   /** Returns stderr without its progress lines, because Surefire's summary shows the beginning. */
-  String text() { return stderr.replaceAll("(?m)^\\d+ [\\w ]+, [\\d.]+/s.*\n", "").strip(); }
+  String text() { return stderr.replaceAll("(?m)^progress: .*\n", "").strip(); }
 
   FaultlineException error() {
     return new FaultlineException(text() + "\nfaultline ended with status " + status);
