@@ -18,7 +18,7 @@ endfunction()
 foreach(name run_program shrink_program why_program loss_program safety_program)
   program_test(${name} cli/${name}.py)
 endforeach()
-foreach(name reference_program hunt_program report_program report_page)
+foreach(name reference_program hunt_program report_program report_page wrappers_program)
   program_test(${name} cli/${name}.py ${PROJECT_SOURCE_DIR})
 endforeach()
 # This test times the browser, so no other test runs beside it.
@@ -52,7 +52,7 @@ slow_test(app_verdicts applications/app_program.py Verdicts)
 set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
 
 program_test(services_sample applications/services_program.py
-  -k doubles_a_write -k dead_letter -k assertions)
+  -k doubles_a_write -k dead_letter -k assertions -k half_close)
 slow_test(app_servers applications/services_program.py Servers)
 slow_test(app_records applications/services_program.py Records)
 

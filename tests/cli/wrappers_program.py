@@ -1,0 +1,78 @@
+"""Tests that the pytest plugin and the GitHub Action understand this program's output. tests/release
+has the tests of the built artifacts. usage: wrappers_program.py FAULTLINE ROOT"""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+PROGRAM = pathlib.Path(sys.argv[1]).resolve()
+ROOT = pathlib.Path(sys.argv[2])
+NEVER_INJECTED = '[[fault]]\nat = "0s"\nkind = "kill"\nnode = "actor"\nwhen = "after EndTxn"\n'
+
+
+class Wrappers(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.project = shutil.copytree(ROOT / "examples/pytest", self.folder / "project")
+
+        plugin = self.folder / "pytest_faultline"
+        shutil.copytree(ROOT / "packaging/python/pytest_faultline", plugin)
+        (plugin / "bin").mkdir()
+        (plugin / "bin/faultline").symlink_to(PROGRAM)
+
+    def python(self, status, *arguments, **variables):
+        ran = subprocess.run(
+            [sys.executable, "-B", *arguments],
+            cwd=self.project,
+            env={"PATH": os.path.dirname(sys.executable), "PYTHONPATH": self.folder} | variables,
+            capture_output=True,
+            text=True,
+        )
+        self.assertEqual(ran.returncode, status, ran.stdout + ran.stderr)
+        return ran.stdout
+
+    def pytest(self, status, *tests):
+        options = "-p", "pytest_faultline.plugin", f"--basetemp={self.folder}/tmp"
+        return self.python(status, "-m", "pytest", *options, *tests)
+
+    def test_pytest_shows_a_failure_and_keeps_it_as_a_test(self):
+        output = self.pytest(1, "test_app.py")
+        self.assertIn("GuaranteeBroken: at-least-once is broken", output)
+        page = pathlib.Path(re.search(r"Page: (\S+)", output)[1])
+        self.assertIn("never reached", page.read_text())
+
+        kept = pathlib.Path(re.search(r"E +(/.*\.faultline\.toml)", output)[1])
+        self.assertIn("never reached", self.pytest(1, kept))
+
+        app = self.project / "app.py"
+        app.write_text(app.read_text().replace("producer.poll(0)", "producer.flush()"))
+        kept.write_text(kept.read_text() + NEVER_INJECTED)
+        self.assertIn("no seed injected more than 1 of 2 kill faults", self.pytest(0, kept))
+
+    def test_the_cluster_of_pytest_survives_a_kill(self):
+        self.assertIn("1 passed", self.pytest(0, "test_cluster.py"))
+
+    def test_the_action_puts_the_verdict_and_the_page_into_the_summary(self):
+        summary = self.folder / "summary"
+        self.python(
+            1,
+            ROOT / "packaging/action/run.py",
+            INPUT_ARGUMENTS="app --reads orders --writes invoices --faults kill -- python3 app.py",
+            INPUT_PROGRAM=PROGRAM,
+            INPUT_WORKING_DIRECTORY=".",
+            INPUT_ARTIFACT="pages",
+            INPUT_PREPARE="false",
+            RUNNER_TEMP=self.folder,
+            GITHUB_OUTPUT=self.folder / "outputs",
+            GITHUB_STEP_SUMMARY=summary,
+        )
+        self.assertRegex(summary.read_text(), r"<pre>\nat-least-once is broken(?s:.*)report\.html`")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
