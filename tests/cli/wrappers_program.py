@@ -1,5 +1,5 @@
-"""Tests that the pytest plugin and the GitHub Action understand this program's output. tests/release
-has the tests of the built artifacts. usage: wrappers_program.py FAULTLINE ROOT"""
+"""Tests that the pytest plugin and the GitHub Action understand this program's output.
+tests/release has the tests of the built artifacts. usage: wrappers_program.py FAULTLINE ROOT"""
 
 import os
 import pathlib
