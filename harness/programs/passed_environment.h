@@ -22,6 +22,7 @@ class PassedEnvironment {
 
   /// Returns the line with each value replaced by `***`. Values of fewer than eight characters are
   /// kept, because they also occur by chance. Each line of a multi-line value is masked separately.
+  /// A value is also found if it is escaped for JSON or for a URL.
   std::string masked(std::string_view line) const;
 
  private:

@@ -2,6 +2,7 @@
 // and which errors it can get.
 #include <algorithm>
 #include <catch2/catch.hpp>
+#include <cstdlib>
 
 #include "broker/protocol/messages.h"
 #include "harness/programs/application/completion.h"
@@ -9,6 +10,7 @@
 #include "harness/programs/application/kafka/responses.h"
 #include "harness/programs/application/progress.h"
 #include "harness/programs/application/records/input_schedule.h"
+#include "harness/programs/passed_environment.h"
 #include "harness/programs/service_manager.h"
 
 namespace faultline::harness {
@@ -46,6 +48,15 @@ TEST_CASE("programs: the restart delay grows in a crash loop, and is reset by on
 
   CHECK(delay.after(60s) == 1s);
   CHECK(delay.after(1s) == 2s);
+}
+
+TEST_CASE("programs: a passed value is also masked when it is escaped for JSON or for a URL") {
+  REQUIRE(::setenv("FAULTLINE_TEST_SECRET", "p\"\xc3\xa4/secret", 1) == 0);
+  const PassedEnvironment passed = PassedEnvironment::of({"FAULTLINE_TEST_SECRET"}).value();
+
+  for (const char* line :
+       {"p\"\xc3\xa4/secret", "p\\\"\xc3\xa4/secret", "p\\\"\\u00e4/secret", "p%22%C3%A4%2Fsecret"})
+    CHECK(passed.masked(line).find_first_not_of('*') == std::string::npos);
 }
 
 TEST_CASE("programs: silence alone does not end a run") {
