@@ -197,13 +197,40 @@ void print_table(std::FILE* to, const AppResult& result) {
     row(kind.name, kind.what, std::to_string(kind.runs), result_of_kind(kind, result));
 }
 
-void print_warnings(std::FILE* to, const AppResult& result) {
+std::set<harness::Warning> warnings_of_all_kinds(const AppResult& result) {
   const std::vector<harness::Warning> without_faults =
       warnings_of(result.search.without_faults, result);
   std::set<harness::Warning> all(without_faults.begin(), without_faults.end());
   for (const KindResult& kind : result.search.kinds) {
     for (const harness::Warning warning : warnings_of(kind, result)) all.insert(warning);
   }
+  return all;
+}
+
+std::string unmet_assertion_text(const std::string& message) {
+  return fmt::format("the assertion '{}' was never reached, or never true", message);
+}
+
+/// Returns a sentence for each warning and limit. A test framework shows them, because it hides the
+/// text of a test that passes.
+std::vector<std::string> warning_sentences(const AppResult& result) {
+  std::vector<std::string> sentences;
+  const std::set<harness::Warning> all = warnings_of_all_kinds(result);
+  for (const harness::WarningInfo& info : harness::warning_infos()) {
+    if (all.contains(info.warning))
+      sentences.push_back(fmt::format("{}: {}", name_of(info.warning), info.meaning));
+  }
+
+  for (const std::string& message : unmet_assertions(result))
+    sentences.push_back(unmet_assertion_text(message));
+  if (result.search.repeats == false) sentences.emplace_back("a run did not repeat");
+  if (!result.search.worst && result.search.required_runs_left > 0)
+    sentences.emplace_back("the search was cut short");
+  return sentences;
+}
+
+void print_warnings(std::FILE* to, const AppResult& result) {
+  const std::set<harness::Warning> all = warnings_of_all_kinds(result);
   if (all.empty()) return;
 
   fmt::print(to,
@@ -314,7 +341,7 @@ void print_result(std::FILE* to, const AppResult& result) {
   fmt::print(to, "\n{}", reports::rows_text(result.conditions));
   print_warnings(to, result);
   for (const std::string& message : unmet_assertions(result))
-    fmt::print(to, "\nWarning: the assertion '{}' was never reached, or never true.\n", message);
+    fmt::print(to, "\nWarning: {}.\n", unmet_assertion_text(message));
   print_limits(to, result);
 
   if (result.failure) {
@@ -334,6 +361,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   nlohmann::ordered_json json{{"verdict", verdict_of(result)},
                               {"exit_code", static_cast<int>(result.exit_code())},
                               {"violated", search.worst && search.worst->report.has_violation()},
+                              {"warnings", warning_sentences(result)},
                               {"guarantee", result.options.guarantee},
                               {"like", result.options.like},
                               {"without_faults",

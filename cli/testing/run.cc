@@ -386,12 +386,22 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
                  campaign.exit_code());
 }
 
+std::vector<std::string> warnings_of_several(const nlohmann::ordered_json& results) {
+  std::vector<std::string> warnings;
+  for (const nlohmann::ordered_json& result : results) {
+    for (const nlohmann::ordered_json& warning : result.at("warnings"))
+      warnings.push_back(result.at("file").get<std::string>() + ": " + warning.get<std::string>());
+  }
+  return warnings;
+}
+
 // Combines the results of the scenarios that were run. The failure is that of the first violation.
 nlohmann::ordered_json json_of_several(const nlohmann::ordered_json& results,
                                        std::size_t scenario_count, ExitCode worst) {
   nlohmann::ordered_json json{{"as_expected", worst == ExitCode::ok},
                               {"exit_code", static_cast<int>(worst)},
                               {"violated", false},
+                              {"warnings", warnings_of_several(results)},
                               {"scenarios_not_run", scenario_count - results.size()},
                               {"scenarios", results}};
   for (const nlohmann::ordered_json& result : results) {

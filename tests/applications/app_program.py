@@ -102,6 +102,7 @@ class Verdicts(InFolder):
         result = self.app(0, *options, "--", PYTHON, COPIER, "read-uncommitted")
         self.assertEqual([result["faults"][kind]["runs"] for kind in ("none", "kill")], [1, 1])
         self.assertIn("the search was cut short", result["text"])
+        self.assertIn("the search was cut short", result["warnings"])
 
     def test_a_correct_program_is_waited_for(self):
         for name, kind in (

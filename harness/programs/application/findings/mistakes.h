@@ -37,7 +37,8 @@ inline constexpr Mistake ignored_error{
     "delivery-error-ignored",
     "A failed send must keep the program from committing or confirming past it. If it does not "
     "check the result of each delivery (its callback or future), add that, and after a failure "
-    "send the record again or end the program."};
+    "send the record again or end the program. If a framework sends for you, set it not to commit "
+    "a record whose handler has failed."};
 inline constexpr Mistake weak_acks{
     "acks-not-all",
     "Set acks=all on the producer. With acks=1 or 0, a record can be lost when its leader fails."};
