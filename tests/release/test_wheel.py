@@ -94,7 +94,7 @@ class Wheel(unittest.TestCase):
         wait_for("the end of the brokers", self.brokers_have_stopped)
 
     def test_the_path_keeps_its_order_if_it_has_the_python_of_the_tests(self):
-        script = "from pytest_faultline import program; print(program.search_path(), end='')"
+        script = "from pytest_faultline import context; print(context.search_path(), end='')"
         ordered = f"/opt/java:{self.bin}:/usr/bin"
         for path, expected in {ordered: ordered, "/usr/bin": f"{self.bin}:/usr/bin"}.items():
             self.assertEqual(run(self.bin / "python3", "-c", script, env={"PATH": path}), expected)
@@ -163,6 +163,42 @@ class Wheel(unittest.TestCase):
         call = "faultline.app('python3 -m app', reads='orders', writes='invoices', faults='kill')"
         output = self.run_test("faultline", call, status=1)
         self.assertIn("GuaranteeBroken: at-least-once is broken", output)
+
+    def test_the_application_runs_the_code_that_the_test_has_chosen(self):
+        (self.project / "new").mkdir()
+        shutil.copy(self.project / "app.py", self.project / "new")
+        self.fix_application()
+        (self.project / "old").mkdir()
+        (self.project / "app.py").rename(self.project / "old/app.py")
+        (self.project / "pytest.ini").write_text("[pytest]\npythonpath = old\n")
+
+        for choice, is_collectable in {
+            "syspath_prepend('new')": False,
+            "setenv('PYTHONPATH', 'new')": False,
+            "chdir('new')": True,
+        }.items():
+            with self.subTest(choice):
+                output = self.run_test(
+                    "faultline, monkeypatch",
+                    f"monkeypatch.{choice}",
+                    "faultline.app('python3 -m app', reads='orders', writes='invoices', "
+                    "faults='kill')",
+                    status=1,
+                )
+                self.assertIn("GuaranteeBroken: at-least-once is broken", output)
+                self.assertEqual(".faultline.toml" in output, is_collectable, output)
+
+    def test_a_saved_failure_names_code_above_the_rootdir_by_a_relative_path(self):
+        (self.folder / ".git").mkdir()
+        (self.project / "app.py").rename(self.folder / "app.py")
+        output = self.run_test(
+            "faultline",
+            "command = ['python3', os.path.abspath('../app.py')]",
+            "faultline.app(command, reads='orders', writes='invoices', faults='kill')",
+            status=1,
+        )
+        saved = pathlib.Path(re.search(r"E +(/.*\.faultline\.toml)", output)[1])
+        self.assertIn('["python3", "../app.py"]', saved.read_text())
 
     def test_an_interrupt_shows_the_results_so_far(self):
         output = self.run_test(

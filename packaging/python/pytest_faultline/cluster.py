@@ -37,6 +37,9 @@ class Cluster:
             stderr=subprocess.DEVNULL,
             start_new_session=True,
         )
+        # A child of multiprocessing would keep the shell's input open after the end of pytest.
+        os.register_at_fork(after_in_child=self._watchdog.stdin.close)
+
         try:
             self.bootstrap_servers = self._cluster("up", *self._options).splitlines()[0]
         except BaseException:
@@ -46,6 +49,10 @@ class Cluster:
 
     def __exit__(self, *exception):
         self._watchdog.communicate(b"\n")
+        if self.bootstrap_servers and not os.path.isdir(self.directory):
+            raise program.FaultlineError(
+                f"The brokers still run, because {self.directory} was removed before their end."
+            )
 
     def kill(self, broker):
         """Ends a broker at once, as a crash would."""

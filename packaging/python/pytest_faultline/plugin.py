@@ -1,20 +1,23 @@
 """What pytest loads: two fixtures, and a test for each saved failure."""
 
-import os
 import re
 import zlib
 
 import pytest
 
-from . import Cluster, FaultlineError, GuaranteeBroken, Simulator, saved
+from . import Cluster, FaultlineError, GuaranteeBroken, Simulator, context, saved
+
+DEFAULT_FOLDER = "faultline-reports"
+# The variables before any fixture has changed them. A saved failure runs with these.
+PLAIN_ENVIRONMENT = pytest.StashKey[dict]()
 
 
 def pytest_addoption(parser):
     parser.getgroup("faultline").addoption(
         "--faultline-out",
-        default="faultline-reports",
+        default=DEFAULT_FOLDER,
         metavar="DIR",
-        help="Folder for the pages of failures, relative to rootdir (default: faultline-reports)",
+        help="Folder for the pages of failures, relative to rootdir (default: %(default)s)",
     )
 
 
@@ -22,12 +25,8 @@ def reports_folder(config):
     return (config.rootpath / config.getoption("faultline_out")).resolve()
 
 
-def environment_for(config):
-    """Lets the application import from the folders in pytest's setting `pythonpath`."""
-    folders = [str(folder) for folder in config.getini("pythonpath")]
-    if not folders:
-        return {}
-    return {"PYTHONPATH": os.pathsep.join(filter(None, [*folders, os.getenv("PYTHONPATH")]))}
+def pytest_collection_finish(session):
+    session.config.stash[PLAIN_ENVIRONMENT] = context.environment()
 
 
 def simulator_for(test):
@@ -35,7 +34,12 @@ def simulator_for(test):
     name = re.sub(r"[^\w-]+", "-", test.name, flags=re.ASCII)[:80].strip("-")
     folder = f"{name}-{zlib.crc32(test.nodeid.encode()):08x}"
     config = test.config
-    return Simulator(config.rootpath, reports_folder(config) / folder, environment_for(config))
+    return Simulator(
+        config.rootpath,
+        reports_folder(config) / folder,
+        config.invocation_params.dir,
+        config.stash[PLAIN_ENVIRONMENT],
+    )
 
 
 @pytest.fixture
@@ -56,7 +60,8 @@ def pytest_collect_file(file_path, parent):
         return None
     # A new failure becomes a test only when the user has copied it, or names it.
     report = file_path.with_name(file_path.name.removesuffix(saved.SUFFIX))
-    is_new = report.is_dir() and file_path.parent.resolve() == reports_folder(parent.config)
+    folders = reports_folder(parent.config), (parent.config.rootpath / DEFAULT_FOLDER).resolve()
+    is_new = report.is_dir() and file_path.parent.resolve() in folders
     if is_new and not parent.session.isinitpath(file_path):
         return None
     return SavedFile.from_parent(parent, path=file_path)

@@ -3,7 +3,6 @@
 import os
 import pathlib
 import platform
-import shutil
 import signal
 import subprocess
 import sys
@@ -47,15 +46,6 @@ def flags(options):
     return words
 
 
-def search_path():
-    """Returns: a PATH whose `python3` has the test's packages, also without an active venv."""
-    folders, own = os.get_exec_path(), os.path.dirname(sys.executable)
-    # The order stays if it can, because /usr/bin in front would hide the user's `java` or `node`.
-    if shutil.which("python3") != os.path.join(own, "python3"):
-        folders.insert(0, own)
-    return os.pathsep.join(folders)
-
-
 def read_text(process):
     """Returns: the program's stderr. Its progress is passed on at once, which `pytest -s` shows."""
     lines = []
@@ -74,7 +64,7 @@ def call(*arguments, directory=None, environment=None):
             ["faultline", *map(str, arguments)],
             executable=path(),
             cwd=directory,
-            env={**os.environ, "PATH": search_path(), **(environment or {})},
+            env=environment,
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=subprocess.PIPE,

@@ -4,11 +4,12 @@ A call raises unless the guarantee has held, so a test cannot pass through a for
 """
 
 import json
+import os
 import pathlib
 import shlex
 import warnings
 
-from . import program, saved
+from . import context, program, saved
 
 
 class GuaranteeBroken(AssertionError):
@@ -23,34 +24,38 @@ class GuaranteeBroken(AssertionError):
 class Simulator:
     """Runs commands in the directory `root`, and writes reports to the folder `out`.
 
+    `start` is the working directory before the test. If the test has left it, `app` runs its
+    command in the new one. `plain_environment` has the variables before the test.
+
     Both methods return the program's JSON if the guarantee has held. They raise GuaranteeBroken if
     it has not, and FaultlineError if there is no verdict.
     """
 
-    def __init__(self, root, out, environment=None):
+    def __init__(self, root, out, start, plain_environment):
         self._root = pathlib.Path(root).absolute()
         self._out = self._root / out
-        self._environment = environment
+        self._start = start
+        self._plain_environment = plain_environment
         self._call_count = 0
 
     def app(self, command, **options):
         """Tests an application. The keyword arguments are options of `faultline app`."""
         __tracebackhide__ = True
         words = shlex.split(command) if isinstance(command, str) else command
-        ran, result = self._call("app", *program.flags(options), "--", *words)
+        directory = self._root if os.path.samefile(os.curdir, self._start) else os.getcwd()
+        ran, result = self._call(directory, "app", *program.flags(options), "--", *words)
         if not result.get("violated"):
             return require_held(ran, result)
 
         message, page = ran.stderr.rstrip(), self._page_in(result)
         if page:
-            kept = saved.save(page.parent, self._root)
-            message += f"\nTo keep it as a test, copy this file among your tests:\n{kept}"
+            message += "\n" + saved.keep(page.parent, self._root, self._plain_environment)
         raise GuaranteeBroken(message, result, page)
 
     def run(self, scenario, **options):
         """Runs a scenario. The keyword arguments are options of `faultline run`."""
         __tracebackhide__ = True
-        ran, result = self._call("run", *program.flags(options), "--", scenario)
+        ran, result = self._call(self._root, "run", *program.flags(options), "--", scenario)
         if not result.get("violated"):
             return require_held(ran, result)
         raise GuaranteeBroken(ran.stderr.rstrip(), result, self._page_in(result))
@@ -65,10 +70,10 @@ class Simulator:
         suffix = f"-{self._call_count}" if self._call_count > 1 else ""
         return self._out.with_name(self._out.name + suffix)
 
-    def _call(self, subcommand, *arguments):
+    def _call(self, directory, subcommand, *arguments):
         out = self._next_folder()
         words = subcommand, "--json", "--no-github", "--out", out, *arguments
-        ran = program.call(*words, directory=self._root, environment=self._environment)
+        ran = program.call(*words, directory=directory, environment=context.environment())
         try:
             result = json.loads(ran.stdout)
         except ValueError:
@@ -86,12 +91,6 @@ def require_held(ran, result):
         )
     print(ran.stderr, end="")
     # pytest hides the output of a test that passes, but shows its warnings.
-    for warning in result.get("warnings", ()):
-        warnings.warn(f"Faultline warns: {warning}.", stacklevel=3)
-    if result.get("required_runs_left"):
-        warnings.warn("`runs` or `budget` has cut Faultline's search short.", stacklevel=3)
-    names = {name for row in result.get("faults", {}).values() for name in row["warnings"]}
-    if names:
-        listed = ", ".join(sorted(names))
-        warnings.warn(f"Faultline warns of {listed}. `pytest -rP` says more.", stacklevel=3)
+    for warning in result["warnings"]:
+        warnings.warn(f"Faultline: {warning}", stacklevel=3)
     return result
