@@ -71,7 +71,8 @@ public final class Application {
     words.add("--");
     words.addAll(command());
 
-    check(Call.run(words, environment));
+    check(Call.run(words, environment),
+        "\nTo keep it as a test, give a copy of the page's scenario.toml to assertSurvives().");
   }
 
   /**
@@ -91,7 +92,7 @@ public final class Application {
     words.addAll(List.of("--set", "program[0].command=" + command));
     words.addAll(List.of("--set", "program[0].directory=" + directory));
 
-    check(Call.run(words, environment));
+    check(Call.run(words, environment), "");
   }
 
   void requireAssertion() {
@@ -100,10 +101,10 @@ public final class Application {
           main.getName() + " was not tested. Call assertHeld() or assertSurvives().");
   }
 
-  private static void check(Call call) {
+  private static void check(Call call, String advice) {
     JsonElement violated = call.json().get("violated");
     if (violated != null && violated.getAsBoolean())
-      throw new AssertionError(call.text());
+      throw new AssertionError(call.text() + advice);
     if (call.status() != 0)
       throw call.error();
     System.out.println(call.text());
