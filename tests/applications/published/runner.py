@@ -174,7 +174,7 @@ def print_table(heading, lines):
 
 
 def print_bugs(rows, results):
-    lines, found, alarms = [], 0, 0
+    lines, found, alarms, fixed_run = [], 0, 0, 0
     for row in rows:
         affected, fixed = (
             results.get((row["id"], side)) or stored_result(row, side)
@@ -182,6 +182,7 @@ def print_bugs(rows, results):
         )
         found += has_alarm(row, affected)
         alarms += has_alarm(row, fixed)
+        fixed_run += "verdict" in fixed
         lines.append(
             [
                 row["id"],
@@ -192,8 +193,8 @@ def print_bugs(rows, results):
             ]
         )
     print(
-        f"{found} of {len(rows)} bugs were found. {alarms} fixed versions raised the alarm of "
-        "their bug.\n"
+        f"{found} of {len(rows)} bugs were found. Of the {fixed_run} fixed versions that were run, "
+        f"{alarms} raised the alarm of their bug.\n"
     )
     print_table(
         ["bug", "versions", "affected version", "fixed version", "reason for a miss"], lines
