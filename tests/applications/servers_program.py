@@ -92,7 +92,7 @@ class Servers(unittest.TestCase):
             "event for event", self.text_of(1, "run", page, "--no-shrink", "--allow-commands")
         )
 
-        broken = command(0, ["false"])
+        broken = command(1, ["false"])
         told = self.text_of(1, "run", page.parent / "scenario.toml", "--allow-commands", *broken)
         self.assertIn("tested nothing", told)
 
