@@ -72,6 +72,7 @@ void Node::start() {
       std::make_unique<Env>(Env{clock_, network_, disk_, own, *this, trace_, buggify_, secrets_});
 
   disk_.process_starts();
+  network_.process_starts(*this, clock_, trace_);
   state_ = State::running;
   host_.severed = false;
   root_returned_ = false;

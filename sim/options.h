@@ -82,6 +82,13 @@ struct DiskOptions {
   Ratio late_no_space{1, 4};
 };
 
+/// How the name servers behave for one node (World::set_dns_record()).
+struct DnsOptions {
+  Duration latency{};      // The time that a lookup takes.
+  bool is_silent = false;  // If true, a lookup fails after `latency`.
+  bool is_stale = false;   // If true, the node does not see the records that change from now on.
+};
+
 struct ClockOptions {
   Duration wall_offset{};
   /// The drift applies to both clocks. A positive value makes them run fast.

@@ -109,6 +109,13 @@ class World {
   /// Replaces the node's host names, as a DNS change would. Established connections stay open.
   void rename_hosts(NodeId node, std::vector<std::string> hosts);
 
+  // --- DNS ---
+  /// Makes `name` resolve to `address`, which is one of a node's `hosts`. Only the names that have
+  /// a record are looked up; the `hosts` of nodes act as numeric addresses.
+  void set_dns_record(const std::string& name, const std::string& address);
+  /// Applies to the lookups that the node begins from now on.
+  void set_dns(NodeId node, const DnsOptions& options);
+
   // --- network ---
   /// Returns the options of one direction. Changes apply from now on, but window sizes apply only
   /// to new connections.

@@ -76,6 +76,16 @@ void World::rename_hosts(NodeId node, std::vector<std::string> hosts) {
   state_->internet.set_names(node, std::move(hosts));
 }
 
+void World::set_dns_record(const std::string& name, const std::string& address) {
+  state_->internet.dns_records[name] = address;
+}
+
+void World::set_dns(NodeId node, const DnsOptions& options) {
+  Host& host = state_->node(node).host();
+  if (options.is_stale && !host.dns.is_stale) host.stale_records = state_->internet.dns_records;
+  host.dns = options;
+}
+
 NetworkPartition World::partition(const std::vector<NodeId>& first,
                                   const std::vector<NodeId>& second, Direction direction) {
   State::Partition partition;

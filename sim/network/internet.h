@@ -25,6 +25,9 @@
 
 namespace faultline::sim {
 
+/// Maps each name to an address.
+using DnsRecords = std::map<std::string, std::string>;
+
 /// The network state of one node.
 struct Host {
   NodeId id = no_node;
@@ -36,6 +39,8 @@ struct Host {
   bool disturbed = false;
   std::uint16_t next_port = 0;
   std::vector<SimListener*> listeners;
+  DnsOptions dns;
+  DnsRecords stale_records;  // The records that the host sees while dns.is_stale is true.
 
   struct Inbox {
     std::multimap<Time, Datagram> datagrams{};  // The key is the arrival time.
@@ -47,6 +52,8 @@ struct Host {
 class Internet {
  public:
   explicit Internet(Kernel& kernel) : kernel_(kernel), random_(kernel.random.child("network")) {}
+
+  DnsRecords dns_records;
 
   // --- machines ---
   Host& add_host(NodeId id, std::string node_name, std::vector<std::string> names);

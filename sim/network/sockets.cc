@@ -124,8 +124,30 @@ void SimListener::close() {
   if (!host_.severed) acceptors_.wake_all();
 }
 
-Result<std::unique_ptr<Listener>> SimNetwork::listen(const Endpoint& local) {
+void SimNetwork::process_starts(Tasks& tasks, const Clock& clock, Trace& trace) {
+  names_.emplace(tasks, clock, trace,
+                 [this, &clock](const std::string& name) { return look_up(name, clock); });
+}
+
+Result<Endpoint> SimNetwork::resolve(const Endpoint& endpoint, Time deadline) {
+  if (!internet_.dns_records.contains(endpoint.host)) return endpoint;
+  return Endpoint{TRY(names_->resolve(endpoint.host, deadline)).front(), endpoint.port};
+}
+
+Result<NameCache::Addresses> SimNetwork::look_up(const std::string& name, const Clock& clock) {
+  const DnsOptions dns = host_.dns;
+  TRY(sleep_until(after(clock.now(), dns.latency)));
+  if (dns.is_silent) return Error(Errc::unreachable, name + ": no name server responds", true);
+
+  const DnsRecords& records = dns.is_stale ? host_.stale_records : internet_.dns_records;
+  const auto record = records.find(name);
+  if (record == records.end()) return Error(Errc::unreachable, name + ": unknown name", true);
+  return NameCache::Addresses{record->second};
+}
+
+Result<std::unique_ptr<Listener>> SimNetwork::listen(const Endpoint& named) {
   if (refused(host_)) return Error(Errc::cancelled);
+  const Endpoint local = TRY(resolve(named, no_deadline));
   if (!internet_.is_own_name(host_, local.host))
     return Error(Errc::unreachable, "no local address '" + local.host + "'");
 
@@ -142,8 +164,9 @@ Result<std::unique_ptr<Listener>> SimNetwork::listen(const Endpoint& local) {
   return std::unique_ptr<Listener>(std::move(listener));
 }
 
-Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time deadline) {
+Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& named, Time deadline) {
   if (refused(host_)) return Error(Errc::cancelled);
+  const Endpoint peer = TRY(resolve(named, deadline));
   const NodeId server = internet_.resolve(host_.id, peer.host);
   if (server == no_node)
     return Error(Errc::unreachable, "unknown host '" + peer.host + "'", host_.disturbed);

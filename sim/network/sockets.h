@@ -4,7 +4,10 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
+#include <string>
 
+#include "runtime/name_cache.h"
 #include "runtime/network.h"
 #include "runtime/sync.h"
 #include "sim/network/internet.h"
@@ -60,14 +63,21 @@ class SimNetwork final : public Network {
  public:
   SimNetwork(Internet& internet, Host& host) : internet_(internet), host_(host) {}
 
-  Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
-  Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+  /// Call this function before each process starts. A process has its own cache of names.
+  void process_starts(Tasks& tasks, const Clock& clock, Trace& trace);
+
+  Result<std::unique_ptr<Listener>> listen(const Endpoint& named) override;
+  Result<std::unique_ptr<Stream>> connect(const Endpoint& named, Time deadline) override;
   Result<> send_datagram(const Datagram& datagram) override;
   Result<Datagram> receive_datagram() override;
 
  private:
+  Result<Endpoint> resolve(const Endpoint& endpoint, Time deadline);
+  Result<NameCache::Addresses> look_up(const std::string& name, const Clock& clock);
+
   Internet& internet_;
   Host& host_;
+  std::optional<NameCache> names_;
 };
 
 }  // namespace faultline::sim

@@ -12,7 +12,19 @@ namespace {
 constexpr Duration bind_timeout = 1s;
 constexpr Duration bind_retry = 20ms;
 
+// Each name has at most one lookup at a time. With a slow name server, the lookups of a cluster's
+// names must not wait for each other.
+constexpr std::size_t lookup_threads_max = 32;
+
 }  // namespace
+
+RealNetwork::RealNetwork(Reactor& reactor, Completions& completions, const Clock& clock,
+                         Trace& trace)
+    : reactor_(reactor),
+      name_lookups_(completions, lookup_threads_max),
+      names_(reactor.tasks(), clock, trace, [this](const std::string& name) {
+        return perform(name_lookups_, no_deadline, [name] { return resolve_blocking(name); });
+      }) {}
 
 Result<std::vector<SocketAddress>> RealNetwork::resolve(const Endpoint& endpoint, Time deadline) {
   if (endpoint.host.empty())
@@ -20,10 +32,12 @@ Result<std::vector<SocketAddress>> RealNetwork::resolve(const Endpoint& endpoint
   std::vector<SocketAddress> addresses = numeric_address(endpoint);
   if (!addresses.empty()) return addresses;
 
-  // The stored name serves as the group key. If a name server hangs, lookups of the same name then
-  // share one thread.
-  const std::string& peer = *asked_for_.insert(to_string(endpoint)).first;
-  return perform(name_lookups_, deadline, [endpoint] { return resolve_blocking(endpoint); }, &peer);
+  for (const std::string& host : TRY(names_.resolve(endpoint.host, deadline))) {
+    for (const SocketAddress& address : numeric_address({host, endpoint.port}))
+      addresses.push_back(address);
+  }
+  if (addresses.empty()) return Error(Errc::unreachable, endpoint.host + " has no usable address");
+  return addresses;
 }
 
 Result<std::unique_ptr<Listener>> RealNetwork::listen_with_retries(const SocketAddress& address) {

@@ -2,20 +2,19 @@
 #pragma once
 
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "runtime/asio/file_lane.h"
 #include "runtime/asio/reactor.h"
+#include "runtime/name_cache.h"
 #include "runtime/network.h"
 
 namespace faultline {
 
 class RealNetwork final : public Network {
  public:
-  RealNetwork(Reactor& reactor, Completions& completions)
-      : reactor_(reactor), name_lookups_(completions, 2) {}
+  RealNetwork(Reactor& reactor, Completions& completions, const Clock& clock, Trace& trace);
 
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
@@ -25,10 +24,9 @@ class RealNetwork final : public Network {
   Result<std::unique_ptr<Listener>> listen_with_retries(const SocketAddress& address);
 
   Reactor& reactor_;
-  /// The peers that were given by host name instead of by address.
-  std::set<std::string> asked_for_;
   /// Lookups have their own lane, because a name server that is down blocks a thread for seconds.
   FileLane name_lookups_;
+  NameCache names_;
 };
 
 }  // namespace faultline

@@ -83,7 +83,8 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
   parts->reactor->set_on_wake([completions = parts->completions.get()] { completions->deliver(); });
   parts->lanes = std::make_unique<DiskLanes>(*parts->completions, options.sync_delay);
   parts->disk = TRY(RealDisk::open(options.data_directory, *parts->lanes));
-  parts->network = std::make_unique<RealNetwork>(*parts->reactor, *parts->completions);
+  parts->network = std::make_unique<RealNetwork>(*parts->reactor, *parts->completions, parts->clock,
+                                                 *parts->trace);
 
   parts->env = std::make_unique<Env>(Env{parts->clock, *parts->network, *parts->disk,
                                          RandomSource(seed), parts->reactor->tasks(), *parts->trace,

@@ -41,12 +41,18 @@ std::vector<SocketAddress> numeric_address(const Endpoint& endpoint) {
   return lookup(endpoint, AI_NUMERICHOST, failure);
 }
 
-Result<std::vector<SocketAddress>> resolve_blocking(const Endpoint& endpoint) {
+Result<std::vector<std::string>> resolve_blocking(const std::string& host) {
   int failure = 0;
-  std::vector<SocketAddress> addresses = lookup(endpoint, 0, failure);
-  if (addresses.empty())
-    return Error(Errc::unreachable, endpoint.host + ": " + gai_strerror(failure));
-  return addresses;
+  std::vector<std::string> hosts;
+  for (const SocketAddress& address : lookup({host, 0}, 0, failure)) {
+    // Unlike inet_ntop(), this keeps the scope of a link-local IPv6 address.
+    std::array<char, NI_MAXHOST> text{};
+    failure = getnameinfo(address.get(), address.length, text.data(), text.size(), nullptr, 0,
+                          NI_NUMERICHOST);
+    if (failure == 0) hosts.emplace_back(text.data());
+  }
+  if (hosts.empty()) return Error(Errc::unreachable, host + ": " + gai_strerror(failure));
+  return hosts;
 }
 
 Endpoint to_endpoint(const sockaddr* address) {

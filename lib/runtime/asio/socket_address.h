@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <string>
 #include <vector>
 
 #include "base/result.h"
@@ -21,9 +22,9 @@ struct SocketAddress {
 /// The address of an endpoint whose host is a numeric IPv4 or IPv6 address; empty for a name.
 std::vector<SocketAddress> numeric_address(const Endpoint& endpoint);
 
-/// Returns all addresses of an endpoint's host, in the order in which to try them. Blocks during
-/// the name lookup. Errors: unreachable.
-Result<std::vector<SocketAddress>> resolve_blocking(const Endpoint& endpoint);
+/// Returns all numeric addresses of a host, in the order in which to try them. Blocks during the
+/// name lookup. Errors: unreachable.
+Result<std::vector<std::string>> resolve_blocking(const std::string& host);
 
 /// Requires: an IPv4 or IPv6 address.
 Endpoint to_endpoint(const sockaddr* address);
