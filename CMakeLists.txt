@@ -86,6 +86,7 @@ foreach(folder
     zookeeper/tree
     zookeeper/server
     zookeeper/client
+    admin
     checkers
     checkers/invariants
     checkers/linearizability

@@ -1,4 +1,4 @@
-#include "cli/admin/ensemble_health.h"
+#include "admin/ensemble_health.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-namespace faultline::cli {
+namespace faultline::admin {
 namespace {
 
 /// Sends `srvr`, and returns at most the first 4 KiB of the response. A normal response has a few
@@ -108,4 +108,4 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
   return seen;
 }
 
-}  // namespace faultline::cli
+}  // namespace faultline::admin

@@ -8,7 +8,7 @@
 #include "broker/health/diagnosis.h"
 #include "runtime/env.h"
 
-namespace faultline::cli {
+namespace faultline::admin {
 
 struct EnsembleHealth {
   std::size_t reached = 0;  // The number of servers that have responded.
@@ -19,4 +19,4 @@ struct EnsembleHealth {
 /// Asks all servers at once. Suspends.
 EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Time deadline);
 
-}  // namespace faultline::cli
+}  // namespace faultline::admin

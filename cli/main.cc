@@ -5,6 +5,7 @@
 #include "cli/testing/options.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/history/system.h"
+#include "harness/systems/operations/system.h"
 #include "harness/systems/zookeeper/system.h"
 
 namespace faultline::cli {
@@ -44,9 +45,9 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_assess_command(app, line);
   add_verify_command(app, line);
   add_doctor_command(app, line);
-  add_testing_commands(
-      app, line,
-      {&harness::application_system(), &harness::zookeeper_system(), &harness::programs_system()});
+  add_testing_commands(app, line,
+                       {&harness::application_system(), &harness::zookeeper_system(),
+                        &harness::operations_system(), &harness::programs_system()});
   add_history_commands(app, line);
   add_cluster_commands(app, line);
   add_node_commands(app, line);

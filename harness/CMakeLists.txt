@@ -28,7 +28,7 @@ function(faultline_embed SOURCE NAME FOLDER ENDING)
     SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}/generated)
 endfunction()
 
-# faultline_built_in_scenarios(SOURCE FOLDER [EXCEPT folder]): "scenarios.inc" has the files below
+# faultline_built_in_scenarios(SOURCE FOLDER [EXCEPT regex]): "scenarios.inc" has the files below
 # scenarios/FOLDER.
 function(faultline_built_in_scenarios SOURCE FOLDER)
   cmake_parse_arguments(ARG "" "EXCEPT" "" ${ARGN})
@@ -57,5 +57,6 @@ add_subdirectory(systems/kafka)
 add_subdirectory(systems/kafka/assess)
 add_subdirectory(systems/kafka/verify)
 add_subdirectory(systems/zookeeper)
+add_subdirectory(systems/operations)
 add_subdirectory(programs/history)
 add_subdirectory(programs/application)

@@ -6,18 +6,12 @@
 #include <set>
 #include <string_view>
 
-#include "broker/client/admin/admin.h"
+#include "admin/administration.h"
 #include "cli/client/client_session.h"
 
 namespace faultline::cli {
 
-/// An Admin together with the time limit for each operation.
-struct Administration {
-  client::Admin& admin;
-  std::function<Time()> deadline;  // Returns the deadline for an operation that begins now.
-  const Clock& clock;
-  Secrets& secrets;
-};
+using admin::Administration;
 
 /// Runs `body` and turns its error into a message and an exit code: `usage` for invalid input,
 /// otherwise `failed`.

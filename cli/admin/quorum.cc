@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "admin/membership.h"
 #include "cli/admin/admin_command.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
@@ -70,40 +71,28 @@ void print_json(const QuorumDescription& quorum) {
   fmt::print("{}\n", reports::json_text(json, 2));
 }
 
-/// Returns the directory id that the user gave, or else the node's directory id in `replicas`. A
-/// node may be listed more than once: after a voter is removed, its lost directory still appears as
-/// an observer. The most recently active directory is then chosen.
-ClientResult<Uuid> directory_of(const QuorumOptions& options,
-                                const std::vector<QuorumReplica>& replicas, std::string_view role) {
-  if (!options.directory.empty()) {
-    const Result<Uuid> given = parse_uuid(options.directory);
-    if (!given) return Error(Errc::invalid_argument, "--directory: " + given.error().detail);
-    return *given;
-  }
+Result<std::optional<Uuid>> given_directory(const QuorumOptions& options) {
+  if (options.directory.empty()) return std::optional<Uuid>();
+  const Result<Uuid> given = parse_uuid(options.directory);
+  if (!given) return Error(Errc::invalid_argument, "--directory: " + given.error().detail);
+  return std::optional(*given);
+}
 
-  const auto found = std::ranges::max_element(replicas, {}, [&](const QuorumReplica& replica) {
-    return std::pair(replica.id == options.node, replica.last_fetch_ms);
-  });
-  if (found == replicas.end() || found->id != options.node)
-    return ClientError(protocol::ErrorCode::voter_not_found,
-                       fmt::format("node {} is no {} of the quorum", options.node, role));
-  return found->directory;
+Result<Endpoint> given_listener(const QuorumOptions& options) {
+  Result<Endpoint> listener = parse_endpoint(options.listener);
+  if (!listener) return Error(Errc::invalid_argument, "--listener: " + listener.error().detail);
+  return listener;
 }
 
 ClientResult<ExitCode> add(const QuorumOptions& options, const Administration& cluster) {
-  const Result<Endpoint> listener = parse_endpoint(options.listener);
-  if (!listener) return Error(Errc::invalid_argument, "--listener: " + listener.error().detail);
-  const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
-  const Uuid directory = TRY(directory_of(options, quorum.observers, "observer"));
-  TRY(cluster.admin.add_voter({options.node, directory, *listener}, cluster.deadline()));
+  const Endpoint listener = TRY(given_listener(options));
+  TRY(admin::add_voter(cluster, options.node, listener, TRY(given_directory(options))));
   fmt::print("node {} votes\n", options.node);
   return ExitCode::ok;
 }
 
 ClientResult<ExitCode> remove(const QuorumOptions& options, const Administration& cluster) {
-  const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
-  const Uuid directory = TRY(directory_of(options, quorum.voters, "voter"));
-  TRY(cluster.admin.remove_voter(options.node, directory, cluster.deadline()));
+  TRY(admin::remove_voter(cluster, options.node, TRY(given_directory(options))));
   fmt::print("node {} is no longer a voter\n", options.node);
   return ExitCode::ok;
 }

@@ -141,7 +141,7 @@ ClientResult<PlannedMoves> make_plan(const ReassignOptions& options,
                  "partitions are being moved: `reassign wait` waits for them, `reassign cancel` "
                  "ends the moves");
   PlannedMoves moves;
-  moves.layout = TRY(describe_layout(cluster));
+  moves.layout = TRY(admin::describe_layout(cluster));
   moves.targets = TRY(plan_moves(options, moves.layout));
   TRY(check_leaders(cluster, moves.targets));
   moves.sizes = describe_sizes(cluster, moves.layout.serving);

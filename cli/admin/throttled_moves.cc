@@ -140,7 +140,7 @@ class MoveProgress {
 /// controller's.
 ClientResult<> confirm_moved(const Administration& cluster, const Assignment& batch) {
   for (const Time deadline = cluster.deadline();;) {
-    const Assignment now = TRY(describe_layout(cluster)).partitions;
+    const Assignment now = TRY(admin::describe_layout(cluster)).partitions;
     const auto differs = std::ranges::find_if(batch, [&](const auto& move) {
       const auto found = now.find(move.first);
       return found != now.end() && found->second != move.second;
@@ -187,19 +187,6 @@ std::int64_t PlannedMoves::bytes_to_copy(const TopicPartition& partition) const 
   return size == sizes.end() ? 0 : size->second * std::ssize(added(partition));
 }
 
-ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster) {
-  controller::ClusterLayout layout;
-  for (const auto& [id, broker] : TRY(cluster.admin.describe_cluster(cluster.deadline())).brokers) {
-    layout.racks[id] = broker.rack.value_or("");
-    if (!broker.is_fenced) layout.serving.insert(id);
-  }
-  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
-    for (const auto& [index, partition] : topic.partitions)
-      layout.partitions[{name, index}] = partition.replicas;
-  }
-  return layout;
-}
-
 PartitionSizes describe_sizes(const Administration& cluster,
                               const std::set<std::int32_t>& brokers) {
   PartitionSizes sizes;
@@ -243,7 +230,7 @@ ClientResult<> finish_moves(const Administration& cluster) {
 
   for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline())))
     TRY(set_throttle(cluster, {client::ResourceType::topic, name}, std::nullopt));
-  return set_rates(cluster, TRY(describe_layout(cluster)).serving, 0);
+  return set_rates(cluster, TRY(admin::describe_layout(cluster)).serving, 0);
 }
 
 std::string size_in_words(std::int64_t bytes) {

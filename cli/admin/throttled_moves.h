@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "admin/membership.h"
 #include "broker/controller/move_plan.h"
 #include "cli/admin/admin_command.h"
 
@@ -24,8 +25,6 @@ struct PlannedMoves {
   std::int64_t bytes_to_copy(const TopicPartition& partition) const;
 };
 
-/// Returns the cluster's current brokers, racks and replicas.
-client::ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster);
 /// Asks each broker for its partition sizes. A broker that does not respond is skipped.
 PartitionSizes describe_sizes(const Administration& cluster, const std::set<std::int32_t>& brokers);
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "admin/membership.h"
+
 namespace faultline::cli {
 
 using client::ClientResult;
@@ -23,21 +25,6 @@ ClientResult<bool> check_drained(const Administration& cluster, std::string_view
                command, node, held);
   }
   return held == 0;
-}
-
-ClientResult<bool> take_vote(const Administration& cluster, std::int32_t node) {
-  const client::QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
-  const auto voter = std::ranges::find(quorum.voters, node, &client::QuorumReplica::id);
-  if (voter == quorum.voters.end()) return false;
-  TRY(cluster.admin.remove_voter(node, voter->directory, cluster.deadline()));
-  return true;
-}
-
-ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t broker) {
-  const ClientResult<> done = cluster.admin.unregister_broker(broker, cluster.deadline());
-  if (!done && done.error().code != protocol::ErrorCode::broker_id_not_registered)
-    return done.error();
-  return done.has_value();
 }
 
 // The voter is removed last, because an Apache Kafka cluster with controller.quorum.voters refuses
@@ -60,10 +47,10 @@ ExitCode unregister_command(const UnregisterOptions& options) {
 
         // Stop if the node is not a broker. It may be a running dedicated controller, which must
         // remain a voter.
-        if (!TRY(forget_broker(cluster, id)))
+        if (!TRY(admin::forget_broker(cluster, id)))
           return refuse("is not a registered broker; `faultline quorum remove` removes a voter");
         fmt::print("broker {} is unregistered\n", id);
-        if (TRY(take_vote(cluster, id))) fmt::print("node {} is no longer a voter\n", id);
+        if (TRY(admin::take_vote(cluster, id))) fmt::print("node {} is no longer a voter\n", id);
         return ExitCode::ok;
       });
 }

@@ -20,9 +20,5 @@ ExitCode unregister_command(const UnregisterOptions& options);
 /// `command`.
 client::ClientResult<bool> check_drained(const Administration& cluster, std::string_view command,
                                          std::int32_t node);
-/// Removes the node from the quorum's voters. Returns: whether it was a voter.
-client::ClientResult<bool> take_vote(const Administration& cluster, std::int32_t node);
-/// Unregisters the broker. Requires: the broker is fenced. Returns: whether it was registered.
-client::ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t broker);
 
 }  // namespace faultline::cli

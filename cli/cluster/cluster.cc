@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "admin/membership.h"
 #include "broker/protocol/error_code.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/unregister.h"
@@ -301,14 +302,14 @@ ClientResult<ExitCode> prepare_removal(const Administration& brokers,
                                        const ClusterOptions& options) {
   if (!options.force && !TRY(check_drained(brokers, "cluster", options.node)))
     return ExitCode::failed;
-  TRY(take_vote(brokers, options.node));
+  TRY(admin::take_vote(brokers, options.node));
   return ExitCode::ok;
 }
 
 /// Unregisters a fenced broker. Also succeeds if the broker never registered, or if an earlier
 /// `remove` has unregistered it.
 ClientResult<ExitCode> unregister(const Administration& brokers, std::int32_t id) {
-  TRY(forget_broker(brokers, id));
+  TRY(admin::forget_broker(brokers, id));
   return ExitCode::ok;
 }
 

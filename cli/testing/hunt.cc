@@ -46,6 +46,13 @@ Result<harness::Scenario> profile_with(const harness::Scenario& profile,
   return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
 }
 
+// Returns whether `word` selects the profile. For example, "clients" and "clients-java" both select
+// "clients-java-group".
+bool selects_profile(const std::string& word, const harness::Scenario& profile) {
+  return profile.name == word || profile.name.starts_with(word + "-");
+}
+
+// Without --system, the hunt takes the first system that has the profile or the bug.
 Result<const harness::System*> hunted_system(const HuntOptions& options) {
   const std::vector<const harness::System*>& systems = options.program.systems;
   if (!options.system.empty()) return harness::system_named(systems, options.system);
@@ -56,16 +63,19 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
     return TRY(parse_scenario(options.program, input.text, input.path, options.settings)).system;
   }
 
-  const auto with_bug = std::ranges::find_if(systems, [&](const harness::System* system) {
-    return !options.bugs.empty() && system->catalog().find_bug(options.bugs.front()) != nullptr;
+  const auto has_bug = [&](const harness::System& system) {
+    return options.bugs.empty() || system.catalog().find_bug(options.bugs.front()) != nullptr;
+  };
+  const auto has_profile = [&](const harness::System& system) {
+    return options.focus.empty() ||
+           std::ranges::any_of(harness::built_in_profiles(system), [&](const auto& profile) {
+             return selects_profile(options.focus.front(), profile);
+           });
+  };
+  const auto fitting = std::ranges::find_if(systems, [&](const harness::System* system) {
+    return !system->catalog().scenarios.empty() && has_bug(*system) && has_profile(*system);
   });
-  return with_bug != systems.end() ? *with_bug : systems.front();
-}
-
-// Returns whether `word` selects the profile. For example, "clients" and "clients-java" both select
-// "clients-java-group".
-bool selects_profile(const std::string& word, const harness::Scenario& profile) {
-  return profile.name == word || profile.name.starts_with(word + "-");
+  return fitting != systems.end() ? *fitting : systems.front();
 }
 
 // Returns the built-in profiles that `focus` selects. If `focus` is empty, returns all profiles

@@ -21,7 +21,7 @@ import tempfile
 
 # What a folder must not see, by the start of the other folder's path. The longest start that fits a
 # folder counts for it, together with what PURE adds.
-ABOVE = ["checkers", "harness", "reports", "cli", "tests"]
+ABOVE = ["admin", "checkers", "harness", "reports", "cli", "tests"]
 SERVICES = ["broker", "zookeeper"]
 MUST_NOT_SEE = {
     "base": ["codec", "runtime", "sim", "quorum", *SERVICES, *ABOVE],
@@ -45,6 +45,7 @@ MUST_NOT_SEE = {
         *ABOVE,
     ],
     "zookeeper/server": ["runtime/asio", "sim", "broker", "zookeeper/client", *ABOVE],
+    "admin": ["runtime/asio", "sim", "zookeeper/server", *ABOVE],
     "checkers": [
         "runtime/asio",
         "sim",

@@ -8,5 +8,5 @@ faultline_component(kafka harness/systems/kafka
     server capture page reports formats checkers process programs
   PRIVATE_LIBS fmt::fmt PkgConfig::re2)
 
-faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT zookeeper/)
+faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT "(procedures|zookeeper)/")
 faultline_built_in_scripts(scripts/files.cc)

@@ -1,0 +1,1 @@
+faultline_component(admin admin COLD DEPS client controller health PRIVATE_LIBS fmt::fmt)

@@ -1,0 +1,72 @@
+#include "admin/membership.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace faultline::admin {
+namespace {
+
+using client::ClientResult;
+using client::QuorumDescription;
+using client::QuorumReplica;
+
+/// Returns the node's directory id in `replicas`. A node may be listed more than once: after a
+/// voter is removed, its lost directory still appears as an observer. The most recently active
+/// directory is then chosen.
+ClientResult<Uuid> directory_of(std::int32_t node, const std::vector<QuorumReplica>& replicas,
+                                std::string_view role) {
+  const auto found = std::ranges::max_element(replicas, {}, [&](const QuorumReplica& replica) {
+    return std::pair(replica.id == node, replica.last_fetch_ms);
+  });
+  if (found == replicas.end() || found->id != node)
+    return client::ClientError(protocol::ErrorCode::voter_not_found,
+                               fmt::format("node {} is no {} of the quorum", node, role));
+  return found->directory;
+}
+
+}  // namespace
+
+ClientResult<> add_voter(const Administration& cluster, std::int32_t node, const Endpoint& listener,
+                         const std::optional<Uuid>& directory) {
+  const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
+  const Uuid id = directory ? *directory : TRY(directory_of(node, quorum.observers, "observer"));
+  return cluster.admin.add_voter({node, id, listener}, cluster.deadline());
+}
+
+ClientResult<> remove_voter(const Administration& cluster, std::int32_t node,
+                            const std::optional<Uuid>& directory) {
+  const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
+  const Uuid id = directory ? *directory : TRY(directory_of(node, quorum.voters, "voter"));
+  return cluster.admin.remove_voter(node, id, cluster.deadline());
+}
+
+ClientResult<bool> take_vote(const Administration& cluster, std::int32_t node) {
+  const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
+  const auto voter = std::ranges::find(quorum.voters, node, &QuorumReplica::id);
+  if (voter == quorum.voters.end()) return false;
+  TRY(cluster.admin.remove_voter(node, voter->directory, cluster.deadline()));
+  return true;
+}
+
+ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t broker) {
+  const ClientResult<> done = cluster.admin.unregister_broker(broker, cluster.deadline());
+  if (!done && done.error().code != protocol::ErrorCode::broker_id_not_registered)
+    return done.error();
+  return done.has_value();
+}
+
+ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster) {
+  controller::ClusterLayout layout;
+  for (const auto& [id, broker] : TRY(cluster.admin.describe_cluster(cluster.deadline())).brokers) {
+    layout.racks[id] = broker.rack.value_or("");
+    if (!broker.is_fenced) layout.serving.insert(id);
+  }
+  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
+    for (const auto& [index, partition] : topic.partitions)
+      layout.partitions[{name, index}] = partition.replicas;
+  }
+  return layout;
+}
+
+}  // namespace faultline::admin

@@ -1,0 +1,29 @@
+// Changes the voters and the brokers of a cluster, as `faultline quorum` and `faultline unregister`
+// do. Every function suspends. Errors: as client::Admin.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "admin/administration.h"
+#include "broker/controller/move_plan.h"
+
+namespace faultline::admin {
+
+/// Makes an observer a voter. Without `directory`, the node's directory id is looked up among the
+/// observers. Errors: VOTER_NOT_FOUND if the node is not among them.
+client::ClientResult<> add_voter(const Administration& cluster, std::int32_t node,
+                                 const Endpoint& listener,
+                                 const std::optional<Uuid>& directory = {});
+/// Errors: VOTER_NOT_FOUND.
+client::ClientResult<> remove_voter(const Administration& cluster, std::int32_t node,
+                                    const std::optional<Uuid>& directory = {});
+/// Removes the node from the voters, if it is among them. Returns: whether it was a voter.
+client::ClientResult<bool> take_vote(const Administration& cluster, std::int32_t node);
+/// Unregisters the broker. Requires: the broker is fenced. Returns: whether it was registered.
+client::ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t broker);
+
+/// Returns the cluster's current brokers, racks and replicas.
+client::ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster);
+
+}  // namespace faultline::admin

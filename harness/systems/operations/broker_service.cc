@@ -1,0 +1,252 @@
+// The Service of a cluster of brokers, with the settings of docs/broker/production.md except for
+// TLS and logins.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "admin/membership.h"
+#include "base/text.h"
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/producer/producer.h"
+#include "broker/health/diagnosis.h"
+#include "broker/node/format.h"
+#include "broker/server/run_broker.h"
+#include "harness/systems/operations/service.h"
+
+namespace faultline::harness::operations {
+namespace {
+
+using admin::Administration;
+using client::ClientResult;
+
+constexpr const char* topic = "orders";
+constexpr std::int32_t partitions = 3;
+constexpr const char* metadata_target = "the metadata";
+
+Uuid id_from(const std::string& text) { return Uuid::of(hash_text(text), hash_text(text, 1)); }
+
+Uuid first_directory(const Site& site, std::int32_t id) {
+  return id_from(fmt::format("{} {}", site.name, id));
+}
+
+/// Returns the arguments of the `faultline format` that founded the site.
+StorageFormat founding_format(const Site& site, std::int32_t id) {
+  std::vector<raft::Voter> voters;
+  for (const auto& [founder, listed] : site.founders) {
+    if (!listed.is_voter) continue;
+    voters.push_back(
+        {replica_key(founder, first_directory(site, founder)), to_string(listed.address)});
+  }
+  const bool is_first_voter = site.founders.contains(id) && site.founders.at(id).is_voter;
+  return {.node_id = id,
+          .cluster_id = site.credentials,
+          .directory_id = first_directory(site, id),
+          .voters = is_first_voter ? raft::VoterSet(std::move(voters)) : raft::VoterSet()};
+}
+
+template <class Value>
+Result<Value> as_printed(ClientResult<Value> result) {
+  if (!result && result.error().is_cancelled()) return Error(Errc::cancelled);
+  if (!result) return Error(Errc::closed, to_string(result.error()));
+  if constexpr (std::is_void_v<Value>) {
+    return {};
+  } else {
+    return *std::move(result);
+  }
+}
+
+ClientResult<bool> is_voter(const Administration& cluster, std::int32_t id) {
+  const client::QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
+  return std::ranges::count(quorum.voters, id, &client::QuorumReplica::id) > 0;
+}
+
+class BrokerService final : public Service {
+ public:
+  explicit BrokerService(const Cluster& cluster) : cluster_(cluster) {}
+
+  Unit unit(const Site& site, const Member& member, Preparation preparation) const override {
+    ENSURE(preparation != Preparation::recover);
+    std::optional<StorageFormat> format;
+    if (preparation == Preparation::found) format = founding_format(site, member.id);
+
+    return [config = config_of(site, member), format](const Process& process) mutable -> Result<> {
+      if (format) TRY(format_storage(process.env, *format, 10s));
+      format.reset();
+      BrokerWatch watch;
+      watch.on_ready = [&](Broker&, const BrokerServer&) { process.on_ready(); };
+      return run_broker(process.env, config, process.stop, watch);
+    };
+  }
+
+  Result<> check_health(Env& env, const Site& site) override {
+    std::vector<health::Problem> problems;
+    TRY(command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      problems = health::diagnose(TRY(health::observe(cluster.admin, cluster.deadline)));
+      return {};
+    }));
+    return problems.empty() ? Result<>() : Error(Errc::closed, problems.front().what);
+  }
+
+  Result<> add_voter(Env& env, const Site& site, std::int32_t id, const Endpoint& at) override {
+    return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      if (TRY(is_voter(cluster, id))) return {};
+      return admin::add_voter(cluster, id, at);
+    });
+  }
+
+  Result<> remove_voter(Env& env, const Site& site, std::int32_t id) override {
+    return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      TRY(admin::take_vote(cluster, id));
+      return {};
+    });
+  }
+
+  Result<> move_voter(Env&, const Site&, std::int32_t, const Endpoint&) override { return {}; }
+
+  Result<> drain(Env& env, const Site& site, std::int32_t id) override {
+    return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      const Error unfinished(Errc::closed, "partitions are being moved");
+      if (!TRY(cluster.admin.list_reassignments(cluster.deadline())).empty()) return unfinished;
+      const controller::Assignment moves =
+          TRY(controller::plan_drain(TRY(admin::describe_layout(cluster)), {id}, false));
+      if (moves.empty()) return {};
+      TRY(cluster.admin.alter_reassignments({moves.begin(), moves.end()}, cluster.deadline()));
+      return unfinished;
+    });
+  }
+
+  Result<> unregister(Env& env, const Site& site, std::int32_t id) override {
+    return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      TRY(admin::forget_broker(cluster, id));
+      return {};
+    });
+  }
+
+  Result<> prepare(Env& env, const Site& site) override {
+    return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      if (TRY(cluster.admin.list_topics(cluster.deadline())).contains(topic)) return {};
+      return cluster.admin.create_topic({topic, partitions, 3, {}}, cluster.deadline());
+    });
+  }
+
+  std::vector<std::string> targets() const override {
+    std::vector<std::string> names;
+    for (std::int32_t i = 0; i < partitions; ++i) names.push_back(fmt::format("{}-{}", topic, i));
+    if (cluster_.admin_client.low) names.emplace_back(metadata_target);
+    return names;
+  }
+
+  Result<> write(Env& env, const std::vector<Endpoint>& servers, const std::string& target,
+                 Ledger& ledger) override {
+    if (target == metadata_target) return change_metadata(env, servers, ledger);
+
+    client::ProducerConfig config;
+    config.cluster = client_config(servers);
+    client::Producer producer(env, config, next_client_name());
+    client::ProducerRecord record;
+    record.topic = topic;
+    record.partition = integer_value<std::int32_t>(target.substr(target.rfind('-') + 1));
+    for (;;) {
+      const std::int64_t value = ledger.begin_write(target);
+      record.value = Slice::copy_of(std::to_string(value));
+      if (producer.send_and_wait(record)) ledger.acknowledge(value);
+      TRY(sleep_until(after(env.clock.now(), write_pause)));
+    }
+  }
+
+  Result<std::set<std::int64_t>> read_all(Env& env, const Site& site) override {
+    return as_printed(consume(env, site));
+  }
+
+ private:
+  BrokerConfig config_of(const Site& site, const Member& member) const {
+    const std::string bound = cluster_.listen_on_all_addresses.low ? "0.0.0.0" : member.host;
+    BrokerConfig config;
+    config.node_id = member.id;
+    config.cluster_id = site.credentials;
+    std::ranges::copy(id_from(site.credentials).bytes, config.cluster_key.emplace().secret.begin());
+    config.listeners = to_string(Endpoint{bound, client_port});
+    config.advertised_listeners = to_string(Endpoint{member.host, client_port});
+
+    config.process_roles = member.serves_clients ? "broker" : "controller";
+    if (member.is_voter && member.serves_clients) config.process_roles = "broker,controller";
+    if (member.is_voter) config.controller_listeners = to_string(Endpoint{bound, quorum_port});
+    std::vector<std::string> voters;
+    for (const auto& [id, listed] : member.listed) {
+      if (listed.is_voter) voters.push_back(fmt::format("{}@{}", id, to_string(listed.address)));
+    }
+    config.controller_quorum_bootstrap_servers = fmt::format("{}", fmt::join(voters, ","));
+
+    config.topic_defaults.min_insync_replicas = 2;
+    config.disk_reserve_bytes = 0;
+    config.reports_changes = true;
+    if (!member.is_upgraded) config.metadata_version_max = 1;
+    return config;
+  }
+
+  static client::ClusterConfig client_config(const std::vector<Endpoint>& servers) {
+    client::ClusterConfig config;
+    config.bootstrap = servers;
+    config.connection.request_timeout = 2s;
+    config.connection.setup_timeout = 1s;
+    config.auto_create_topics_allowed = false;
+    return config;
+  }
+
+  // A client's name selects its random streams, and so the broker that it asks first.
+  std::string next_client_name() { return "client " + std::to_string(++clients_); }
+
+  /// Runs `body` with new connections, as a process of its own would.
+  Result<> command(Env& env, const Site& site,
+                   const std::function<ClientResult<>(const Administration&)>& body) {
+    client::Admin connections(env, client_config(site.client_addresses()), next_client_name());
+    const auto deadline = [&env] { return after(env.clock.now(), command_timeout); };
+    return as_printed(body({connections, deadline, env.clock, env.secrets}));
+  }
+
+  Result<> change_metadata(Env& env, const std::vector<Endpoint>& servers, Ledger& ledger) {
+    client::Admin connections(env, client_config(servers), next_client_name());
+    for (;;) {
+      const std::int64_t value = ledger.begin_write(metadata_target);
+      const client::ConfigChange change{.name = "retention.ms",
+                                        .value = std::to_string(Duration(24h) / 1ms + value)};
+      if (connections.change_configs({client::ResourceType::topic, topic}, {change},
+                                     after(env.clock.now(), command_timeout)))
+        ledger.acknowledge(value, /*is_readable=*/false);
+      TRY(sleep_until(after(env.clock.now(), 2 * write_pause)));
+    }
+  }
+
+  ClientResult<std::set<std::int64_t>> consume(Env& env, const Site& site) {
+    client::ConsumerConfig config;
+    config.cluster = client_config(site.client_addresses());
+    config.offset_reset = client::OffsetReset::earliest;
+    client::Consumer consumer(env, config, next_client_name());
+    const Time deadline = after(env.clock.now(), command_timeout);
+    const std::vector<TopicPartition> all = TRY(consumer.partitions_of(topic, deadline));
+    const std::map<TopicPartition, std::int64_t> ends = TRY(consumer.end_offsets(all, deadline));
+    consumer.assign(all);
+
+    std::set<std::int64_t> values;
+    const auto is_read = [&](const auto& end) {
+      return consumer.position(end.first) >= end.second;
+    };
+    while (!std::ranges::all_of(ends, is_read)) {
+      if (env.clock.now() >= deadline) return Error(Errc::timed_out, "the topic cannot be read");
+      for (const client::ConsumerRecord& record : TRY(consumer.poll(100ms)).records)
+        values.insert(integer_value<std::int64_t>(client::text_of(record.value)).value_or(-1));
+    }
+    return values;
+  }
+
+  const Cluster& cluster_;
+  std::uint64_t clients_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Service> broker_service(const Cluster& cluster) {
+  return std::make_unique<BrokerService>(cluster);
+}
+
+}  // namespace faultline::harness::operations

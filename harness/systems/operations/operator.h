@@ -1,0 +1,125 @@
+// Operator follows the guides like a script: it takes each step as soon as the commands and
+// `faultline health` allow it, and never looks inside a server.
+//
+// Files: operator.cc (steps, and the actions that they share), procedures.cc (nodes and voters),
+// backups.cc (procedures that stop the cluster), mistakes.cc.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/systems/operations/service.h"
+
+namespace faultline::harness::operations {
+
+class Operator {
+ public:
+  /// Adds the machines of the first cluster. All arguments outlive this object.
+  Operator(Run& run, Service& service, Ledger& ledger);
+
+  /// Founds the cluster, takes all steps, and reads everything back. Suspends. Errors: timed_out
+  /// (the operator is stuck, which is reported as a finding); cancelled.
+  Result<> run(Env& env);
+  /// Returns the addresses that the clients use now. The list is empty while they must be stopped.
+  std::vector<Endpoint> client_addresses() const;
+  const std::string& activity() const { return activity_; }
+  std::uint64_t steps_taken() const { return steps_taken_; }
+
+  /// Returns the number of machines that the first cluster has.
+  static std::int64_t first_machines(const Cluster& cluster);
+
+ private:
+  struct Backup {
+    Site site;
+    std::map<std::int32_t, sim::DiskImage> directories;
+    Ledger::Mark writes;
+  };
+  using Filter = std::function<bool(const Member&)>;
+
+  // operator.cc
+  Site plan_site(std::string name, std::string credentials);
+  void place(const Site& site, Member& member);
+  Result<> take(const Step& step);
+  Result<> follow(Procedure procedure);
+  Result<> for_chosen(const Filter& qualifies, Result<> (Operator::*procedure)(std::int32_t));
+  Member& member(std::int32_t id);
+  std::vector<std::int32_t> ids_of(const Filter& qualifies) const;
+  void start(const Site& site, const Member& member, Preparation preparation = Preparation::none);
+  Result<> stop(const std::vector<Member>& members);
+  Result<> pause(Duration time);
+  Result<> repeat(const std::string& what, const std::function<Result<>()>& command);
+  Result<> wait_until_healthy(const Site& site);
+  Result<> wait_until_ready(const Member& member);
+  Result<> check_writes(const Site& site, const Ledger::Mark& expected);
+  void expect_service();
+  void note(std::string kind, std::string text, const Machine* machine = nullptr) const;
+
+  // procedures.cc
+  Result<> restart(std::int32_t id);
+  Result<> rolling_restart();
+  Result<> upgrade();
+  Result<> replace_disk(std::int32_t id);
+  Result<> replace_machine(std::int32_t id);
+  Result<> rejoin(std::int32_t id);
+  Result<> add_node(bool is_voter);
+  Result<> remove_node(std::int32_t id);
+  Result<> replace_voter(std::int32_t id);
+  Result<> move_voter(std::int32_t id);
+  Result<> announce(const Member& voter,
+                    Result<> (Service::*command)(Env&, const Site&, std::int32_t, const Endpoint&));
+  void update_settings();
+  bool is_broker() const { return spec_.service == ServiceKind::broker; }
+  /// Whether the settings files, and not commands, decide which servers vote.
+  bool has_static_voters() const { return !is_broker() && !spec_.cluster.reconfig.low; }
+
+  // backups.cc
+  Result<> back_up();
+  Result<> restore();
+  Result<> rehearse_restore();
+  Result<> move_cluster();
+  Result<> start_from(const Backup& backup, const Site& site);
+  void move_to_new_machines(Site& site);
+
+  // mistakes.cc
+  void begin_mistake();
+  Result<> end_mistake();
+  bool makes(Mistake mistake) const { return step_.mistake == mistake; }
+  Endpoint mistyped(const Endpoint& address, std::int32_t id) const;
+  void mistype_settings(Member& member);
+  Result<bool> becomes_healthy();
+  Result<> correct_typo(std::int32_t id, const NodeList& correct);
+  void start_intruder(const Site& site, const Member& member, Preparation preparation);
+  void start_retired();
+  void start_copy();
+  void start_neighbour();
+  void disturb_dns(const sim::DnsOptions& options, std::optional<Duration> lasts);
+
+  // These members never change.
+  Run& run_;
+  const OperationsSpec& spec_;
+  Service& service_;
+  Ledger& ledger_;
+  Env* env_ = nullptr;  // run() sets this pointer.
+
+  // The operator's inventory.
+  Machines machines_;
+  std::int64_t hosts_named_ = 0;
+  std::int32_t last_id_ = 0;
+  Site site_;
+  std::vector<Member> retired_;  // The nodes that were left behind, with their disks and settings.
+  std::optional<Backup> backup_;
+  bool are_clients_stopped_ = true;
+
+  // The present step.
+  Step step_;
+  std::string activity_;
+  std::uint64_t steps_taken_ = 0;
+  bool has_mistyped_ = false;
+  Time mistake_ends_{};  // The time at which intruders are stopped and DNS is repaired.
+};
+
+}  // namespace faultline::harness::operations

@@ -1,0 +1,191 @@
+#include "harness/systems/operations/spec.h"
+
+#include <algorithm>
+#include <array>
+
+#include "harness/faults/words.h"
+
+namespace faultline::harness::operations {
+namespace {
+
+bool is_among(Procedure procedure, std::initializer_list<Procedure> procedures) {
+  return std::ranges::count(procedures, procedure) > 0;
+}
+
+bool has_procedure(ServiceKind service, Procedure procedure) {
+  using enum Procedure;
+  return service == ServiceKind::broker ||
+         !is_among(procedure, {upgrade, add_broker, remove_broker});
+}
+
+bool takes_node(Procedure procedure) {
+  using enum Procedure;
+  return is_among(procedure, {replace_disk, replace_machine, replace_voter, move_voter});
+}
+
+bool is_about_dns(Mistake mistake) { return mistake >= Mistake::slow_dns; }
+
+/// Returns whether the operator can make this mistake during this procedure.
+bool can_happen(Mistake mistake, Procedure procedure) {
+  using enum Procedure;
+  if (mistake == Mistake::stale_settings)
+    return is_among(procedure,
+                    {add_voter, remove_voter, replace_voter, move_voter, rehearse_restore});
+  if (mistake == Mistake::mistyped_address)
+    return is_among(procedure, {rolling_restart, replace_disk, replace_machine, add_voter,
+                                replace_voter, move_voter, move_cluster, rehearse_restore});
+  return true;
+}
+
+Step sample_step(const OperationsSpec& spec, RandomStream random) {
+  std::vector<Procedure> procedures;
+  for (const auto& [procedure, name] : names_of(Procedure())) {
+    if (has_procedure(spec.service, procedure)) procedures.push_back(procedure);
+  }
+  Step step;
+  step.procedure = procedures[random.below(procedures.size())];
+
+  std::vector<Mistake> mistakes;
+  for (const auto& [mistake, name] : names_of(Mistake())) {
+    const bool has_effect = spec.cluster.host_names.low || !is_about_dns(mistake);
+    if (has_effect && can_happen(mistake, step.procedure)) mistakes.push_back(mistake);
+  }
+  step.mistake = mistakes[random.below(mistakes.size())];
+  if (random.chance({1, 4})) step.mistake = Mistake::none;
+
+  step.node = random.between(0, 7);
+  step.variant = random.between(0, 5);
+  step.each_node = random.chance({1, 2}) && takes_node(step.procedure);
+  // A node that is down for longer than the longest allowed outage shows whether it was needed.
+  if (random.chance({1, 4})) step.down_for = 12s;
+  return step;
+}
+
+void fix_flag(SampledScenario& sampled, const std::string& what, Range<bool>& flag) {
+  Range<std::int64_t> number{flag.low, flag.high};
+  sampled.fix(what, number);
+  flag.low = flag.high = number.low != 0;
+}
+
+}  // namespace
+
+EnumNames<ServiceKind> names_of(ServiceKind) {
+  static constexpr auto names = std::to_array<std::pair<ServiceKind, std::string_view>>(
+      {{ServiceKind::broker, "broker"}, {ServiceKind::zookeeper, "zookeeper"}});
+  return names;
+}
+
+EnumNames<Procedure> names_of(Procedure) {
+  using enum Procedure;
+  static constexpr auto names = std::to_array<std::pair<Procedure, std::string_view>>({
+      {wait, "wait"},
+      {rolling_restart, "rolling_restart"},
+      {upgrade, "upgrade"},
+      {replace_disk, "replace_disk"},
+      {replace_machine, "replace_machine"},
+      {add_voter, "add_voter"},
+      {remove_voter, "remove_voter"},
+      {replace_voter, "replace_voter"},
+      {move_voter, "move_voter"},
+      {add_broker, "add_broker"},
+      {remove_broker, "remove_broker"},
+      {move_cluster, "move_cluster"},
+      {back_up, "back_up"},
+      {restore, "restore"},
+      {rehearse_restore, "rehearse_restore"},
+  });
+  return names;
+}
+
+EnumNames<Mistake> names_of(Mistake) {
+  using enum Mistake;
+  static constexpr auto names = std::to_array<std::pair<Mistake, std::string_view>>({
+      {none, "none"},
+      {mistyped_address, "mistyped_address"},
+      {stale_settings, "stale_settings"},
+      {retired_node_starts, "retired_node_starts"},
+      {retired_node_formatted, "retired_node_formatted"},
+      {copied_directory, "copied_directory"},
+      {neighbouring_cluster, "neighbouring_cluster"},
+      {slow_dns, "slow_dns"},
+      {silent_dns, "silent_dns"},
+      {stale_dns, "stale_dns"},
+  });
+  return names;
+}
+
+void describe(Fields& fields, Step& step) {
+  fields.add("do", step.procedure, {.required = true, .fixed = true});
+  fields.add("mistake", step.mistake);
+  fields.add("node", step.node);
+  fields.add("each_node", step.each_node);
+  fields.add("down_for", step.down_for, {.max = Duration(10min).count()});
+  fields.add("variant", step.variant);
+}
+
+void describe(Fields& fields, Cluster& cluster) {
+  fields.add("voters", cluster.voters, {.min = 3, .max = 7});
+  fields.add("observers", cluster.observers, {.max = 5});
+  fields.add("host_names", cluster.host_names);
+  fields.add("listen_on_all_addresses", cluster.listen_on_all_addresses);
+  fields.add("dedicated_controllers", cluster.dedicated_controllers);
+  fields.add("admin_client", cluster.admin_client);
+  fields.add("reconfig", cluster.reconfig);
+}
+
+void describe(Fields& fields, OperationsSpec& spec) {
+  fields.add("service", spec.service, fixed);
+  fields.add("random_steps", spec.random_steps, {.max = 50, .fixed = true});
+  fields.add("cluster", spec.cluster);
+  fields.add("step", spec.steps, fixed);
+}
+
+void check_spec(const OperationsSpec& spec, Problems& problems) {
+  const Cluster& cluster = spec.cluster;
+  const bool is_broker = spec.service == ServiceKind::broker;
+  if (is_broker && cluster.reconfig.high)
+    problems.add("cluster.reconfig", "only service = \"zookeeper\" takes this key");
+  if (!is_broker && (cluster.dedicated_controllers.high || cluster.admin_client.high))
+    problems.add("cluster", "only brokers take dedicated_controllers and admin_client");
+
+  for (std::size_t i = 0; i < spec.steps.size(); ++i) {
+    const Step& step = spec.steps[i];
+    const std::string path = item_path("step", i);
+    const std::string procedure(name_of(step.procedure));
+    if (!has_procedure(spec.service, step.procedure))
+      problems.add(path + ".do", "only brokers have the procedure '" + procedure + "'");
+    if (!can_happen(step.mistake, step.procedure))
+      problems.add(path + ".mistake", "this mistake cannot be made during '" + procedure + "'");
+    if (is_about_dns(step.mistake) && !cluster.host_names.low)
+      problems.add(path + ".mistake", "this mistake needs cluster.host_names = true");
+    if (step.each_node && !takes_node(step.procedure))
+      problems.add(path + ".each_node", "'" + procedure + "' does not take this key");
+  }
+}
+
+void sample_spec(SampledScenario& sampled) {
+  OperationsSpec& spec = sampled.scenario.spec.as<OperationsSpec>();
+  Cluster& cluster = spec.cluster;
+  sampled.fix("voters", cluster.voters);
+  sampled.fix("observers", cluster.observers);
+  fix_flag(sampled, "host_names", cluster.host_names);
+  fix_flag(sampled, "listen_on_all_addresses", cluster.listen_on_all_addresses);
+  fix_flag(sampled, "dedicated_controllers", cluster.dedicated_controllers);
+  fix_flag(sampled, "admin_client", cluster.admin_client);
+  fix_flag(sampled, "reconfig", cluster.reconfig);
+
+  sampled.fix("random_steps", spec.random_steps);
+  const RandomSource steps = sampled.source.child("steps");
+  for (std::int64_t i = 0; i < spec.random_steps.low; ++i)
+    spec.steps.push_back(sample_step(spec, steps.stream(std::to_string(i))));
+  spec.random_steps = {0, 0};
+}
+
+std::string to_string(const Step& step) {
+  std::string text = spoken(name_of(step.procedure));
+  if (step.each_node) text += " for each node";
+  if (step.mistake != Mistake::none) text += " (" + spoken(name_of(step.mistake)) + ")";
+  return text;
+}
+
+}  // namespace faultline::harness::operations

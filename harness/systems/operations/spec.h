@@ -1,0 +1,98 @@
+// The tables of a scenario with system = "operations": a cluster, and the steps that an operator
+// takes on it. docs/testing/operations.md is their reference.
+//
+// Every subsequence of the steps is a valid scenario, so that the shrinker can remove any of them.
+// A step therefore names its node by position, and is skipped if the cluster has no such node.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "harness/scenario/sampling.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness::operations {
+
+enum class ServiceKind : std::uint8_t { broker, zookeeper };
+EnumNames<ServiceKind> names_of(ServiceKind);
+
+/// The procedures of the operator's guides.
+enum class Procedure : std::uint8_t {
+  wait,
+  rolling_restart,
+  upgrade,
+  replace_disk,
+  replace_machine,
+  add_voter,
+  remove_voter,
+  replace_voter,
+  move_voter,
+  add_broker,
+  remove_broker,
+  move_cluster,
+  back_up,
+  restore,
+  rehearse_restore,
+};
+EnumNames<Procedure> names_of(Procedure);
+
+/// What goes wrong during a step.
+enum class Mistake : std::uint8_t {
+  none,
+  mistyped_address,
+  stale_settings,
+  retired_node_starts,
+  retired_node_formatted,
+  copied_directory,
+  neighbouring_cluster,
+  slow_dns,
+  silent_dns,
+  stale_dns,
+};
+EnumNames<Mistake> names_of(Mistake);
+
+struct Step {
+  Procedure procedure = Procedure::wait;
+  Mistake mistake = Mistake::none;
+  std::int64_t node = 0;     // A position among the nodes that qualify, modulo their number.
+  bool each_node = false;    // If true, the procedure is applied to all of those nodes in turn.
+  Duration down_for{};       // How long a node stays down before the operator starts it again.
+  std::int64_t variant = 0;  // Selects the details of the mistake, such as which typo is made.
+};
+
+struct Cluster {
+  Range<std::int64_t> voters{3, 3};
+  Range<std::int64_t> observers{0, 0};  // Brokers without a vote, or ZooKeeper's observers.
+  Range<bool> host_names{false, false};
+  Range<bool> listen_on_all_addresses{false, false};
+  Range<bool> dedicated_controllers{false, false};  // Only brokers have this setting.
+  /// Whether a client keeps changing the brokers' metadata. Otherwise the quorum is mostly idle.
+  Range<bool> admin_client{false, false};
+  Range<bool> reconfig{false, false};  // ZooKeeper's reconfigEnabled.
+};
+
+struct OperationsSpec {
+  ServiceKind service = ServiceKind::broker;
+  Cluster cluster;
+  Range<std::int64_t> random_steps{0, 0};  // Each seed appends this many steps.
+  std::vector<Step> steps;
+};
+
+void describe(Fields& fields, Step& step);
+void describe(Fields& fields, Cluster& cluster);
+void describe(Fields& fields, OperationsSpec& spec);
+
+inline const OperationsSpec& spec_of(const Scenario& scenario) {
+  return scenario.spec.as<OperationsSpec>();
+}
+
+/// Reports the settings and steps that would have no effect.
+void check_spec(const OperationsSpec& spec, Problems& problems);
+/// Fixes the cluster, and generates the random steps.
+void sample_spec(SampledScenario& sampled);
+
+/// Returns a text such as "replace disk of each node (slow dns)".
+std::string to_string(const Step& step);
+
+}  // namespace faultline::harness::operations

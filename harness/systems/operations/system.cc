@@ -1,0 +1,69 @@
+#include "harness/systems/operations/system.h"
+
+#include "harness/faults/words.h"
+#include "harness/systems/operations/deployment.h"
+#include "harness/systems/operations/operator.h"
+#include "runtime/name_cache.h"
+
+namespace faultline::harness {
+namespace operations {
+namespace {
+
+Catalog operations_catalog() {
+  return {.name = "operations",
+          .bugs = {&bugs::late_lookup_discarded},
+          .scenario_folder = "procedures/",
+          .scenarios = {
+#include "scenarios.inc"
+          }};
+}
+
+class OperationsSystem final : public System {
+ public:
+  OperationsSystem() : System(operations_catalog()) {}
+
+  Spec default_spec() const override { return Spec(OperationsSpec()); }
+  std::unique_ptr<Deployment> deploy(Run& run) const override { return deploy_operator(run); }
+  void sample(SampledScenario& sampled) const override { sample_spec(sampled); }
+  void add_usual_faults(Scenario&) const override {}
+
+  // The machines that the steps add are not part of the topology, because no fault names them.
+  Topology topology(const Scenario& scenario) const override {
+    Topology topology{.servers = {}, .clients = {operator_node, client_node}};
+    for (std::int64_t i = 1; i <= Operator::first_machines(spec_of(scenario).cluster); ++i)
+      topology.servers.push_back(Machine::name_of(static_cast<std::size_t>(i)));
+    return topology;
+  }
+
+  void check(const Scenario& scenario, Problems& problems) const override {
+    if (!problems.all_was_read()) return;
+    check_spec(spec_of(scenario), problems);
+    if (!scenario.faults.empty() || !scenario.chaos.families.empty())
+      problems.add(scenario.faults.empty() ? "chaos" : "fault",
+                   "this system takes no faults; give a [[step]] a mistake instead");
+  }
+
+  std::vector<Division> divisions() const override {
+    return {{"steps", [](const Scenario& scenario) { return spec_of(scenario).steps.size(); },
+             [](Scenario scenario, const std::vector<bool>& out) {
+               erase_marked(scenario.spec.as<OperationsSpec>().steps, out);
+               return scenario;
+             }}};
+  }
+
+  std::vector<std::string> needs(const Scenario& sampled) const override {
+    std::vector<std::string> steps;
+    for (const Step& step : spec_of(sampled).steps) steps.push_back("the step: " + to_string(step));
+    return steps;
+  }
+};
+
+}  // namespace
+}  // namespace operations
+
+const System& operations_system() {
+  static const operations::OperationsSystem system;
+  return system;
+}
+
+}  // namespace faultline::harness
