@@ -8,16 +8,18 @@
 #include <optional>
 #include <string>
 
+#include "base/text.h"
+
 namespace faultline::admin {
 namespace {
 
-/// Sends `srvr`, and returns at most the first 4 KiB of the response. A normal response has a few
+/// Sends `srvr`, and returns at most the first 16 KiB of the response. A normal response has a few
 /// hundred bytes.
 Result<std::string> ask_for_summary(Env& env, const Endpoint& server, Time deadline) {
   const std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
   TRY(write_all(*stream, as_bytes("srvr"), deadline));
 
-  std::array<std::uint8_t, 4096> bytes{};
+  std::array<std::uint8_t, 16384> bytes{};
   std::size_t size = 0;
   while (size < bytes.size()) {
     const std::size_t got = TRY(stream->read_some(MutableBytes(bytes).subspan(size), deadline));
@@ -37,6 +39,46 @@ std::optional<std::string> line_of(const std::string& summary, const std::string
   return summary.substr(begin, summary.find('\n', begin) - begin);
 }
 
+struct ReportedProblem {
+  std::string_view id;
+  health::Severity severity;
+  std::string_view fix;
+};
+
+// The problems that a Faultline server reports in lines such as "Problem: ID SENTENCE".
+constexpr auto reported_problems = std::to_array<ReportedProblem>({
+    {"server_not_ready", health::Severity::warning, "wait for it, and stop no other server"},
+    {"lagging_voter", health::Severity::warning,
+     "start it or wait for it, and stop no other server"},
+    {"stale_address", health::Severity::warning,
+     "check DNS, the firewall, and the server's line in zoo.cfg"},
+    {"second_process", health::Severity::warning,
+     "stop the process that is a copy or has a wrong myid"},
+    {"unconfirmed_move", health::Severity::warning,
+     "if it is a copy, stop it; if the server has moved, change its line in each zoo.cfg, or use "
+     "`reconfig`"},
+    {"full_limit", health::Severity::critical,
+     "delete znodes or close sessions, add space, or raise the limit"},
+});
+
+void add_reported_problems(const std::string& summary, std::vector<health::Problem>& problems) {
+  constexpr std::string_view key = "Problem: ";
+  for (std::string_view line : list_items(summary, "\n")) {
+    if (!line.starts_with(key)) continue;
+    line.remove_prefix(key.size());
+    const std::string_view id = line.substr(0, line.find(' '));
+    const std::string what(line.substr(std::min(id.size() + 1, line.size())));
+
+    const auto known = std::ranges::find(reported_problems, id, &ReportedProblem::id);
+    const ReportedProblem kind =
+        known != reported_problems.end()
+            ? *known
+            : ReportedProblem{"server_problem", health::Severity::warning, "read the server's log"};
+    if (std::ranges::count(problems, what, &health::Problem::what) == 0)
+      problems.push_back({kind.id, kind.severity, what, std::string(kind.fix), {}, {}});
+  }
+}
+
 health::Problem server_problem(std::string_view id, std::string what, std::string remedy) {
   return {id, health::Severity::warning, std::move(what), std::move(remedy), {}, {}};
 }
@@ -54,6 +96,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
   std::vector<std::string> leaders;
   std::map<std::string, std::string> server_of_history;
   std::vector<health::Problem> warnings;
+  std::optional<std::string> voters;  // Apache ZooKeeper does not report their number.
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const std::string address = to_string(servers[i]);
     if (!summaries[i]) {
@@ -72,6 +115,10 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
     if (mode) ++seen.serving;
     if (mode == "leader" || mode == "standalone") leaders.push_back(address);
     if (conflict) seen.problems.push_back(health::other_history(*conflict));
+    if (const auto count = line_of(*summaries[i], "Voters: ");
+        count && (!voters || mode == "leader"))
+      voters = count;
+    if (!conflict) add_reported_problems(*summaries[i], warnings);
     if (!mode && !conflict)
       warnings.push_back(server_problem("server_not_serving", address + " serves no clients",
                                         "its /ready and its log say why"));
@@ -104,7 +151,19 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
          {},
          {}});
   }
+  if (voters && leaders.empty()) {
+    warnings.push_back(server_problem("voters_not_checked",
+                                      "none of these servers leads, so the voters were not checked",
+                                      "name all servers of the ensemble"));
+  }
+  if (voters == "2") {
+    warnings.push_back(server_problem(
+        "two_voters", "the ensemble has two voters, so it stops when either of them does",
+        "add a third server, or wait until it votes"));
+  }
+
   std::ranges::move(warnings, std::back_inserter(seen.problems));
+  std::ranges::stable_sort(seen.problems, {}, &health::Problem::severity);
   return seen;
 }
 

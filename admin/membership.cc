@@ -30,8 +30,18 @@ ClientResult<Uuid> directory_of(std::int32_t node, const std::vector<QuorumRepli
 ClientResult<> add_voter(const Administration& cluster, std::int32_t node, const Endpoint& listener,
                          const std::optional<Uuid>& directory) {
   const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
-  const Uuid id = directory ? *directory : TRY(directory_of(node, quorum.observers, "observer"));
+  // The leader explains why a voter cannot be added.
+  const bool is_voter = std::ranges::count(quorum.voters, node, &QuorumReplica::id) > 0;
+  const std::vector<QuorumReplica>& listed = is_voter ? quorum.voters : quorum.observers;
+  const Uuid id = directory ? *directory : TRY(directory_of(node, listed, "observer"));
   return cluster.admin.add_voter({node, id, listener}, cluster.deadline());
+}
+
+ClientResult<> move_voter(const Administration& cluster, std::int32_t node,
+                          const Endpoint& listener, const std::optional<Uuid>& directory) {
+  const QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
+  const Uuid id = directory ? *directory : TRY(directory_of(node, quorum.voters, "voter"));
+  return cluster.admin.add_voter({node, id, listener, /*is_move=*/true}, cluster.deadline());
 }
 
 ClientResult<> remove_voter(const Administration& cluster, std::int32_t node,

@@ -15,6 +15,11 @@ namespace faultline::admin {
 client::ClientResult<> add_voter(const Administration& cluster, std::int32_t node,
                                  const Endpoint& listener,
                                  const std::optional<Uuid>& directory = {});
+/// Confirms that a voter runs at another address now. Errors: VOTER_NOT_FOUND; INVALID_REQUEST (the
+/// voter does not answer there, or still runs elsewhere).
+client::ClientResult<> move_voter(const Administration& cluster, std::int32_t node,
+                                  const Endpoint& listener,
+                                  const std::optional<Uuid>& directory = {});
 /// Errors: VOTER_NOT_FOUND.
 client::ClientResult<> remove_voter(const Administration& cluster, std::int32_t node,
                                     const std::optional<Uuid>& directory = {});

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "broker/replica/replication/partition_state.h"
+#include "quorum/raft/identity.h"
 #include "quorum/raft/other_histories.h"
 
 namespace faultline::health {
@@ -77,6 +78,50 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
                         {voter.id},
                         {}});
   }
+}
+
+std::string fix_for(raft::NodeProblem::Kind kind, std::int32_t node) {
+  const std::string move = fmt::format("`faultline quorum move {} --listener HOST:PORT`", node);
+  switch (kind) {
+    case raft::NodeProblem::Kind::lagging_voter:
+      return fmt::format(
+          "wait for node {0}, and stop no other node; if its directory is new: `faultline quorum "
+          "remove {0}`, `faultline quorum add {0} --listener HOST:PORT`",
+          node);
+    case raft::NodeProblem::Kind::stale_address:
+      return "check DNS and the firewall; if the address is wrong: " + move;
+    case raft::NodeProblem::Kind::second_process:
+      return "stop the process that is a copy or has a wrong node.id";
+    case raft::NodeProblem::Kind::unconfirmed_move:
+      return "if it is a copy, stop it; if the node has moved: " + move;
+  }
+  return "read the log of the quorum's leader";
+}
+
+/// Adds the problems that only the quorum's leader can see, unless check_quorum() has said more.
+void check_leaders_view(const client::QuorumDescription& quorum, Problems& problems) {
+  for (const auto& reported : quorum.problems) {
+    const auto kind = static_cast<raft::NodeProblem::Kind>(reported.kind);
+    const bool is_known = std::ranges::any_of(
+        problems, [&](const Problem& known) { return contains(known.nodes, reported.node_id); });
+    if (is_known && kind == raft::NodeProblem::Kind::lagging_voter) continue;
+    problems.push_back({to_string(kind),
+                        Severity::warning,
+                        reported.what,
+                        fix_for(kind, reported.node_id),
+                        {reported.node_id},
+                        {}});
+  }
+}
+
+void check_two_voters(const client::QuorumDescription& quorum, Problems& problems) {
+  if (quorum.voters.size() != 2) return;
+  problems.push_back({"two_voters",
+                      Severity::warning,
+                      "the metadata quorum has two voters, so it stops when either of them does",
+                      "add a third with `faultline quorum add NODE --listener HOST:PORT`",
+                      {},
+                      {}});
 }
 
 /// Warns if the quorum has one voter although other controllers exist. Recovering the quorum leaves
@@ -310,8 +355,12 @@ Problem other_history(const std::string& what) {
 
 std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;
-  if (seen.quorum) check_quorum(*seen.quorum, problems);
-  if (seen.quorum) check_sole_voter(*seen.quorum, problems);
+  if (seen.quorum) {
+    check_quorum(*seen.quorum, problems);
+    check_leaders_view(*seen.quorum, problems);
+    check_two_voters(*seen.quorum, problems);
+    check_sole_voter(*seen.quorum, problems);
+  }
   check_brokers(seen, problems);
   check_directories(seen, problems);
   check_repairs(seen, problems);

@@ -8,6 +8,11 @@ namespace {
 constexpr TracePoint node_started{"node.started", TraceLevel::notice};
 constexpr TracePoint node_stopping{"node.stopping", TraceLevel::notice};
 
+/// Returns whether the node's id is a voter with another directory.
+bool has_lost_its_vote(const raft::Core& core) {
+  return core.voters().find(core.self().node) != nullptr && !core.is_voter();
+}
+
 }  // namespace
 
 BrokerMonitor::BrokerMonitor(Env& env, const BrokerConfig& config)
@@ -57,7 +62,11 @@ std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) cons
   if (stop.is_set()) return "the server is stopping";
   const std::string conflict = broker.quorum().history_conflict();
   if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
+  if (std::string refusal = broker.quorum().refusal(); !refusal.empty()) return refusal;
   if (!cluster_.has_caught_up()) return "the node has not caught up with the metadata";
+  if (config_.has_controller_role() && has_lost_its_vote(broker.quorum().core()))
+    return "the node does not vote yet, because its data directory is new. To do: `faultline "
+           "quorum remove`, then `faultline quorum add`";
   if (!config_.has_broker_role())
     return quorum::live_leader(broker.quorum().core(), env_.clock.now())
                ? ""

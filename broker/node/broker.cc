@@ -254,6 +254,11 @@ Result<> Broker::join_quorum() {
   node.notices_departures = config_.own.fast_failover;
   node.raft.votes_only = !config_.has_controller_role();
 
+  if (config_.has_broker_role()) node.client_address = listeners_.front().advertised;
+  if (config_.has_controller_role() && !config_.is_alone())
+    node.listener = TRY(config_.controller_listen_endpoint());
+  node.how_to_confirm_move = "run `faultline quorum move NODE --listener HOST:PORT`";
+
   for (const auto& [id, endpoint] : TRY(config_.bootstrap_servers())) {
     node.bootstrap[raft::NodeId(id)] = endpoint;
     node.raft.bootstrap.push_back(raft::NodeId(id));

@@ -434,10 +434,14 @@ void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
     return verb;
   };
 
-  CLI::App* adding = add("add", "Make an observer a voter", Action::add);
-  adding->add_option("--listener", options.listener, "Its controller.listeners")
-      ->required()
-      ->type_name("HOST:PORT");
+  for (CLI::App* verb :
+       {add("add", "Make an observer a voter", Action::add),
+        add("move", "Confirm that a voter runs at another address", Action::move)}) {
+    verb->add_option("--listener", options.listener,
+                     "The address at which other nodes reach its controller.listeners")
+        ->required()
+        ->type_name("HOST:PORT");
+  }
   add("remove", "Remove a voter from the quorum", Action::remove);
 }
 

@@ -91,6 +91,13 @@ ClientResult<ExitCode> add(const QuorumOptions& options, const Administration& c
   return ExitCode::ok;
 }
 
+ClientResult<ExitCode> move_voter(const QuorumOptions& options, const Administration& cluster) {
+  const Endpoint listener = TRY(given_listener(options));
+  TRY(admin::move_voter(cluster, options.node, listener, TRY(given_directory(options))));
+  fmt::print("node {} votes at {}\n", options.node, to_string(listener));
+  return ExitCode::ok;
+}
+
 ClientResult<ExitCode> remove(const QuorumOptions& options, const Administration& cluster) {
   TRY(admin::remove_voter(cluster, options.node, TRY(given_directory(options))));
   fmt::print("node {} is no longer a voter\n", options.node);
@@ -115,6 +122,7 @@ ExitCode quorum(const QuorumOptions& options) {
                       switch (options.action) {
                         case QuorumOptions::Action::describe: return describe(options, cluster);
                         case QuorumOptions::Action::add: return add(options, cluster);
+                        case QuorumOptions::Action::move: return move_voter(options, cluster);
                         case QuorumOptions::Action::remove: return remove(options, cluster);
                       }
                       return ExitCode::internal;

@@ -1,4 +1,4 @@
-// Declares the commands `faultline quorum describe | add | remove`.
+// Declares the commands `faultline quorum describe | add | move | remove`.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,12 @@
 namespace faultline::cli {
 
 struct QuorumOptions {
-  enum class Action : std::uint8_t { describe, add, remove };
+  enum class Action : std::uint8_t { describe, add, move, remove };
 
   ClientOptions client;
   Action action = Action::describe;
   std::int32_t node = -1;
-  std::string listener;   // The HOST:PORT of the new voter's controller listener, for `add`.
+  std::string listener;   // The HOST:PORT of the voter's controller listener.
   std::string directory;  // If empty, the directory id that the quorum knows is used.
   bool json = false;
 };

@@ -58,4 +58,9 @@ inline constexpr std::array of_zookeeper{
     &zookeeper_3144,   &zookeeper_3145,    &zookeeper_4799,    &clickhouse_28190, &clickhouse_28197,
     &clickhouse_90016, &clickhouse_116690, &clickhouse_121361, &zetcd_b9d30b0};
 
+/// Only an operator's procedures show this bug, so it is not in the list above.
+inline constexpr Bug ready_before_voting{
+    "ready-before-voting", "a server with a new disk is ready and healthy before it votes",
+    "`health` succeeds only if the next server may be stopped"};
+
 }  // namespace faultline::bugs

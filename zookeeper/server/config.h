@@ -97,6 +97,11 @@ struct ServerConfig {
   Endpoint secure_client_address() const {
     return {secure_client_host, static_cast<std::uint16_t>(secure_client_port)};
   }
+  /// Returns the address to which the port for peers is bound. Requires: `members` is not empty.
+  Endpoint peer_address() const {
+    const Endpoint& own = members.at(id).address;
+    return {listens_on_all_addresses ? "0.0.0.0" : own.host, own.port};
+  }
   tls::Settings tls_settings() const;
 };
 

@@ -119,8 +119,8 @@ Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding
   Identity identity{founder_key(config.id), import.zxid};
   std::vector<raft::Voter> voters;
   if (how == Founding::found) {
-    // The voters have no addresses in the log, because different configuration files may use
-    // different names for the same server.
+    // The first entry has no addresses, because different configuration files may use different
+    // names for the same server. The leader adds the addresses that it finds confirmed.
     for (const auto& [id, member] : config.members) {
       if (!member.is_observer) voters.push_back({founder_key(id), ""});
     }
@@ -150,8 +150,14 @@ quorum::NodeConfig node_config(const ServerConfig& config, const raft::ReplicaKe
   node.raft.election_timeout = config.tick() / 2;
   node.raft.heartbeat_interval = config.tick() / 10;
   for (const auto& [id, member] : config.members) {
-    if (id != config.id) node.bootstrap[raft::NodeId(id)] = member.address;
+    if (id != config.id || !is_wildcard(member.address))
+      node.bootstrap[raft::NodeId(id)] = member.address;
   }
+  if (!config.members.empty()) node.listener = config.peer_address();
+  node.settings_confirm_moves = !config.is_reconfig_enabled;
+  node.how_to_confirm_move = config.is_reconfig_enabled
+                                 ? "remove it and add it again with `reconfig`"
+                                 : "change its line in each zoo.cfg, and restart the servers";
 
   node.io_timeout = disk_timeout;
   node.snapshot_after_bytes = static_cast<std::uint64_t>(config.snapshot_after_bytes);

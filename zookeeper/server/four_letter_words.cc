@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "zookeeper/catalog/bugs.h"
 #include "zookeeper/server/metric_list.h"
 #include "zookeeper/server/service.h"
 
@@ -111,7 +112,7 @@ std::string dump(const Service& service) {
   return text;
 }
 
-// `srvr` and `stat` end with two lines that ZooKeeper does not have. `faultline health` reads them.
+// `srvr` and `stat` end with lines that ZooKeeper does not have. `faultline health` reads them.
 
 /// Returns an empty string if an older Faultline version founded the ensemble, because its history
 /// then has no id.
@@ -129,6 +130,34 @@ std::string other_history_line(const Service& service) {
     what = fmt::format("server {} has met another history on server {}", service.config.id,
                        fmt::join(others, ", "));
   return fmt::format("Other history: {}\n", what);
+}
+
+std::string problem_line(std::string_view id, std::string_view what) {
+  return fmt::format("Problem: {} {}\n", id, what);
+}
+
+/// Returns the number of voters, and what this server knows against stopping another server.
+std::string problem_lines(const Service& service) {
+  // The second part of the known bug.
+  if (bug(bugs::ready_before_voting)) return {};
+  const ServerConfig& config = service.config;
+  const quorum::Node& node = service.replica.node();
+  const std::string name = fmt::format("server {}", config.id);
+
+  std::string text = fmt::format("Voters: {}\n", node.core().voters().size());
+  for (const raft::NodeProblem& problem : node.problems())
+    text += problem_line(to_string(problem.kind), problem.what);
+  if (const std::string why = service.why_not_ready(); !why.empty())
+    text += problem_line("server_not_ready", name + " is not ready: " + why);
+
+  const auto refuses = [&](std::string_view what) {
+    text += problem_line("full_limit", fmt::format("{} refuses {}", name, what));
+  };
+  if (service.is_disk_full()) refuses("writes that grow the tree: its disk is full");
+  if (service.is_tree_full()) refuses("writes that grow the tree: it has reached maxTreeBytes");
+  if (std::ssize(service.replica.state().sessions) >= config.sessions_max)
+    refuses("new sessions: the ensemble has reached maxSessions");
+  return text;
 }
 
 bool is_allowed(std::string_view word, const ServerConfig& config) {
@@ -164,7 +193,8 @@ std::optional<std::string> respond_to_four_letter_word(std::int32_t first, const
   if (word == "srvr" || word == "stat") {
     const std::string clients =
         word == "stat" ? "Clients:\n" + connection_lines(service, false) : "";
-    return summary(service, clients) + history_id_line(service) + other_history_line(service);
+    return summary(service, clients) + history_id_line(service) + other_history_line(service) +
+           problem_lines(service);
   }
   if (word == "mntr") return monitor_lines(service);
   if (word == "conf") return settings(service);

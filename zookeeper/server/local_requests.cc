@@ -17,6 +17,8 @@ constexpr TracePoint too_many_ephemerals{"zookeeper.too_many_ephemerals", TraceL
 // The size is limited, because each write stores the connection's identities in the log.
 constexpr std::size_t identities_bytes_max = 2048;
 
+constexpr TracePoint reconfig_refused{"zookeeper.reconfig_refused", TraceLevel::warning};
+
 bool may_grow_tree(const Operation& operation) {
   return is_create(operation.code) || operation.code == OpCode::set_data ||
          operation.code == OpCode::set_acl;
@@ -55,8 +57,9 @@ ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) 
   return ErrorCode::quota_exceeded;
 }
 
-/// Refuses a reconfig if it is disabled, or if no majority of the new participants is running. The
-/// tree makes all other checks when it applies the request.
+/// Refuses a reconfig if it is disabled, if no majority of the new participants is running, or if a
+/// joining server runs at another address. The tree makes all other checks when it applies the
+/// request. Suspends.
 ErrorCode Connection::refusal_of(const Reconfig& change) const {
   if (!service_.config.is_reconfig_enabled) return ErrorCode::reconfig_disabled;
   if (service_.config.members.empty()) return ErrorCode::unimplemented;
@@ -66,12 +69,26 @@ ErrorCode Connection::refusal_of(const Reconfig& change) const {
   const StoredAcl& acl = *service_.replica.state().tree.find(config_path)->acl;
   if (!members || !AccessCheck(identities_).permits(acl, permission::write)) return ErrorCode::ok;
 
-  const auto live = std::ranges::count_if(service_.sessions.live_servers(), [&](std::int32_t id) {
+  const auto live_servers = service_.sessions.live_servers();
+  const auto live = std::ranges::count_if(live_servers, [&](std::int32_t id) {
     return members->contains(id) && !members->at(id).is_observer;
   });
-  return static_cast<std::size_t>(live) > count_participants(*members) / 2
-             ? ErrorCode::ok
-             : ErrorCode::new_config_no_quorum;
+  if (static_cast<std::size_t>(live) <= count_participants(*members) / 2)
+    return ErrorCode::new_config_no_quorum;
+
+  // A server that does not run yet may join, as in Apache ZooKeeper. It gets no vote until it
+  // answers at its address (membership.h).
+  const Members present = service_.replica.state().configuration().members;
+  for (const std::int32_t id : live_servers) {
+    if (present.contains(id) || !members->contains(id) || is_wildcard(members->at(id).address))
+      continue;
+    const Result<> answered =
+        service_.replica.node().check_address({raft::NodeId(id), {}}, members->at(id).address);
+    if (answered) continue;
+    service_.env.trace.emit(reconfig_refused, {{"why", answered.error().detail}});
+    return ErrorCode::bad_arguments;
+  }
+  return ErrorCode::ok;
 }
 
 Reply Connection::carry_out(const Request& request) {

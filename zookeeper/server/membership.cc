@@ -1,7 +1,10 @@
 #include "zookeeper/server/membership.h"
 
 #include <algorithm>
+#include <optional>
+#include <vector>
 
+#include "zookeeper/catalog/bugs.h"
 #include "zookeeper/catalog/probes.h"
 
 namespace faultline::zookeeper {
@@ -23,27 +26,48 @@ bool differs(const Members& logged, const Members& configured) {
   });
 }
 
-/// Starts to make one recently heard participant a voter. If that server is already a voter with an
-/// older directory, removes the old voter first. Returns whether a change has started.
-bool admit(Replica& replica, const Members& members, Time heard_since) {
-  const raft::Core& core = replica.core();
-  const auto& peers = std::get<raft::Leader>(core.role()).peers;
-  for (const auto& [key, peer] : peers) {
-    if (!is_participant(members, key.node) || core.voters().contains(key) ||
-        peer.heard < heard_since)
-      continue;
+/// Returns the participants that follow this leader without a vote.
+std::vector<raft::ReplicaKey> waiting_for_vote(const raft::Core& core, const Members& members,
+                                               Time heard_since) {
+  std::vector<raft::ReplicaKey> waiting;
+  for (const auto& [key, peer] : std::get<raft::Leader>(core.role()).peers) {
+    const bool is_caught_up = peer.heard >= heard_since && peer.match >= core.log().base().index;
+    if (is_participant(members, key.node) && !core.voters().contains(key) && is_caught_up)
+      waiting.push_back(key);
+  }
+  return waiting;
+}
 
-    const raft::Voter* const former = core.voters().find(key.node);
+/// Returns the address for the server's entry in the log, if the server answers at its address in
+/// the configuration or in this server's file. Those differ after the ensemble has moved. Suspends.
+std::optional<std::string> confirmed_address(quorum::Node& node, const raft::ReplicaKey& key,
+                                             const Endpoint& member) {
+  const quorum::NodeConfig& config = node.config();
+  if (!is_wildcard(member) && node.check_address(key, member))
+    return config.settings_confirm_moves ? "" : to_string(member);
+
+  const auto own_line = config.bootstrap.find(key.node);
+  if (own_line == config.bootstrap.end() || own_line->second == member) return std::nullopt;
+  return node.check_address(key, own_line->second) ? std::optional<std::string>("") : std::nullopt;
+}
+
+/// Starts to make one recently heard participant a voter. If that server is already a voter with an
+/// older directory, removes the old voter first. Suspends. Returns whether a change has started.
+bool admit(Replica& replica, const Members& members, Time heard_since) {
+  quorum::Node& node = replica.node();
+  for (const raft::ReplicaKey& key : waiting_for_vote(node.core(), members, heard_since)) {
+    const std::optional<std::string> address =
+        confirmed_address(node, key, members.at(key.node.value()).address);
+    // The leader or the configuration may have changed during the check.
+    if (!replica.is_active_leader() || replica.state().configuration().members != members)
+      return true;
+    if (!address) continue;
+
+    const raft::Voter* const former = node.core().voters().find(key.node);
     if (former == nullptr) {
-      const Endpoint& address = members.at(key.node.value()).address;
-      if (replica.node()
-              .add_voter({key, is_wildcard(address) ? "" : to_string(address)})
-              .rejection == raft::Rejection::none)
-        return true;
-    } else if (former->key != core.self() && peers.at(former->key).heard < peer.heard &&
-               peer.match >= core.log().base().index) {
-      if (replica.node().remove_voter(raft::ReplicaKey(former->key)).rejection !=
-          raft::Rejection::none)
+      if (node.add_voter({key, *address}).rejection == raft::Rejection::none) return true;
+    } else if (former->key != node.core().self() && former->key != key) {
+      if (node.remove_voter(raft::ReplicaKey(former->key)).rejection != raft::Rejection::none)
         continue;
       reachable(probes::voter_replaced);
       return true;
@@ -71,6 +95,15 @@ void reconcile_members(Replica& replica, const ServerConfig& config, const Clock
         replica.node().remove_voter(voter.key).rejection == raft::Rejection::none)
       return;
   }
+}
+
+bool waits_for_vote(const Replica& replica, const ServerConfig& config) {
+  // Known bug: a server with a new disk looks ready, so the operator stops the next one.
+  if (bug(bugs::ready_before_voting)) return false;
+  const raft::Core& core = replica.core();
+  const Members logged = replica.state().configuration().members;
+  return is_participant(logged.empty() ? config.members : logged, core.self().node) &&
+         !core.voters_at_commit().contains(core.self());
 }
 
 bool has_voters_of(const raft::Core& core, const Members& members) {

@@ -8,8 +8,12 @@
 
 namespace faultline::zookeeper {
 
-/// Makes the next change, if one is due. Does not suspend. Requires: replica.is_active_leader().
+/// Makes the next change, if one is due. Suspends while it checks the address of a new voter.
+/// Requires: replica.is_active_leader().
 void reconcile_members(Replica& replica, const ServerConfig& config, const Clock& clock);
+
+/// Whether this server is a participant that the leader has not made a voter yet.
+bool waits_for_vote(const Replica& replica, const ServerConfig& config);
 
 /// Whether the committed voters are the participants of `members`.
 bool has_voters_of(const raft::Core& core, const Members& members);

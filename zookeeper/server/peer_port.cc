@@ -48,9 +48,7 @@ PeerPort::PeerPort(Env& env, const ServerConfig& config)
 
 Result<> PeerPort::listen() {
   if (config_.members.empty()) return {};
-  Endpoint address = config_.members.at(config_.id).address;
-  if (config_.listens_on_all_addresses) address.host = "0.0.0.0";
-  listener_ = TRY(env_.network.listen(address));
+  listener_ = TRY(env_.network.listen(config_.peer_address()));
   tasks_.spawn("peer port", [this] { accept_all(); });
   return {};
 }

@@ -40,6 +40,12 @@ class Parts {
 Result<> run_rounds(Service& service) {
   for (;;) {
     service.check_connections();
+    TRY(sleep_until(after(service.now(), service.config.round_interval())));
+  }
+}
+
+Result<> run_membership(Service& service) {
+  for (;;) {
     if (service.replica.is_active_leader())
       reconcile_members(service.replica, service.config, service.env.clock);
     TRY(sleep_until(after(service.now(), service.config.round_interval())));
@@ -80,7 +86,7 @@ Result<> run_reaper(Service& service) {
 
 Result<> announce_when_ready(Service& service, const Endpoint& address,
                              const ServerObserver& observer) {
-  while (!service.sessions.lease() ||
+  while (!service.sessions.lease() || waits_for_vote(service.replica, service.config) ||
          service.replica.node().applied() < service.replica.core().commit_index())
     TRY(sleep_until(after(service.now(), service.config.round_interval() / 20)));
   observer.on_ready(address);
@@ -163,6 +169,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   parts.start("session reports", [&] { return service.sessions.run_reports(); });
   parts.start("session expiry", [&] { return service.sessions.run_expiry(); });
   parts.start("rounds", [&] { return run_rounds(service); });
+  parts.start("membership", [&] { return run_membership(service); });
   parts.start("watch sweeps", [&] { return run_watch_sweeps(service); });
   parts.start("reaper", [&] { return run_reaper(service); });
   parts.start("ready", [&] {

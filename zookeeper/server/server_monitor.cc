@@ -9,15 +9,6 @@ namespace {
 
 constexpr TracePoint server_started{"zookeeper.started", TraceLevel::notice};
 
-std::string why_not_serving(const Service& service) {
-  const std::string conflict = service.replica.node().history_conflict();
-  if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
-  const bool has_leader = quorum::live_leader(service.replica.core(), service.now()).has_value();
-  if (!has_leader) return "the ensemble has no leader";
-  if (!service.sessions.lease()) return "the server has not caught up with the leader";
-  return std::string(service.sends_clients_away() ? why_clients_are_sent_away : "");
-}
-
 }  // namespace
 
 Result<> ServerMonitor::listen() {
@@ -41,7 +32,7 @@ Result<> ServerMonitor::run(Service& service, const tls::Context* tls) {
   };
 
   return endpoint_.serve(
-      {.why_not_ready = [&] { return why_not_serving(service); },
+      {.why_not_ready = [&] { return service.why_not_ready(); },
        .write_metrics = [&](monitor::MetricsPage& page) { write_metrics(page, service); },
        .certificates = certificates,
        .histories = histories});

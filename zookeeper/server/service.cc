@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "quorum/node/reporter.h"
 #include "zookeeper/server/accept_loop.h"
+#include "zookeeper/server/membership.h"
 
 namespace faultline::zookeeper {
 namespace {
@@ -39,6 +41,16 @@ bool Service::is_serving() const {
   if (replica.node().is_left_out() || sends_clients_away()) return false;
   const std::optional<Time> lease = sessions.lease();
   return replica.core().leader() || (lease && now() < after(*lease, config.tick()));
+}
+
+std::string Service::why_not_ready() const {
+  const std::string conflict = replica.node().history_conflict();
+  if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
+  if (std::string refusal = replica.node().refusal(); !refusal.empty()) return refusal;
+  if (!quorum::live_leader(replica.core(), now())) return "the ensemble has no leader";
+  if (!sessions.lease()) return "the server has not caught up with the leader";
+  if (waits_for_vote(replica, config)) return "the server does not vote yet";
+  return std::string(sends_clients_away() ? why_clients_are_sent_away : "");
 }
 
 bool Service::sends_clients_away() const {

@@ -48,6 +48,8 @@ class Service {
   /// Returns whether this server accepts clients: there is a leader, or was one a moment ago, and
   /// sends_clients_away() is false.
   bool is_serving() const;
+  /// Returns the text of a failing /ready, or an empty string if this server is ready.
+  std::string why_not_ready() const;
   /// Returns whether this server's disk is full while another voter's is not. If all disks are
   /// full, clients stay so that they can read and delete.
   bool sends_clients_away() const;

@@ -18,6 +18,7 @@
 #include "broker/client/cluster.h"
 #include "broker/client/offsets.h"
 #include "broker/protocol/messages/describe_log_dirs.h"
+#include "broker/protocol/messages/describe_quorum.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "broker/protocol/messages/update_features.h"
 #include "broker/security/acl/binding.h"
@@ -154,12 +155,15 @@ struct QuorumDescription {
   std::vector<std::int32_t> other_history{};
   /// Observers that are configured as controllers. Apache Kafka reports none.
   std::vector<std::int32_t> non_voting_controllers{};
+  /// What the leader knows against stopping another node. Apache Kafka reports nothing here.
+  std::vector<protocol::DescribeQuorumResponse::Problem> problems{};
 };
 
 struct QuorumVoter {
   std::int32_t id = -1;
   Uuid directory;
-  Endpoint endpoint;  // The voter's controller listener.
+  Endpoint endpoint;     // The voter's controller listener.
+  bool is_move = false;  // If true, the node is a voter already, and gets this listener.
 };
 
 struct FeatureChange {

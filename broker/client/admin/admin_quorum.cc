@@ -54,6 +54,7 @@ ClientResult<QuorumDescription> Admin::describe_quorum(Time deadline) {
                              replicas(partition.observers), {}};
     quorum.other_history = said.other_history;
     quorum.non_voting_controllers = said.non_voting_controllers;
+    quorum.problems = said.problems;
     for (const auto& node : said.nodes) {
       if (!node.listeners.empty())
         quorum.endpoints[node.node_id] = {node.listeners.front().host, node.listeners.front().port};
@@ -66,6 +67,7 @@ ClientResult<> Admin::add_voter(const QuorumVoter& voter, Time deadline) {
   protocol::AddRaftVoterRequest request;
   request.voter_id = voter.id;
   request.voter_directory_id = voter.directory;
+  request.is_move = voter.is_move;
   request.listeners.push_back(
       {std::string(controller_listener), voter.endpoint.host, voter.endpoint.port});
   return retrying(deadline, [&]() -> ClientResult<> {

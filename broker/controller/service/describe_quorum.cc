@@ -76,11 +76,23 @@ DescribeQuorumResponse refused(const ApiError& why) {
 }  // namespace
 
 DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& request) {
-  DescribeQuorumResponse response;
   const raft::Core& core = node_.core();
   const auto* leader = std::get_if<raft::Leader>(&core.role());
-  if (leader == nullptr)
-    return refused(ApiError(ErrorCode::not_controller, "this node does not lead the quorum"));
+  const ApiError not_leader(ErrorCode::not_controller, "this node does not lead the quorum");
+  if (leader == nullptr) return refused(not_leader);
+
+  const std::uint64_t earlier_round = leader->read_round;
+  const Outcome<> confirmed = confirm_leadership(deadline_in(default_timeout_ms));
+  if (!confirmed) return refused(confirmed.error());
+  const Result<std::vector<raft::NodeProblem>> problems = node_.problems_after(earlier_round);
+  if (!problems) return refused(not_leader);
+  leader = &std::get<raft::Leader>(core.role());
+
+  DescribeQuorumResponse response;
+  for (const raft::NodeProblem& problem : *problems) {
+    response.problems.push_back(
+        {static_cast<std::int8_t>(problem.kind), problem.node.value(), problem.what});
+  }
 
   // Describe the quorum only once, however often the request asks for it, because the response
   // names every broker.
@@ -100,9 +112,10 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   }
 
   for (const raft::Voter& voter : core.voters()) {
-    if (const std::optional<Endpoint> at = node_.endpoint_of(voter.key.node)) {
+    const Result<Endpoint> logged = parse_endpoint(voter.endpoint);
+    const std::optional<Endpoint> at = logged ? *logged : node_.endpoint_of(voter.key.node);
+    if (at)
       response.nodes.push_back({voter.key.node.value(), {{"CONTROLLER", at->host, at->port}}});
-    }
   }
 
   response.other_history = node_.nodes_of_other_histories();
@@ -111,9 +124,7 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
     if (is_controller && !core.voters().contains(key))
       response.non_voting_controllers.push_back(key.node.value());
   }
-
-  const Outcome<> confirmed = confirm_leadership(deadline_in(default_timeout_ms));
-  return confirmed ? response : refused(confirmed.error());
+  return response;
 }
 
 }  // namespace faultline::control

@@ -23,7 +23,8 @@ inline ApiError api_error_of(raft::Rejection rejection) {
       return {ErrorCode::invalid_request,
               "the node is no controller: process.roles in its properties has to name that role"};
     case raft::Rejection::already_voter:
-      return {ErrorCode::duplicate_voter, "the node is a voter already"};
+      return {ErrorCode::duplicate_voter,
+              "the node is a voter already; `faultline quorum move` changes its address"};
     case raft::Rejection::not_a_voter:
       return {ErrorCode::voter_not_found, "there is no such voter"};
     case raft::Rejection::last_voter: return {ErrorCode::invalid_request, "it is the only voter"};
@@ -42,7 +43,7 @@ template <class Propose>
 Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
   constexpr Duration pause = 20ms;  // A new voter that is alive responds within this time.
   for (;;) {
-    const raft::ProposalOutcome outcome = propose();
+    const raft::ProposalOutcome outcome = TRY(Outcome<raft::ProposalOutcome>(propose()));
     if (outcome.rejection == raft::Rejection::none) return wait_committed(outcome.last, deadline);
     ApiError rejection = api_error_of(outcome.rejection);
     const bool may_pass = rejection.code == ErrorCode::request_timed_out;

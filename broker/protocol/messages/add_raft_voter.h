@@ -37,6 +37,8 @@ struct AddRaftVoterRequest {
   std::int32_t voter_id = 0;
   Uuid voter_directory_id;
   std::vector<Listener> listeners;
+  /// If true, the node is a voter already, and gets this address (a Faultline extension).
+  bool is_move = false;
 
   bool operator==(const AddRaftVoterRequest&) const = default;
 
@@ -45,7 +47,8 @@ struct AddRaftVoterRequest {
     return field_list(field("cluster_id", &Self::cluster_id),
                       field("timeout_ms", &Self::timeout_ms), field("voter_id", &Self::voter_id),
                       field("voter_directory_id", &Self::voter_directory_id),
-                      field("listeners", &Self::listeners));
+                      field("listeners", &Self::listeners),
+                      field("is_move", &Self::is_move, tagged(own_tags, 0)));
   }
 };
 

@@ -140,6 +140,20 @@ struct DescribeQuorumResponse {
     }
   };
 
+  struct Problem {
+    std::int8_t kind = 0;  // A value of raft::NodeProblem::Kind.
+    std::int32_t node_id = 0;
+    std::string what;
+
+    bool operator==(const Problem&) const = default;
+
+    template <class Self>
+    static constexpr auto fields() {
+      return field_list(field("kind", &Self::kind), field("node_id", &Self::node_id),
+                        field("what", &Self::what));
+    }
+  };
+
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
   std::vector<Topic> topics;
@@ -148,6 +162,8 @@ struct DescribeQuorumResponse {
   std::vector<std::int32_t> other_history;
   /// The observers that are listed in controller.quorum.bootstrap.servers (a Faultline extension).
   std::vector<std::int32_t> non_voting_controllers;
+  /// What the leader knows against stopping another node (a Faultline extension).
+  std::vector<Problem> problems;
 
   bool operator==(const DescribeQuorumResponse&) const = default;
 
@@ -158,7 +174,8 @@ struct DescribeQuorumResponse {
         field("error_message", &Self::error_message, since(2)), field("topics", &Self::topics),
         field("nodes", &Self::nodes, since(2)),
         field("other_history", &Self::other_history, tagged(own_tags, 0)),
-        field("non_voting_controllers", &Self::non_voting_controllers, tagged(own_tags + 1, 0)));
+        field("non_voting_controllers", &Self::non_voting_controllers, tagged(own_tags + 1, 0)),
+        field("problems", &Self::problems, tagged(own_tags + 2, 0)));
   }
 };
 

@@ -101,7 +101,11 @@ class BrokerService final : public Service {
     });
   }
 
-  Result<> move_voter(Env&, const Site&, std::int32_t, const Endpoint&) override { return {}; }
+  Result<> move_voter(Env& env, const Site& site, std::int32_t id, const Endpoint& at) override {
+    return command(env, site, [&](const Administration& cluster) {
+      return admin::move_voter(cluster, id, at);
+    });
+  }
 
   Result<> drain(Env& env, const Site& site, std::int32_t id) override {
     return command(env, site, [&](const Administration& cluster) -> ClientResult<> {

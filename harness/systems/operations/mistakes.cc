@@ -40,9 +40,11 @@ Result<> Operator::end_mistake() {
     TRY(wait_until_healthy(site_));
     machines_.set_dns({});
   }
-  if (!makes(Mistake::retired_node_starts) && !makes(Mistake::retired_node_formatted)) return {};
+  if (!makes(Mistake::retired_node_starts) && !makes(Mistake::retired_node_formatted) &&
+      !makes(Mistake::copied_directory))
+    return {};
 
-  // A retired broker has registered again, and `health` asks the operator to unregister it.
+  // A retired broker or its copy may have registered again. `health` then says to unregister it.
   for (std::int32_t id = 1; id <= last_id_; ++id) {
     if (site_.nodes().contains(id)) continue;
     TRY(repeat(fmt::format("drain node {}", id), [&] { return service_.drain(*env_, site_, id); }));

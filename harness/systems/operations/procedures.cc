@@ -159,7 +159,7 @@ Result<> Operator::move_voter(std::int32_t id) {
 }
 
 /// Runs a command that tells the quorum a voter's address. An operator who has mistyped the address
-/// notices it only if the command refuses it.
+/// notices it only if the command or `health` says so.
 Result<> Operator::announce(const Member& voter,
                             Result<> (Service::*command)(Env&, const Site&, std::int32_t,
                                                          const Endpoint&)) {
@@ -168,7 +168,10 @@ Result<> Operator::announce(const Member& voter,
     note("operator.typo",
          fmt::format("gave {} as the address of voter {}, which is at {}", to_string(typo),
                      voter.id, to_string(voter.quorum_address())));
-    if ((service_.*command)(*env_, site_, voter.id, typo)) return {};
+    if ((service_.*command)(*env_, site_, voter.id, typo)) {
+      if (TRY(becomes_healthy())) return {};
+      command = &Service::move_voter;
+    }
   }
   return repeat(fmt::format("make node {} a voter at {}", voter.id, voter.host), [&] {
     return (service_.*command)(*env_, site_, voter.id, voter.quorum_address());

@@ -3,19 +3,27 @@
 #include "harness/faults/words.h"
 #include "harness/systems/operations/deployment.h"
 #include "harness/systems/operations/operator.h"
+#include "quorum/catalog/bugs.h"
+#include "quorum/catalog/probes.h"
 #include "runtime/name_cache.h"
+#include "zookeeper/catalog/bugs.h"
 
 namespace faultline::harness {
 namespace operations {
 namespace {
 
 Catalog operations_catalog() {
-  return {.name = "operations",
-          .bugs = {&bugs::late_lookup_discarded},
-          .scenario_folder = "procedures/",
-          .scenarios = {
+  Catalog catalog{
+      .name = "operations",
+      .bugs = {bugs::of_quorum_operations.begin(), bugs::of_quorum_operations.end()},
+      .probes = {probes::of_quorum_operations.begin(), probes::of_quorum_operations.end()},
+      .scenario_folder = "procedures/",
+      .scenarios = {
 #include "scenarios.inc"
-          }};
+      }};
+  catalog.bugs.insert(catalog.bugs.end(),
+                      {&bugs::late_lookup_discarded, &bugs::ready_before_voting});
+  return catalog;
 }
 
 class OperationsSystem final : public System {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <variant>
 
 #include "base/crc32c.h"
@@ -39,6 +40,16 @@ raft::Incarnation leader_of(const raft::Lineage& lineage, raft::Term term) {
   const auto start = std::ranges::lower_bound(
       lineage.terms, term, {}, [](const raft::TermStart& one) { return one.at.term; });
   return start == lineage.terms.end() ? raft::Incarnation() : start->leader;
+}
+
+/// Returns whether `others` are a majority of the node's voters, or of those that a recovery has
+/// replaced.
+bool is_outnumbered_by(const raft::Core& core, const std::set<raft::NodeId>& others) {
+  const auto are_majority_of = [&](const raft::VoterSet& voters) {
+    const auto is_other = [&](const raft::Voter& voter) { return others.contains(voter.key.node); };
+    return std::ranges::count_if(voters, is_other) > std::ssize(voters) / 2;
+  };
+  return are_majority_of(core.voters()) || are_majority_of(core.replaced_voters());
 }
 
 bool may_fork(const Scenario& scenario) {
@@ -203,19 +214,20 @@ std::optional<std::pair<std::string, std::string>> HistoryMonitor::find_hidden()
   for (const Server& server : servers) {
     const quorum::Node& node = *server.node;
     std::vector<std::string> others;
+    std::set<raft::NodeId> other_ids;
     for (const Server& other : servers) {
       const bool is_configured = node.config().bootstrap.contains(other.node->config().self.node);
-      if (is_configured && diverge(server.name, other.name)) others.push_back(other.name);
+      if (!is_configured || !diverge(server.name, other.name)) continue;
+      others.push_back(other.name);
+      other_ids.insert(other.node->config().self.node);
     }
     if (others.empty()) continue;
 
-    const std::size_t configured =
-        node.config().bootstrap.size() + 1 - node.config().bootstrap.count(node.config().self.node);
     const bool follows = node.core().leader() && !node.core().leads();
     if (!follows && node.nodes_of_other_histories().empty())
       return std::pair(server.name,
                        fmt::format("does not say that {} has another history", others.front()));
-    const bool is_outnumbered = !follows && others.size() > configured / 2;
+    const bool is_outnumbered = !follows && is_outnumbered_by(node.core(), other_ids);
     if (server.serves && (node.is_left_out() || is_outnumbered))
       return std::pair(server.name, fmt::format("serves clients beside the other history of {}",
                                                 fmt::join(others, " and ")));

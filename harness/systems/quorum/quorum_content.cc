@@ -15,9 +15,9 @@ namespace {
 
 // The names of the messages, indexed by message key.
 constexpr std::array quorum_kinds{
-    "Vote",           "VoteReply",  "Append",           "AppendAccepted",
-    "AppendRejected", "Snapshot",   "SnapshotProgress", "TimeoutNow",
-    "Observe",        "LeaderHint", "Forward",          "Introduction"};
+    "Vote",     "VoteReply",        "Append",     "AppendAccepted", "AppendRejected",
+    "Snapshot", "SnapshotProgress", "TimeoutNow", "Observe",        "LeaderHint",
+    "Forward",  "Introduction",     "Inquiry"};
 
 template <class M>
 reports::Content content_of(const M& message, std::int64_t term) {
@@ -28,12 +28,12 @@ reports::Content content_of(const M& message, std::int64_t term) {
 
   // Omit the envelope, because the arrow in the diagram shows the same information.
   std::string fields = codec::print(message, M::latest_version);
-  fields.erase(1, fields.find('}', fields.find("history=")));
+  fields.erase(1, fields.find('}', fields.find("process=")));
   content.text = fields.insert(1, fmt::format("term={}", term));
 
-  content.routine = M::key == quorum::wire::AppendAccepted::key ||
-                    M::key == quorum::wire::Observe::key ||
-                    M::key == quorum::wire::Introduction::key;
+  content.routine =
+      M::key == quorum::wire::AppendAccepted::key || M::key == quorum::wire::Observe::key ||
+      M::key == quorum::wire::Introduction::key || M::key == quorum::wire::Inquiry::key;
   if constexpr (requires { message.entries; }) content.routine = message.entries.empty();
   if constexpr (requires { message.is_command; }) {
     content.routine = !message.is_command;

@@ -32,4 +32,19 @@ inline constexpr std::array of_quorum{&histories_not_compared,  &kafka_15489,
                                       &raft_figure_8,           &raft_single_server_change,
                                       &raft_vote_not_persisted, &redpanda_17731};
 
+// Only an operator's mistakes show the following bugs.
+
+inline constexpr Bug copy_joins_quorum{
+    "copy-joins-quorum", "a copy of a directory dials its original's peers, and they accept it",
+    "a voter is the process that answers at the voter's address"};
+inline constexpr Bug retired_nodes_lock_out{
+    "retired-nodes-lock-out", "the nodes in the settings lock a node out, even if they are retired",
+    "only members can lock a node out"};
+inline constexpr Bug voter_address_unchecked{
+    "voter-address-unchecked", "a voter is added with any address, which is never checked",
+    "a voter must answer at its address"};
+
+inline constexpr std::array of_quorum_operations{&copy_joins_quorum, &retired_nodes_lock_out,
+                                                 &voter_address_unchecked};
+
 }  // namespace faultline::bugs

@@ -59,4 +59,15 @@ inline constexpr std::array of_quorum{&older_term_on_majority,
                                       &other_history_met,
                                       &left_out};
 
+// Only an operator's actions reach the following probes.
+
+inline constexpr Probe process_refused{
+    "process_refused", "a node refuses a process that has the identity of another one"};
+inline constexpr Probe voter_moved{"voter_moved", "the leader gives a voter another address"};
+inline constexpr Probe unreachable_leader_resigns{
+    "unreachable_leader_resigns", "the leader hands over because no voter reaches its address"};
+
+inline constexpr std::array of_quorum_operations{&process_refused, &voter_moved,
+                                                 &unreachable_leader_resigns};
+
 }  // namespace faultline::probes

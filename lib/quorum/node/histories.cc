@@ -35,7 +35,7 @@ bool is_from_leader(const raft::Message& message) {
 }  // namespace
 
 /// Returns whether the message may be passed on to the core or the state machine.
-bool Node::admits(const ClusterMessage& received) {
+bool Node::passes_history(const ClusterMessage& received) {
   const raft::Message& message = received.message;
   const auto* const introduction = std::get_if<raft::Introduction>(&message.body);
   if (!shares_history(received)) {
@@ -43,8 +43,10 @@ bool Node::admits(const ClusterMessage& received) {
       introduce_to(message.from.node, {.wants_reply = false});
     return false;
   }
-  if (is_recovered_beside(received))
-    met_other_history(message.from.node, raft::Divergence::recovery);
+  if (is_recovered_beside(received)) {
+    met_other_history(received, {}, raft::Divergence::recovery);
+    return false;
+  }
   if (is_left_out()) return false;
 
   if (others_.remove(message.from.node))
@@ -61,10 +63,10 @@ bool Node::is_recovered_beside(const ClusterMessage& received) const {
   return raft::was_recovered_after(core_.history(), *received.history);
 }
 
-bool Node::shares_history(const ClusterMessage& message) {
-  if (!message.history) return true;
+std::optional<raft::Divergence> Node::divergence_of(const ClusterMessage& message) const {
+  if (!message.history) return std::nullopt;
   // Known bug: a log of another history matches wherever it has the same terms.
-  if (bug(bugs::histories_not_compared)) return true;
+  if (bug(bugs::histories_not_compared)) return std::nullopt;
 
   // After a power loss this node may not know in which term its snapshot was committed. A leader
   // that it would follow must have those entries in any case.
@@ -72,34 +74,52 @@ bool Node::shares_history(const ClusterMessage& message) {
   const raft::Term term = message.message.term;
   if (is_from_leader(message.message) && term >= core_.term())
     own.commit_term = std::min(own.commit_term, term);
+  return raft::find_divergence(own, *message.history);
+}
 
-  const std::optional<raft::Divergence> divergence = raft::find_divergence(own, *message.history);
-  if (divergence) met_other_history(message.message.from.node, *divergence);
+bool Node::shares_history(const ClusterMessage& message) {
+  const std::optional<raft::Divergence> divergence = divergence_of(message);
+  if (divergence) met_other_history(message, {}, *divergence);
   return !divergence;
 }
 
-void Node::met_other_history(raft::NodeId node, raft::Divergence divergence) {
+void Node::met_other_history(const ClusterMessage& message, const Origin& origin,
+                             raft::Divergence divergence) {
+  const raft::NodeId node = message.message.from.node;
   if (ended_ || node == config_.self.node) return;
   if (others_.nodes().size() >= sightings_max && !others_.nodes().contains(node)) return;
-  if (others_.add(node, divergence, env_.clock.now())) {
+  if (others_.add(node, {divergence, env_.clock.now(), is_at_address(message, origin)})) {
     reachable(probes::other_history_met);
     env_.trace.emit(other_history, {{"node", node.value()},
                                     {"cause", raft::cause_of(divergence)},
                                     {"remedy", raft::history_remedy}});
   }
-  if (is_left_out()) return;
-
-  std::set<raft::NodeId> configured(config_.raft.bootstrap.begin(), config_.raft.bootstrap.end());
-  configured.insert(config_.self.node);
-  // For Divergence::recovery no count is needed: the other quorum has a leader, and therefore a
-  // majority.
-  if (divergence != raft::Divergence::recovery && !others_.outnumber(core_.voters(), configured))
-    return;
+  if (is_left_out() || !is_locked_out_by(node)) return;
 
   reachable(probes::left_out);
   left_out_.set();
   step(raft::Withdraw{});
   env_.trace.emit(left_out, {{"why", history_conflict()}});
+}
+
+/// Returns whether this node must stop participating, now that `node` has shown another history.
+bool Node::is_locked_out_by(raft::NodeId node) const {
+  std::set<raft::NodeId> configured(config_.raft.bootstrap.begin(), config_.raft.bootstrap.end());
+  configured.insert(config_.self.node);
+  // Known bug: the nodes in the settings count, even if they have long been retired.
+  if (bug(bugs::retired_nodes_lock_out)) {
+    const auto is_configured = [&](const auto& other) { return configured.contains(other.first); };
+    if (std::ranges::count_if(others_.nodes(), is_configured) > std::ssize(configured) / 2)
+      return true;
+  }
+
+  // For Divergence::recovery no count is needed: the other quorum has a leader, and therefore a
+  // majority. An older program did not keep the replaced voters in its snapshots.
+  const raft::VoterSet& replaced = core_.replaced_voters();
+  const raft::OtherHistories::Sighting& sighting = others_.nodes().at(node);
+  if (sighting.divergence == raft::Divergence::recovery)
+    return replaced.empty() || (replaced.find(node) != nullptr && sighting.is_at_address);
+  return others_.outnumber(core_.voters(), replaced, configured);
 }
 
 std::vector<std::int32_t> Node::nodes_of_other_histories() const {
@@ -109,8 +129,10 @@ std::vector<std::int32_t> Node::nodes_of_other_histories() const {
 }
 
 std::string Node::history_conflict() const {
-  const bool works = !is_left_out() && core_.leader();
-  if (works || others_.nodes().empty()) return {};
+  const bool has_met_voter = std::ranges::any_of(others_.nodes(), [this](const auto& other) {
+    return core_.voters().find(other.first) != nullptr;
+  });
+  if (!is_left_out() && (core_.leader() || !has_met_voter)) return {};
 
   const std::vector<std::int32_t> nodes = nodes_of_other_histories();
   const std::string others =
@@ -128,8 +150,10 @@ const Slice& Node::introduction() {
   if (!introduction_.empty() && introduced_commit_ == history.commit) return introduction_;
 
   const raft::Message message{core_.self(), core_.self(), core_.term(), raft::Introduction{}};
-  const Slice frame = concatenate(
-      message_frame({.cluster_id = config_.cluster_id, .message = message, .history = history}));
+  const Slice frame = concatenate(message_frame({.cluster_id = config_.cluster_id,
+                                                 .message = message,
+                                                 .history = history,
+                                                 .process = process_}));
   introduction_ = frame.from(codec::frame_length_bytes);
   introduced_commit_ = history.commit;
   return introduction_;
@@ -166,6 +190,7 @@ void Node::compare_histories() {
   const Duration interval = config_.raft.election_timeout;
   while (sleep_until(after(env_.clock.now(), interval))) {
     if (!is_left_out()) others_.expire(env_.clock.now() - sighting_timeouts * interval);
+    forget_old_refusals();
     ask_for_histories();
   }
 }

@@ -37,7 +37,7 @@ TransportOptions transport_options(const NodeConfig& config) {
   // serves a silent observer. An unreachable node is retried a few times per election timeout, so
   // that its return is noticed before another election begins.
   return {.cluster_id = config.cluster_id,
-          .self = config.self.node,
+          .self = config.self,
           .silence = 3 * raft.election_timeout,
           .connect_timeout = 2 * raft.election_timeout,
           .backoff = {.min = raft.heartbeat_interval / 2, .max = raft.election_timeout / 2}};
@@ -72,19 +72,23 @@ Result<std::unique_ptr<Node>> Node::open(Env& env, NodeConfig config, StateMachi
     return Error(Errc::invalid_argument, "a node of the quorum needs a directory id");
   Store::Opened opened = TRY(Store::open(env, store_options(config)));
   config.raft.incarnation = new_incarnation(env);
-  std::unique_ptr<Node> node(
-      new Node(env, with_bootstrap(std::move(config)), machine, std::move(opened)));
+  OwnAddress own_address = TRY(OwnAddress::open(env, config));
+  std::unique_ptr<Node> node(new Node(env, with_bootstrap(std::move(config)), machine,
+                                      std::move(opened), std::move(own_address)));
+  node->update_process();
   node->carry_out(node->core_.start());
   return node;
 }
 
-Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened opened)
+Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened opened,
+           OwnAddress own_address)
     : env_(env),
       config_(std::move(config)),
       machine_(machine),
       store_(std::move(opened.store)),
       core_(config_.raft, config_.self, std::move(opened.recovered), env.random.stream("quorum"),
             env.clock.now()),
+      own_address_(std::move(own_address)),
       authenticator_(env, config_.self.node.value(), config_.key, config_.dial),
       transport_(
           env, transport_options(config_), authenticator_,
@@ -92,10 +96,18 @@ Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened ope
            .locate =
                [this](raft::NodeId node) { return endpoint_of(node, transport_.missed(node)); },
            .history = [this] { return core_.history(); },
+           .process = [this]() -> const raft::Process& { return process_; },
+           .admit = std::bind_front(&Node::admit, this),
+           .refused_by = std::bind_front(&Node::refused_by, this),
+           .reached_at = std::bind_front(&Node::reached_at, this),
            .met_other_cluster =
-               [this](raft::NodeId node) { met_other_history(node, raft::Divergence::founding); },
+               [this](const ClusterMessage& message, const Origin& origin) {
+                 met_other_history(message, origin, raft::Divergence::founding);
+               },
            .link_lost = [this](raft::NodeId node) { link_lost(node); }}),
       tasks_(env.tasks) {
+  process_.incarnation = config_.raft.incarnation;
+  process_.listeners = own_address_.listeners();
   store_->on_durable([this](std::uint64_t sequence) {
     persisted_ = sequence;
     step(raft::Persisted{sequence});
@@ -114,6 +126,8 @@ Node::~Node() {
 Result<> Node::run() {
   tasks_.spawn("quorum applier", [this] { apply_committed(); });
   tasks_.spawn("quorum histories", [this] { compare_histories(); });
+  tasks_.spawn("quorum own address", [this] { static_cast<void>(find_own_address()); });
+  tasks_.spawn("quorum addresses", [this] { static_cast<void>(watch_addresses()); });
   tick();
   tasks_.cancel();
   tasks_.join();
@@ -141,7 +155,18 @@ void Node::serve(Stream& stream, const Slice& first_frame, const NextFrame& next
 }
 
 void Node::received(ClusterMessage received) {
-  if (!admits(received)) return;
+  if (const auto known = admitted_.find(received.message.from.node); known != admitted_.end()) {
+    std::optional<raft::Process>& process = known->second.process;
+    if (received.process && process) {
+      process = received.process;
+      addresses_changed_.notify_all();
+    }
+    received.process = process;
+    known->second.key = received.message.from;  // An older program may have restarted unnoticed.
+  }
+  if (!passes_history(received)) return;
+  if (std::holds_alternative<raft::Inquiry>(received.message.body))
+    return introduce_to(received.message.from.node, {});
   if (const auto* forward = std::get_if<raft::Forward>(&received.message.body))
     return take_forward(received.message.from, *forward);
   if (const Result<> screened = screen(received.message); !screened)
@@ -174,6 +199,10 @@ std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
   }
 
   for (const auto& listener : step_listeners_) listener(core_, effects);
+  // A truncation may be followed by another voter set at the same index.
+  if (std::exchange(voters_seen_, core_.voters_changed_at()) != core_.voters_changed_at() ||
+      effects.writes.truncate_to)
+    update_process();
   if (effects.reset) {
     to_apply_.clear();  // The snapshot already includes the effect of these entries.
     reset_ = PendingReset{*effects.reset, effects.writes.sequence};
@@ -206,6 +235,7 @@ void Node::notice_view() {
   emit_event(env_.trace, LeaderChanged{now.term.value(), now.leader ? now.leader->node.value() : -1,
                                        core_.leads()});
   if (core_.leads()) ask_for_histories();
+  addresses_changed_.notify_all();
 }
 
 void Node::fail(const Error& error) {
@@ -281,7 +311,13 @@ std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t misse
     if (endpoint && std::ranges::find(known, *endpoint) == known.end()) known.push_back(*endpoint);
   };
 
-  const raft::Voter* const voter = core_.voters().find(node);
+  const auto configured = config_.bootstrap.find(node);
+  if (config_.settings_confirm_moves && configured != config_.bootstrap.end())
+    add(configured->second);
+
+  // The log of a copied directory has the addresses of its original's cluster.
+  const bool trusts_log = process_.location == raft::Location::at_home;
+  const raft::Voter* const voter = trusts_log ? core_.voters().find(node) : nullptr;
   const bool hinted = hint_ && hint_->leader.node == node;
   // While this node follows a leader, the log has the correct address of each voter. Without a
   // leader, the log may be stale.
@@ -289,8 +325,7 @@ std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t misse
   if (hinted && !log_knows) add(hint_->endpoint);
   if (voter != nullptr) add(parse_endpoint(voter->endpoint));
   if (hinted) add(hint_->endpoint);
-  if (const auto configured = config_.bootstrap.find(node); configured != config_.bootstrap.end())
-    add(configured->second);
+  if (configured != config_.bootstrap.end()) add(configured->second);
 
   if (known.empty()) return std::nullopt;
   // Try the addresses in turn. If a voter has moved, both the log and other nodes' hints still have

@@ -8,7 +8,8 @@
 // snapshot from the disk.
 //
 // Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots),
-// screening.cc (messages that are refused), histories.cc (nodes of another history), departure.cc
+// admission.cc (processes that are refused), screening.cc (messages that are refused), addresses.cc
+// (voters that move or cannot be reached), histories.cc (nodes of another history), departure.cc
 // (processes that have ended), forwarding.cc, transport.h. The core's side of the contract:
 // quorum/raft/core.h.
 #pragma once
@@ -25,6 +26,8 @@
 #include <vector>
 
 #include "base/result.h"
+#include "quorum/node/config.h"
+#include "quorum/node/own_address.h"
 #include "quorum/node/state_machine.h"
 #include "quorum/node/transport.h"
 #include "quorum/raft/core.h"
@@ -35,31 +38,6 @@
 #include "runtime/sync.h"
 
 namespace faultline::quorum {
-
-struct NodeConfig {
-  std::string cluster_id;
-  raft::ReplicaKey self;
-  /// The node proves that it has this key on every stream that it opens.
-  std::optional<ClusterKey> key;
-  Dial dial;  // If this is set, it opens the node's streams instead of Network::connect.
-  /// A subdirectory of the node's data directory that only the quorum uses.
-  std::string directory = "quorum";
-  raft::Config raft;  // raft.bootstrap is filled in from `bootstrap` below.
-  /// The nodes to ask while the voters are not known.
-  std::map<raft::NodeId, Endpoint> bootstrap;
-  Duration io_timeout{10s};
-  /// A new snapshot is taken when the bytes applied since the last snapshot reach both this number
-  /// and a quarter of the last snapshot's size.
-  std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
-  /// Snapshots and copies of the log are written in pieces of this size. Other work goes on between
-  /// two pieces.
-  std::size_t piece_bytes = std::size_t{256} << 10;
-  /// Whether a leader proposes the commands that other nodes forward to it.
-  bool accepts_forwards = false;
-  /// Whether refused connections show that a process has ended (departure.cc). If not, only
-  /// timeouts do.
-  bool notices_departures = true;
-};
 
 /// Returns a new incarnation for each start of a process.
 raft::Incarnation new_incarnation(Env& env);
@@ -98,7 +76,9 @@ class Node {
   /// Appends commands, if this node leads. They are committed if they are applied with the same
   /// term: see wait_applied().
   raft::ProposalOutcome propose(std::vector<Slice> commands);
+  /// Call check_address() before either of these two functions.
   raft::ProposalOutcome add_voter(raft::Voter voter);
+  raft::ProposalOutcome move_voter(const raft::Voter& moved);
   raft::ProposalOutcome remove_voter(const raft::ReplicaKey& voter);
   /// Hands leadership to `target`, or else to the most up-to-date voter that is not in `leaving`.
   /// The transfer is complete when core().leader() changes.
@@ -158,6 +138,22 @@ class Node {
   /// lost power. Suspends, for some 20 ms if the process has ended.
   bool has_departed(raft::NodeId node, const Endpoint& listener);
 
+  // --- identities and addresses (quorum/raft/identity.h) ---
+
+  /// Succeeds if the process that answers at `address` has this key, and is not a copy of a running
+  /// node. Suspends. Errors: as Network::connect and Stream; invalid_argument (another process
+  /// answers). The detail is a sentence for the operator.
+  Result<> check_address(const raft::ReplicaKey& key, const Endpoint& address);
+  /// Returns what this node knows against stopping another node. Only a leader knows the voters.
+  std::vector<raft::NodeProblem> problems() const { return problems(0); }
+  /// Like problems(), but each voter must have responded in a later read round than this one. Call
+  /// it after read_index(), which waits only for a majority. Suspends for at most half an election
+  /// timeout. Errors: unsupported (does not lead); cancelled.
+  Result<std::vector<raft::NodeProblem>> problems_after(std::uint64_t earlier_round);
+  /// Returns why other nodes refuse this process, or an empty string if it has a leader or they do
+  /// not.
+  std::string refusal() const;
+
   // --- other histories (quorum/raft/history.h) ---
 
   /// Returns the nodes that have recently reported a different history. This node drops their
@@ -184,8 +180,8 @@ class Node {
   /// The last entry that the state machine has.
   raft::Index applied() const { return applied_.index; }
   /// Returns a known address of a node. Addresses come from the log, from other nodes' leader
-  /// hints, and from the configuration. `missed` counts the failed attempts to reach the node, and
-  /// each failure selects the next address.
+  /// hints, and from the configuration. A node that has moved does not use its log. `missed` counts
+  /// the failed attempts to reach the node, and each failure selects the next address.
   std::optional<Endpoint> endpoint_of(raft::NodeId node, std::uint32_t missed = 0) const;
 
  private:
@@ -203,13 +199,37 @@ class Node {
     bool operator==(const View&) const = default;
   };
 
-  Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened opened);
+  Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened opened,
+       OwnAddress own_address);
 
   /// The leader's address, as reported by another node. This node may not know it if the voters
   /// changed during its absence.
   struct Hint {
     raft::ReplicaKey leader;
     Endpoint endpoint;
+  };
+
+  /// The process that this node takes for a peer.
+  struct Admitted {
+    std::optional<raft::Process> process;  // This is empty for an older program.
+    raft::ReplicaKey key;
+    std::string host;
+    bool is_at_address = false;
+  };
+  struct Refused {
+    raft::Incarnation incarnation;
+    raft::NodeProblem problem;
+    Time at;
+  };
+  /// The periodic check of one voter's address.
+  struct AddressCheck {
+    explicit AddressCheck(std::string checked) : address(std::move(checked)) {}
+
+    std::string address;
+    bool is_running = false;
+    Time due{};
+    int failures = 0;  // The number of consecutive failures.
+    std::string error;
   };
 
   // node.cc
@@ -222,6 +242,38 @@ class Node {
   void tick();
   void fail(const Error& error);
   View view() const { return {core_.leader(), core_.term()}; }
+  Duration election_timeout() const { return config_.raft.election_timeout; }
+
+  // admission.cc
+  Result<> admit(const ClusterMessage& first, const Origin& origin);
+  raft::Arrival arrival_of(const ClusterMessage& first, const Origin& origin) const;
+  Result<raft::Admission> gather_evidence(raft::NodeId node, raft::Arrival& arrival);
+  Result<raft::Answer> ask_address(raft::NodeId node, const raft::Arrival& arrival);
+  Result<bool> ask_rival(raft::NodeId node);
+  Error refuse_process(raft::NodeId node, const raft::Arrival& arrival, raft::Admission admission,
+                       const Origin& origin);
+  std::string fix_of(const raft::NodeProblem& problem) const;
+  void refused_by(raft::NodeId node, const std::string& why);
+  void forget_old_refusals();
+  bool is_at_address(const ClusterMessage& message, const Origin& origin) const;
+
+  // addresses.cc
+  std::string logged_address(raft::NodeId node) const;
+  std::string configured_address(raft::NodeId node) const;
+  void update_process();
+  void reached_at(const std::string& address);
+  Result<> find_own_address();
+  bool is_settled() const;
+  const raft::Process* process_of(raft::NodeId node) const;
+  Result<> watch_addresses();
+  std::string address_to_check(const raft::ReplicaKey& voter) const;
+  void run_check(const raft::ReplicaKey& voter, AddressCheck& check);
+  void record_confirmed_moves();
+  raft::ProposalOutcome change_addresses(const raft::VoterSet& voters);
+  void report_unreachable_leader();
+  bool is_unreachable_leader() const;
+  void hand_over_if_unreachable();
+  std::vector<raft::NodeProblem> problems(std::uint64_t read_round) const;
 
   // forwarding.cc
   void take_forward(const raft::ReplicaKey& from, const raft::Forward& forward);
@@ -233,9 +285,12 @@ class Node {
   void refuse(const Error& why);
 
   // histories.cc
-  bool admits(const ClusterMessage& received);
+  bool passes_history(const ClusterMessage& received);
+  std::optional<raft::Divergence> divergence_of(const ClusterMessage& message) const;
   bool is_recovered_beside(const ClusterMessage& received) const;
-  void met_other_history(raft::NodeId node, raft::Divergence divergence);
+  void met_other_history(const ClusterMessage& message, const Origin& origin,
+                         raft::Divergence divergence);
+  bool is_locked_out_by(raft::NodeId node) const;
   void introduce_to(raft::NodeId node, raft::Introduction introduction);
   std::set<raft::NodeId> nodes_to_ask() const;
   void ask_for_histories();
@@ -270,6 +325,16 @@ class Node {
   View view_;  // The view that was last traced.
   std::optional<Hint> hint_;
   std::vector<Slice> incoming_;  // The chunks of a snapshot that is being received.
+
+  // The state for identifying processes.
+  OwnAddress own_address_;
+  raft::Process process_;
+  std::map<raft::NodeId, Admitted> admitted_;
+  std::map<raft::NodeId, Refused> refused_;
+  std::optional<std::pair<std::string, Time>> own_refusal_;  // The last refusal of this process.
+  std::map<raft::ReplicaKey, AddressCheck> address_checks_;
+  raft::Index voters_seen_;  // The index of the voter set that `process_` is based on.
+  Condition addresses_changed_;
 
   // The state for comparing histories.
   raft::OtherHistories others_;

@@ -1,5 +1,6 @@
 #include "quorum/node/transport.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "quorum/wire/frame.h"
@@ -22,6 +23,8 @@ constexpr std::size_t queued_max = 128;
 // No quorum message is larger than this. Appends and chunks have much lower limits, but an append
 // always holds at least one whole entry.
 constexpr std::size_t frame_bytes_max = std::size_t{128} << 20;
+// The answer to an inquiry holds little more than a lineage.
+constexpr std::size_t answer_bytes_max = std::size_t{1} << 20;
 
 }  // namespace
 
@@ -35,6 +38,7 @@ std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message) {
 struct Transport::Link {
   Stream& stream;
   Peer& peer;
+  Origin origin;
   Time heard;              // The time when the last message arrived or the link was opened.
   bool responded = false;  // Whether any message has arrived.
   bool over = false;
@@ -42,6 +46,10 @@ struct Transport::Link {
   // A lineage is long and rarely changes, so it crosses a stream only once.
   std::shared_ptr<const raft::Lineage> sent_lineage{};
   std::shared_ptr<const raft::Lineage> received_lineage{};
+  std::optional<raft::Process> sent_process{};
+  /// The admitted process at the other end. It is unknown if the peer runs an older program.
+  std::optional<raft::Incarnation> admitted{};
+  std::string refusal{};  // The reason why the process was not admitted.
 };
 
 /// A guard that registers a link with its peer and later removes the link, even when fibers are
@@ -84,8 +92,8 @@ Transport::Peer& Transport::peer_of(raft::NodeId node) {
 /// Returns the link to send on. If there are two, both nodes prefer the one opened by the node with
 /// the lower id.
 Transport::Link* Transport::preferred(const Peer& peer) const {
-  Link* const first = options_.self < peer.node ? peer.opened : peer.accepted;
-  Link* const second = options_.self < peer.node ? peer.accepted : peer.opened;
+  Link* const first = options_.self.node < peer.node ? peer.opened : peer.accepted;
+  Link* const second = options_.self.node < peer.node ? peer.accepted : peer.opened;
   return first != nullptr ? first : second;
 }
 
@@ -120,7 +128,10 @@ void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
       peer.node.value(), endpoint, after(env_.clock.now(), options_.connect_timeout));
   if (stream) {
     FrameReader frames(**stream, frame_bytes_max);
-    Link link{.stream = **stream, .peer = peer, .heard = env_.clock.now()};
+    Link link{.stream = **stream,
+              .peer = peer,
+              .origin = {(*stream)->peer().host, endpoint},
+              .heard = env_.clock.now()};
     const Attached attached(*this, peer.opened, link);
     run(link, [&frames] { return frames.next(); });
     responded = link.responded;
@@ -144,14 +155,31 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
   }
 
   if (closed_) return;
-  if (!is_from(*first, first->message.from.node)) {
-    if (first->cluster_id != options_.cluster_id)
-      introduce_to_other_cluster(stream, first->message);
-    return;
+  const raft::ReplicaKey sender = first->message.from;
+  const Origin origin{stream.peer().host, std::nullopt};
+  const auto* const inquiry = std::get_if<raft::Inquiry>(&first->message.body);
+  if (!is_from(*first, sender.node)) {
+    if (first->cluster_id == options_.cluster_id) return;
+    // The reply lets the sender report the mistake too. The stream does not become a link, because
+    // it would replace the link to the node with the same id in this cluster.
+    if (!has_link(sender.node)) owner_.met_other_cluster(*first, origin);
+    return static_cast<void>(write_alone(stream, sender, raft::Introduction{}));
+  }
+  if (inquiry != nullptr && !inquiry->address.empty()) {
+    owner_.reached_at(inquiry->address);
+    return static_cast<void>(write_alone(stream, sender, raft::Introduction{}));
   }
 
-  Peer& peer = peer_of(first->message.from.node);
-  Link link{.stream = stream, .peer = peer, .heard = env_.clock.now()};
+  Peer& peer = peer_of(sender.node);
+  Link link{.stream = stream, .peer = peer, .origin = origin, .heard = env_.clock.now()};
+  if (!admit(link, *first)) {
+    if (link.refusal.empty() ||
+        !write_alone(stream, sender, raft::Introduction{.refusal = link.refusal}))
+      return;
+    // Closing a stream with unread messages resets it, which could overtake the refusal.
+    return static_cast<void>(sleep_until(after(env_.clock.now(), options_.backoff.min)));
+  }
+
   if (first->history) link.received_lineage = first->history->lineage;
   {
     const Attached attached(*this, peer.accepted, link);
@@ -161,14 +189,42 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
   report_if_lost(peer);
 }
 
-/// Sends this cluster's id to the sender, so that the sender can also report the mistake. The
-/// stream does not become a link, because it would replace the link to the node with the same id in
-/// this cluster.
-void Transport::introduce_to_other_cluster(Stream& stream, const raft::Message& received) {
-  if (!has_link(received.from.node)) owner_.met_other_cluster(received.from.node);
-  const raft::Message reply{{options_.self, {}}, received.from, raft::Term(), raft::Introduction{}};
+/// Returns whether the link may carry the messages of the process that has sent `first`. Suspends.
+bool Transport::admit(Link& link, const ClusterMessage& first) {
+  const Result<> admitted = owner_.admit(first, link.origin);
+  if (!admitted && admitted.error() == Errc::invalid_argument)
+    link.refusal = admitted.error().detail;
+  if (!admitted || closed_) return false;
+  link.admitted = first.process ? first.process->incarnation : raft::Incarnation();
+  link.heard = env_.clock.now();
+  return true;
+}
+
+/// Writes one message to a stream that is not a link.
+Result<> Transport::write_alone(Stream& stream, const raft::ReplicaKey& to,
+                                raft::MessageBody body) {
+  const ClusterMessage message{.cluster_id = options_.cluster_id,
+                               .message = {options_.self, to, raft::Term(), std::move(body)},
+                               .history = owner_.history(),
+                               .process = owner_.process()};
+  return write_all(stream, message_frame(message),
+                   after(env_.clock.now(), options_.connect_timeout));
+}
+
+Result<ClusterMessage> Transport::inquire(raft::NodeId node, const std::string& address) {
+  const Endpoint endpoint = TRY(parse_endpoint(address));
   const Time deadline = after(env_.clock.now(), options_.connect_timeout);
-  static_cast<void>(write_all(stream, message_frame({options_.cluster_id, reply}), deadline));
+  const std::unique_ptr<Stream> stream =
+      TRY(authenticator_.connect(node.value(), endpoint, deadline));
+  TRY(write_alone(*stream, {node, {}}, raft::Inquiry{address}));
+
+  FrameReader frames(*stream, answer_bytes_max);
+  ClusterMessage answer = TRY(decode_message(TRY(frames.next(deadline))));
+  if (answer.cluster_id != options_.cluster_id)
+    return Error(Errc::invalid_argument, "a node of another cluster answers");
+  if (answer.message.from.node != node || !answer.process)
+    return Error(Errc::invalid_argument, "another node answers");
+  return answer;
 }
 
 void Transport::run(Link& link, const NextFrame& next) {
@@ -207,8 +263,18 @@ bool Transport::take(Link& link, const Slice& frame) {
     return decoded.error() == Errc::unsupported;
   }
 
-  if (decoded->cluster_id != options_.cluster_id) owner_.met_other_cluster(link.peer.node);
+  if (decoded->cluster_id != options_.cluster_id && decoded->message.from.node == link.peer.node)
+    owner_.met_other_cluster(*decoded, link.origin);
   if (!is_from(*decoded, link.peer.node)) return false;
+  const auto* const introduction = std::get_if<raft::Introduction>(&decoded->message.body);
+  if (introduction != nullptr && !introduction->refusal.empty()) {
+    owner_.refused_by(link.peer.node, introduction->refusal);
+    return false;
+  }
+  // A process that this node has dialled and then refuses is told when it dials this node.
+  if (!link.admitted && !admit(link, *decoded)) return false;
+  if (link.over) return false;
+
   link.heard = env_.clock.now();
   link.responded = true;
   if (decoded->history) link.received_lineage = decoded->history->lineage;
@@ -224,7 +290,7 @@ bool Transport::is_from(const ClusterMessage& received, raft::NodeId node) {
                     {{"node", message.from.node.value()}, {"cluster", received.cluster_id}});
     return false;
   }
-  if (message.from.node != node || message.to.node != options_.self) {
+  if (message.from.node != node || message.to.node != options_.self.node) {
     env_.trace.emit(wrong_node,
                     {{"from", message.from.node.value()}, {"to", message.to.node.value()}});
     return false;
@@ -259,6 +325,8 @@ Result<> Transport::write_queued(Link& link) {
       if (const std::optional<Endpoint> endpoint = owner_.locate(leader->node))
         queued.leader_endpoint = to_string(*endpoint);
     }
+    if (link.sent_process != owner_.process())
+      queued.process = link.sent_process = owner_.process();
     for (Slice& piece : message_frame(queued, link.sent_lineage.get()))
       pieces.push_back(std::move(piece));
     link.sent_lineage = queued.history->lineage;
@@ -291,6 +359,26 @@ void Transport::report_if_lost(const Peer& peer) {
 bool Transport::has_link(raft::NodeId node) const {
   const auto peer = peers_.find(node);
   return peer != peers_.end() && preferred(peer->second) != nullptr;
+}
+
+std::optional<Time> Transport::last_heard(raft::NodeId node,
+                                          const raft::Incarnation& process) const {
+  std::optional<Time> heard;
+  const auto peer = peers_.find(node);
+  if (peer == peers_.end()) return heard;
+  for (const Link* const link : {peer->second.opened, peer->second.accepted}) {
+    if (link != nullptr && link->admitted == process) heard = std::max(heard, {link->heard});
+  }
+  return heard;
+}
+
+void Transport::close_other_links(raft::NodeId node, const raft::Incarnation& process) {
+  const Peer& peer = peer_of(node);
+  for (Link* const link : {peer.opened, peer.accepted}) {
+    if (link == nullptr || !link->admitted || link->admitted == process) continue;
+    link->over = true;  // The reader must not deliver the frames that it has already received.
+    link->stream.reset();
+  }
 }
 
 std::uint32_t Transport::missed(raft::NodeId node) const {

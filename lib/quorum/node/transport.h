@@ -5,6 +5,9 @@
 // soon, since the core resends everything that matters. If two nodes connect to each other at once,
 // they keep the stream opened by the node with the lower id.
 //
+// A stream carries the peer's messages only after the owner has admitted the peer's process. A
+// refused process is told why.
+//
 // A stream is closed if it receives nothing for `TransportOptions::silence`. The peer may have lost
 // the connection, which TCP would take minutes to report. Streams between a leader and its
 // followers are never idle that long. Other nodes open a new stream for their next message.
@@ -33,13 +36,19 @@ std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message);
 
 struct TransportOptions {
   std::string cluster_id;
-  raft::NodeId self;
+  raft::ReplicaKey self;
   Duration silence{3s};          // A stream is closed after this long without incoming data.
   Duration connect_timeout{1s};  // The time limit for opening a stream.
   BackoffConfig backoff{};
 };
 
-/// The callbacks from the transport to its owner. None of them may suspend.
+/// The other end of a stream.
+struct Origin {
+  std::string host;
+  std::optional<Endpoint> dialled;  // The address that this node has dialled, if it did.
+};
+
+/// The callbacks from the transport to its owner. Only `admit` may suspend.
 struct TransportCallbacks {
   /// Receives each message that is addressed to this node and cluster.
   std::function<void(ClusterMessage)> deliver;
@@ -47,8 +56,17 @@ struct TransportCallbacks {
   std::function<std::optional<Endpoint>(raft::NodeId)> locate;
   /// Returns this node's history, which is sent with each message.
   std::function<raft::History()> history;
-  /// Reports that a node belongs to a cluster with a different id.
-  std::function<void(raft::NodeId)> met_other_cluster;
+  /// Returns this node's process.
+  std::function<const raft::Process&()> process;
+  /// Decides about the sender of a stream's first message. Errors: invalid_argument, whose detail
+  /// is sent to the refused process; cancelled.
+  std::function<Result<>(const ClusterMessage&, const Origin&)> admit;
+  /// Reports that a node has refused this process, and why.
+  std::function<void(raft::NodeId, const std::string&)> refused_by;
+  /// Reports that an inquiry which was sent to this address has arrived here.
+  std::function<void(const std::string&)> reached_at;
+  /// Reports a message from a cluster with a different id.
+  std::function<void(const ClusterMessage&, const Origin&)> met_other_cluster;
   std::function<void(raft::NodeId)> link_lost;  // Reports that the last stream to a node has ended.
 };
 
@@ -70,6 +88,14 @@ class Transport {
   std::uint32_t missed(raft::NodeId node) const;
   /// Whether a stream to the node is open.
   bool has_link(raft::NodeId node) const;
+  /// Returns when that process of the node last sent a message, if a stream to it is open.
+  std::optional<Time> last_heard(raft::NodeId node, const raft::Incarnation& process) const;
+  /// Breaks the streams to the node's other processes. Does not suspend.
+  void close_other_links(raft::NodeId node, const raft::Incarnation& process);
+  /// Asks which process listens at `address`, on a stream of its own. Suspends. Returns: a message
+  /// from `node` of this cluster, with its process. Errors: as Authenticator::connect and Stream;
+  /// malformed (`address`); invalid_argument (another node answers).
+  Result<ClusterMessage> inquire(raft::NodeId node, const std::string& address);
   /// Breaks all streams; no more are opened. Does not suspend.
   void close();
 
@@ -94,7 +120,8 @@ class Transport {
   void read(Link& link, const NextFrame& next);
   bool take(Link& link, const Slice& frame);
   bool is_from(const ClusterMessage& received, raft::NodeId node);
-  void introduce_to_other_cluster(Stream& stream, const raft::Message& received);
+  bool admit(Link& link, const ClusterMessage& first);
+  Result<> write_alone(Stream& stream, const raft::ReplicaKey& to, raft::MessageBody body);
   void write(Link& link);
   Result<> write_queued(Link& link);
   bool silent(const Link& link) const;

@@ -40,6 +40,8 @@
 // 8. It sends history() with every message, and drops messages from nodes with a different history
 // (history.h).
 //
+// 9. It takes messages from only one process for each node (identity.h).
+//
 // Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc,
 // snapshot.cc, read_index.cc, transfer.cc, check_invariants.cc. Decision:
 // docs/internals/decisions/0008-raft-core.md.
@@ -140,6 +142,13 @@ class Core {
   bool vote_is_durable() const { return durability_.hard_state_durable(); }
   const VoterSet& voters() const { return voters_.current(); }
   const VoterSet& voters_at_commit() const { return voters_.at(commit_); }
+  /// Returns the index at which voters() took effect.
+  Index voters_changed_at() const { return voters_.changed_at(); }
+  /// Returns the voters before the last forced recovery. The set is empty if there was none.
+  const VoterSet& replaced_voters() const { return replaced_up_to(log_.last().index); }
+  /// Returns whether the voter has acknowledged entries in this term and has responded recently.
+  /// Requires: leads(); `voter` is one of voters().
+  bool responds(const Voter& voter) const;
   bool is_voter() const { return voters().contains(self_); }
   /// Whether this node may stand for election: as a voter, or as a removed voter whose removal is
   /// not known to be committed. It may be the only node that has the entry with its removal (thesis
@@ -171,6 +180,7 @@ class Core {
   void on(const Persisted& persisted);
   void on(const ReplicaKey& /*from*/, const Forward& /*for_the_driver*/) {}
   void on(const ReplicaKey& /*from*/, const Introduction& /*for_the_driver*/) {}
+  void on(const ReplicaKey& /*from*/, const Inquiry& /*for_the_driver*/) {}
   void on(Withdraw);
   void respond_to_outdated(const Message& message);
   void send(const ReplicaKey& to, MessageBody body);
@@ -245,7 +255,7 @@ class Core {
   Rejection may_change_voters() const;
   void change_voters(VoterSet voters);
   void track_voters();
-  bool responds(const Voter& voter) const;
+  const VoterSet& replaced_up_to(Index index) const;
   bool majority_responds(const VoterSet& voters) const;
   bool any_may_lead(const VoterSet& voters) const;
   bool has_responded_since_asked(const ReplicaKey& key, Progress& peer);
@@ -253,6 +263,7 @@ class Core {
   void forget_silent_observers(Leader& leader);
   void on(const AddVoter& add);
   void on(const RemoveVoter& remove);
+  void on(const ChangeAddresses& change);
 
   // snapshot.cc
   void begin_transfer_of_snapshot(Progress& peer);

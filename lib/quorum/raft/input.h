@@ -52,6 +52,12 @@ struct RemoveVoter {
   ReplicaKey voter;
 };
 
+/// Gives the voters other addresses. Requires: `voters` has the keys of the present voters.
+/// Outcome: Effects::proposal.
+struct ChangeAddresses {
+  VoterSet voters;
+};
+
 /// Hands leadership to `target`, or by default to the most up-to-date voter that is not in
 /// `leaving`. Effects::proposal reports only whether the transfer has started.
 struct TransferLeadership {
@@ -75,6 +81,7 @@ struct LeaderDeparted {};
 struct Withdraw {};
 
 using Input = std::variant<Tick, Received, Persisted, Propose, SnapshotTaken, AddVoter, RemoveVoter,
-                           TransferLeadership, ReadIndex, LeaderLinkLost, LeaderDeparted, Withdraw>;
+                           ChangeAddresses, TransferLeadership, ReadIndex, LeaderLinkLost,
+                           LeaderDeparted, Withdraw>;
 
 }  // namespace faultline::raft

@@ -83,7 +83,26 @@ void Core::on(const RemoveVoter& remove) {
   change_voters(left);
 }
 
-/// Returns whether the voter has acknowledged entries in this term and has responded recently.
+void Core::on(const ChangeAddresses& change) {
+  ENSURE(std::ranges::equal(change.voters, voters(), {}, &Voter::key, &Voter::key));
+  const Rejection rejection = may_change_voters();
+  if (rejection != Rejection::none) return outcome(rejection);
+  change_voters(change.voters);
+}
+
+// A recovery appends the first entry of a term, and then the new voter set. Recovering a sole voter
+// again replaces no other node.
+const VoterSet& Core::replaced_up_to(Index index) const {
+  for (auto start = lineage_->terms.rbegin(); start != lineage_->terms.rend(); ++start) {
+    if (start->at.index <= snapshot_.last.index) break;
+    if (start->at.index > index || !start->leader.is_of_recovery()) continue;
+    const VoterSet& before = voters_.at(start->at.index);
+    const auto* const recovered = std::get_if<NewLeader>(&log_.at(start->at.index).body);
+    if (before.size() > 1 || before.find(recovered->node) == nullptr) return before;
+  }
+  return snapshot_.replaced_voters;
+}
+
 bool Core::responds(const Voter& voter) const {
   if (voter.key == self_) return true;
   const Progress& peer = std::get<Leader>(role_).peers.at(voter.key);

@@ -52,6 +52,7 @@ struct Words {
     return fmt::format("{} of {} bytes", m.is_command ? "command" : "note", m.data.size());
   }
   std::string operator()(const Introduction&) const { return "introduction"; }
+  std::string operator()(const Inquiry&) const { return "inquiry"; }
 };
 
 }  // namespace

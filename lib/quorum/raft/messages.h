@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -109,11 +110,19 @@ struct Forward {
 /// handles this message too.
 struct Introduction {
   bool wants_reply = false;  // If true, the receiver replies if it has a different history.
+  /// If this is not empty, the sender refuses the receiver's process for this reason (identity.h).
+  std::string refusal{};
+};
+
+/// Asks which process the receiver is. The driver replies with an Introduction.
+struct Inquiry {
+  /// The "host:port" that the sender has dialled. It is empty on a link that already exists.
+  std::string address{};
 };
 
 using MessageBody = std::variant<VoteRequest, VoteReply, AppendRequest, AppendAccepted,
                                  AppendRejected, SnapshotChunk, SnapshotProgress, TimeoutNow,
-                                 Observe, LeaderHint, Forward, Introduction>;
+                                 Observe, LeaderHint, Forward, Introduction, Inquiry>;
 
 struct Message {
   ReplicaKey from;

@@ -1,12 +1,13 @@
 // OtherHistories tracks the nodes that have reported a history different from ours, and decides
 // whether this node must stop participating. It does no I/O.
 //
-// Two diverged nodes cannot determine which of them is right, so the majority decides. This node is
-// excluded in two cases:
+// Two diverged nodes cannot determine which of them is right, so the majority of the members
+// decides. A process counts as a member only if it runs at that member's address. Other processes,
+// such as retired nodes and copies, are only reported. This node is excluded in two cases:
 // - Too few of its voters share its history to form a majority.
-// - A majority of the configured nodes have another history. This case covers forced recovery,
-//   which makes a node its own sole voter. Such a node must not serve while the quorum that it was
-//   meant to replace is still running.
+// - A majority of the voters that a forced recovery has replaced have another history. A recovered
+//   node must not serve while the quorum that it was meant to replace is still running. Once the
+//   quorum has grown again, an operator retires those voters by removing them from the settings.
 #pragma once
 
 #include <map>
@@ -28,12 +29,13 @@ class OtherHistories {
  public:
   struct Sighting {
     Divergence divergence;
-    Time at;  // The time of the latest sighting.
+    Time at;                     // The time of the latest sighting.
+    bool is_at_address = false;  // Whether the process runs at this node's address for that id.
   };
 
   /// Returns: whether the node was not listed before.
-  bool add(NodeId node, Divergence divergence, Time now) {
-    return nodes_.insert_or_assign(node, Sighting{divergence, now}).second;
+  bool add(NodeId node, const Sighting& sighting) {
+    return nodes_.insert_or_assign(node, sighting).second;
   }
   /// Records that `node` has the same history as this node. Returns: whether it was listed before.
   bool remove(NodeId node) { return nodes_.erase(node) > 0; }
@@ -42,8 +44,9 @@ class OtherHistories {
 
   const std::map<NodeId, Sighting>& nodes() const { return nodes_; }
   /// Returns whether the nodes with another history leave `voters` without a majority, or are a
-  /// majority of `configured`. `configured` holds this node and the nodes listed in its settings.
-  bool outnumber(const VoterSet& voters, const std::set<NodeId>& configured) const;
+  /// majority of `replaced`. `configured` holds the nodes that are listed in the settings.
+  bool outnumber(const VoterSet& voters, const VoterSet& replaced,
+                 const std::set<NodeId>& configured) const;
 
  private:
   std::map<NodeId, Sighting> nodes_;

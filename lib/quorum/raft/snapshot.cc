@@ -28,7 +28,8 @@ SnapshotMeta Core::describe_snapshot(Index index, std::uint64_t size_bytes) cons
   return {.last = last,
           .voters = voters_.at(index),
           .size_bytes = size_bytes,
-          .lineage = std::move(lineage)};
+          .lineage = std::move(lineage),
+          .replaced_voters = replaced_up_to(index)};
 }
 
 /// A snapshot is ignored if a newer one was installed meanwhile.

@@ -213,6 +213,7 @@ struct SnapshotMeta {
   std::uint64_t size_bytes = 0;
   /// The lineage up to `last`. It is empty if an older version wrote the snapshot.
   Lineage lineage{};
+  VoterSet replaced_voters{};  // See Core::replaced_voters().
 
   bool operator==(const SnapshotMeta&) const = default;
 };

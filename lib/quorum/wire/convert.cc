@@ -67,6 +67,7 @@ Entry to_wire(const raft::Entry& entry) {
 SnapshotMeta to_wire(const raft::SnapshotMeta& snapshot) {
   SnapshotMeta result{to_wire(snapshot.last), to_wire(snapshot.voters), snapshot.size_bytes};
   if (!snapshot.lineage.terms.empty()) result.lineage = to_wire(snapshot.lineage);
+  result.replaced_voters = to_wire(snapshot.replaced_voters);
   return result;
 }
 
@@ -165,7 +166,17 @@ Result<raft::SnapshotMeta> from_wire(const SnapshotMeta& snapshot) {
   const bool fits = !lineage.terms.empty() && lineage.terms.back().at.term == last.term &&
                     lineage.terms.back().at <= last;
   if (!fits) return broken("a snapshot with the lineage of another log");
-  return raft::SnapshotMeta{last, std::move(voters), snapshot.size_bytes, std::move(lineage)};
+  raft::VoterSet replaced = TRY(from_wire(snapshot.replaced_voters));
+  return raft::SnapshotMeta{last, std::move(voters), snapshot.size_bytes, std::move(lineage),
+                            std::move(replaced)};
+}
+
+// A node keeps these texts and writes them to its log, so their length is limited.
+constexpr std::size_t text_bytes_max = 2048;
+
+Result<std::string> text_from_wire(const std::string& text) {
+  if (text.size() > text_bytes_max) return broken("a text that is too long");
+  return text;
 }
 
 Result<raft::VoteKind> vote_kind_from_wire(std::int8_t kind) {
@@ -277,7 +288,28 @@ Forward to_wire(const raft::Forward& body) {
 }
 
 Introduction to_wire(const raft::Introduction& body) {
-  return {.envelope = {}, .wants_reply = body.wants_reply};
+  return {.envelope = {}, .wants_reply = body.wants_reply, .refusal = body.refusal};
+}
+
+Inquiry to_wire(const raft::Inquiry& body) { return {.envelope = {}, .address = body.address}; }
+
+Process to_wire(const raft::Process& process) {
+  return {to_wire(process.incarnation), process.listeners, process.address,
+          static_cast<std::int8_t>(process.location), process.unreachable_leader.value()};
+}
+
+Result<raft::Process> from_wire(const Process& process) {
+  if (process.incarnation.is_zero()) return broken("a process without an incarnation");
+  if (process.location < 0 || process.location > static_cast<std::int8_t>(raft::Location::moved))
+    return broken("unknown location");
+
+  raft::Process result;
+  result.incarnation = incarnation_of(process.incarnation);
+  result.listeners = TRY(text_from_wire(process.listeners));
+  result.address = TRY(text_from_wire(process.address));
+  result.location = static_cast<raft::Location>(process.location);
+  result.unreachable_leader = TRY(term_from_wire(process.unreachable_leader));
+  return result;
 }
 
 Result<raft::History> from_wire(const History& history,
@@ -371,7 +403,12 @@ Result<raft::Forward> from_wire(const Forward& message) {
 }
 
 Result<raft::Introduction> from_wire(const Introduction& message) {
-  return raft::Introduction{message.wants_reply};
+  std::string refusal = TRY(text_from_wire(message.refusal));
+  return raft::Introduction{message.wants_reply, std::move(refusal)};
+}
+
+Result<raft::Inquiry> from_wire(const Inquiry& message) {
+  return raft::Inquiry{TRY(text_from_wire(message.address))};
 }
 
 }  // namespace faultline::quorum::wire

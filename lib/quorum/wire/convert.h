@@ -4,6 +4,7 @@
 
 #include "base/result.h"
 #include "quorum/raft/history.h"
+#include "quorum/raft/identity.h"
 #include "quorum/raft/messages.h"
 #include "quorum/wire/messages.h"
 
@@ -16,6 +17,7 @@ raft::DirectoryId directory_of(const Uuid& id);
 Envelope to_wire(const std::string& cluster_id, const raft::Message& message);
 /// Leaves the lineage out if it is `sent`, because the receiver has that lineage already.
 History to_wire(const raft::History& history, const raft::Lineage* sent);
+Process to_wire(const raft::Process& process);
 
 // These functions convert the message bodies. The caller fills in the envelope.
 VoteRequest to_wire(const raft::VoteRequest& body);
@@ -30,12 +32,15 @@ Observe to_wire(const raft::Observe& body);
 LeaderHint to_wire(const raft::LeaderHint& body);
 Forward to_wire(const raft::Forward& body);
 Introduction to_wire(const raft::Introduction& body);
+Inquiry to_wire(const raft::Inquiry& body);
 
 /// Checks sender, receiver and term. Returns: the message without its body. Errors: malformed.
 Result<raft::Message> from_wire(const Envelope& envelope);
 /// `received` is the last lineage that arrived on the same stream, or null. Errors: malformed.
 Result<raft::History> from_wire(const History& history,
                                 const std::shared_ptr<const raft::Lineage>& received);
+/// Errors: malformed.
+Result<raft::Process> from_wire(const Process& process);
 
 // Errors: malformed; the detail says which condition is violated.
 Result<raft::VoteRequest> from_wire(const VoteRequest& message);
@@ -50,5 +55,6 @@ Result<raft::Observe> from_wire(const Observe& message);
 Result<raft::LeaderHint> from_wire(const LeaderHint& message);
 Result<raft::Forward> from_wire(const Forward& message);
 Result<raft::Introduction> from_wire(const Introduction& message);
+Result<raft::Inquiry> from_wire(const Inquiry& message);
 
 }  // namespace faultline::quorum::wire

@@ -28,7 +28,7 @@ struct List {
 using AllMessages =
     List<wire::VoteRequest, wire::VoteReply, wire::AppendRequest, wire::AppendAccepted,
          wire::AppendRejected, wire::SnapshotChunk, wire::SnapshotProgress, wire::TimeoutNow,
-         wire::Observe, wire::LeaderHint, wire::Forward, wire::Introduction>;
+         wire::Observe, wire::LeaderHint, wire::Forward, wire::Introduction, wire::Inquiry>;
 
 template <class M>
 Result<ClusterMessage> decode_as(const Slice& body, Version version,
@@ -43,6 +43,7 @@ Result<ClusterMessage> decode_as(const Slice& body, Version version,
   result.message.body = TRY(wire::from_wire(message));
   if (message.envelope.history)
     result.history = TRY(wire::from_wire(*message.envelope.history, received));
+  if (message.envelope.process) result.process = TRY(wire::from_wire(*message.envelope.process));
   return result;
 }
 
@@ -52,6 +53,7 @@ std::vector<Slice> message_frame(const ClusterMessage& message, const raft::Line
   wire::Envelope envelope = wire::to_wire(message.cluster_id, message.message);
   envelope.leader_endpoint = message.leader_endpoint;
   if (message.history) envelope.history = wire::to_wire(*message.history, sent);
+  if (message.process) envelope.process = wire::to_wire(*message.process);
 
   Encoder encoder;
   encoder.integer(std::int32_t{0});  // The length is filled in at the end.

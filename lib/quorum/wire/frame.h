@@ -16,6 +16,7 @@
 #include "base/result.h"
 #include "base/slice.h"
 #include "quorum/raft/history.h"
+#include "quorum/raft/identity.h"
 #include "quorum/raft/messages.h"
 
 namespace faultline::quorum {
@@ -32,6 +33,9 @@ struct ClusterMessage {
   std::string leader_endpoint = {};
   /// The sender's history. It is absent if the sender runs an older version.
   std::optional<raft::History> history = {};
+  /// The sender's process. It is absent if it is unchanged since the last message of the stream, or
+  /// if the sender runs an older version.
+  std::optional<raft::Process> process = {};
 };
 
 /// Encodes a whole frame, including its length, in the newest version. Commands and snapshot chunks

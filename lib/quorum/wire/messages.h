@@ -110,6 +110,24 @@ struct History {
   }
 };
 
+struct Process {
+  Uuid incarnation;
+  std::string listeners;
+  std::string address;
+  std::int8_t location = 0;  // The value is 0 for unknown, 1 for at home, and 2 for moved.
+  std::int32_t unreachable_leader = 0;
+
+  bool operator==(const Process&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("incarnation", &Self::incarnation),
+                      field("listeners", &Self::listeners), field("address", &Self::address),
+                      field("location", &Self::location),
+                      field("unreachable_leader", &Self::unreachable_leader));
+  }
+};
+
 /// Has exactly one of `command`, `leader`, `voters`.
 struct Entry {
   Position at;
@@ -132,6 +150,7 @@ struct SnapshotMeta {
   std::vector<Voter> voters;
   std::uint64_t size_bytes = 0;
   std::optional<Lineage> lineage{};
+  std::vector<Voter> replaced_voters{};
 
   bool operator==(const SnapshotMeta&) const = default;
 
@@ -139,7 +158,8 @@ struct SnapshotMeta {
   static constexpr auto fields() {
     return field_list(field("last", &Self::last), field("voters", &Self::voters),
                       field("size_bytes", &Self::size_bytes),
-                      field("lineage", &Self::lineage, tagged(0, 0)));
+                      field("lineage", &Self::lineage, tagged(0, 0)),
+                      field("replaced_voters", &Self::replaced_voters, tagged(1, 0)));
   }
 };
 
@@ -155,6 +175,8 @@ struct Envelope {
   std::string leader_endpoint{};
   /// The history is null in a message from an older version, and in a file.
   std::optional<History> history{};
+  /// The first message of a stream has the process, and so has each message after a change of it.
+  std::optional<Process> process{};
 
   bool operator==(const Envelope&) const = default;
 
@@ -163,7 +185,8 @@ struct Envelope {
     return field_list(field("cluster_id", &Self::cluster_id), field("from", &Self::from),
                       field("to", &Self::to), field("term", &Self::term),
                       field("leader_endpoint", &Self::leader_endpoint, tagged(0, 0)),
-                      field("history", &Self::history, tagged(1, 0)));
+                      field("history", &Self::history, tagged(1, 0)),
+                      field("process", &Self::process, tagged(2, 0)));
   }
 };
 
@@ -366,12 +389,29 @@ struct Introduction {
 
   Envelope envelope;
   bool wants_reply = false;
+  std::string refusal{};
 
   bool operator==(const Introduction&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("wants_reply", &Self::wants_reply));
+    return field_list(field("envelope", &Self::envelope), field("wants_reply", &Self::wants_reply),
+                      field("refusal", &Self::refusal, tagged(0, 0)));
+  }
+};
+
+struct Inquiry {
+  static constexpr std::int16_t key = 12;
+  static constexpr Version latest_version = 0;
+
+  Envelope envelope;
+  std::string address;
+
+  bool operator==(const Inquiry&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("envelope", &Self::envelope), field("address", &Self::address));
   }
 };
 

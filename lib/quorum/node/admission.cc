@@ -1,0 +1,198 @@
+// Admission: a link carries messages only if the process at its other end is the node that it
+// claims to be. This file gathers the evidence, and quorum/raft/identity.h decides.
+//
+// The check runs once for each start of a peer's process. A process of an older program does not
+// identify itself, and is admitted unless it would displace one that does.
+#include <fmt/format.h>
+
+#include "quorum/catalog/bugs.h"
+#include "quorum/catalog/probes.h"
+#include "quorum/node/node.h"
+#include "quorum/node/reporter.h"
+
+namespace faultline::quorum {
+namespace {
+
+constexpr TracePoint process_refused{"quorum.process_refused", TraceLevel::error};
+constexpr TracePoint refused_by_peer{"quorum.refused_by_peer", TraceLevel::error};
+
+// A refusal is reported until the process has been silent for this many election timeouts.
+constexpr int refusal_timeouts = 4;
+// This limit is needed because a peer can put any node id in its messages.
+constexpr std::size_t known_processes_max = 4096;
+constexpr Duration rival_poll_pause = 10ms;
+
+raft::Incarnation incarnation_of(const std::optional<raft::Process>& process) {
+  return process ? process->incarnation : raft::Incarnation();
+}
+
+/// Returns a text such as "10.0.0.7:9093" or "0.0.0.0:9093 on 10.0.0.7".
+std::string whereabouts(const raft::Process& process, const std::string& host) {
+  if (!process.address.empty()) return process.address;
+  return process.listeners.empty() ? host : fmt::format("{} on {}", process.listeners, host);
+}
+
+}  // namespace
+
+Result<> Node::admit(const ClusterMessage& first, const Origin& origin) {
+  const raft::NodeId node = first.message.from.node;
+  const raft::Incarnation incarnation = incarnation_of(first.process);
+  const auto is_admitted = [&] {
+    return admitted_.contains(node) && incarnation_of(admitted_.at(node).process) == incarnation;
+  };
+  if (is_admitted()) return {};
+
+  raft::Arrival arrival = arrival_of(first, origin);
+  const auto refused = refused_.find(node);
+  const bool was_just_refused = refused != refused_.end() &&
+                                refused->second.incarnation == incarnation &&
+                                env_.clock.now() < after(refused->second.at, election_timeout());
+  if (was_just_refused && !arrival.answer)
+    return Error(Errc::invalid_argument, refused->second.problem.what);
+
+  raft::Admission admission = TRY(gather_evidence(node, arrival));
+  if (is_admitted()) return {};  // Another stream of the same process was faster.
+  // Known bug: every process with the right ids is taken for the node.
+  if (bug(bugs::copy_joins_quorum)) admission = raft::Admission::admit_at_address;
+  if (admission >= raft::Admission::refuse_duplicate)
+    return refuse_process(node, arrival, admission, origin);
+
+  if (admitted_.size() >= known_processes_max && !admitted_.contains(node))
+    std::erase_if(admitted_, [this](const auto& peer) { return !transport_.has_link(peer.first); });
+  admitted_[node] = {first.process, first.message.from, origin.host,
+                     admission == raft::Admission::admit_at_address};
+  if (refused_.contains(node) && refused_.at(node).incarnation == incarnation) refused_.erase(node);
+  transport_.close_other_links(node, incarnation);
+  return {};
+}
+
+raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin) const {
+  const raft::ReplicaKey& key = first.message.from;
+  const raft::Voter* const voter = core_.voters().find(key.node);
+  const raft::Voter* const listed =
+      voter != nullptr ? voter : core_.replaced_voters().find(key.node);
+
+  raft::Arrival arrival;
+  arrival.newcomer = first.process.value_or(raft::Process());
+  arrival.logged = listed != nullptr ? listed->endpoint : "";
+  arrival.configured = configured_address(key.node);
+  arrival.has_voters_id = voter != nullptr;
+  arrival.has_voters_directory = core_.voters().contains(key);
+  arrival.is_ahead = first.history && first.history->commit > core_.history().commit;
+  arrival.has_other_history = first.cluster_id != config_.cluster_id || divergence_of(first);
+  arrival.own_location = process_.location;
+  arrival.has_leader = live_leader(core_, env_.clock.now()).has_value();
+  arrival.settings_confirm_moves = config_.settings_confirm_moves;
+  if (origin.dialled && to_string(*origin.dialled) == arrival.expected_address())
+    arrival.answer = raft::Answer::newcomer;
+  // An older program does not say where it runs, and does not answer inquiries.
+  if (!first.process) arrival.newcomer.address = arrival.expected_address();
+
+  // Two processes on one machine cannot have the same listeners, so that is a restart.
+  const auto known = admitted_.find(key.node);
+  if (known == admitted_.end() || !known->second.process) return arrival;
+  const raft::Process& earlier = *known->second.process;
+  const bool is_restart =
+      known->second.host == origin.host && earlier.listeners == arrival.newcomer.listeners;
+  arrival.has_rival = !is_restart && transport_.last_heard(key.node, earlier.incarnation);
+  return arrival;
+}
+
+/// Suspends. Errors: cancelled.
+Result<raft::Admission> Node::gather_evidence(raft::NodeId node, raft::Arrival& arrival) {
+  for (;;) {
+    const raft::Admission admission = raft::decide_admission(arrival);
+    if (admission == raft::Admission::ask_address) {
+      arrival.answer = TRY(ask_address(node, arrival));
+    } else if (admission == raft::Admission::ask_rival) {
+      arrival.rival_responds = TRY(ask_rival(node));
+    } else {
+      return admission;
+    }
+  }
+}
+
+Result<raft::Answer> Node::ask_address(raft::NodeId node, const raft::Arrival& arrival) {
+  const Result<ClusterMessage> answer = transport_.inquire(node, arrival.expected_address());
+  if (!answer && answer.error() == Errc::cancelled) return answer.error();
+  if (!answer) return raft::Answer::nobody;
+  if (answer->process->incarnation == arrival.newcomer.incarnation) return raft::Answer::newcomer;
+  // A machine that was set up again does not keep the voter from moving away.
+  return divergence_of(*answer) ? raft::Answer::nobody : raft::Answer::other_process;
+}
+
+/// Returns whether the admitted process responds before its link ends. If its machine has
+/// restarted, the request itself ends the link.
+Result<bool> Node::ask_rival(raft::NodeId node) {
+  if (!admitted_.contains(node)) return false;
+  const raft::Incarnation rival = incarnation_of(admitted_.at(node).process);
+  const Time asked_at = env_.clock.now();
+  transport_.send({core_.self(), {node, {}}, core_.term(), raft::Inquiry{}});
+  for (;;) {
+    const std::optional<Time> heard = transport_.last_heard(node, rival);
+    if (!heard || *heard > asked_at) return heard.has_value();
+    TRY(sleep_until(after(env_.clock.now(), rival_poll_pause)));
+  }
+}
+
+Error Node::refuse_process(raft::NodeId node, const raft::Arrival& arrival,
+                           raft::Admission admission, const Origin& origin) {
+  using Kind = raft::NodeProblem::Kind;
+  const std::string place = whereabouts(arrival.newcomer, origin.host);
+  raft::NodeProblem problem{
+      Kind::second_process, node,
+      fmt::format("the process at {} has the id of node {}, which already runs", place,
+                  node.value())};
+  if (admission == raft::Admission::refuse_unconfirmed_move) {
+    problem.kind = Kind::unconfirmed_move;
+    problem.what = fmt::format(
+        "the process at {} has the directory of voter {}, which does not answer at its address {}",
+        place, node.value(), arrival.expected_address());
+  }
+
+  reachable(probes::process_refused);
+  const auto earlier = refused_.find(node);
+  const bool is_known = earlier != refused_.end() && earlier->second.problem.what == problem.what;
+  if (!is_known)
+    env_.trace.emit(process_refused,
+                    {{"node", node.value()}, {"why", problem.what}, {"fix", fix_of(problem)}});
+  if (refused_.size() < known_processes_max || earlier != refused_.end())
+    refused_[node] = {arrival.newcomer.incarnation, problem, env_.clock.now()};
+  return Error(Errc::invalid_argument, problem.what);
+}
+
+std::string Node::fix_of(const raft::NodeProblem& problem) const {
+  if (problem.kind == raft::NodeProblem::Kind::second_process)
+    return "stop the process that is a copy or has a wrong id";
+  return "if it is a copy, stop it; if the node has moved, " + config_.how_to_confirm_move;
+}
+
+void Node::refused_by(raft::NodeId node, const std::string& why) {
+  if (!own_refusal_ || own_refusal_->first != why)
+    env_.trace.emit(refused_by_peer, {{"by", node.value()}, {"why", why}});
+  own_refusal_ = {why, env_.clock.now()};
+}
+
+std::string Node::refusal() const {
+  if (!own_refusal_ || live_leader(core_, env_.clock.now())) return {};
+  return "other nodes refuse this one: " + own_refusal_->first;
+}
+
+void Node::forget_old_refusals() {
+  const Time oldest = env_.clock.now() - refusal_timeouts * election_timeout();
+  std::erase_if(refused_, [oldest](const auto& refused) { return refused.second.at < oldest; });
+  if (own_refusal_ && own_refusal_->second < oldest) own_refusal_.reset();
+}
+
+/// Returns whether the sender runs at the address that this node has for the sender's id. It does
+/// not suspend, and so knows only what the sender says and what admit() has found.
+bool Node::is_at_address(const ClusterMessage& message, const Origin& origin) const {
+  const auto known = admitted_.find(message.message.from.node);
+  const bool was_found_there =
+      known != admitted_.end() && known->second.is_at_address &&
+      incarnation_of(known->second.process) == incarnation_of(message.process);
+  return was_found_there ||
+         raft::decide_admission(arrival_of(message, origin)) == raft::Admission::admit_at_address;
+}
+
+}  // namespace faultline::quorum

@@ -1,0 +1,47 @@
+// The settings of one node of a quorum (node.h).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/endpoint.h"
+#include "quorum/auth/authenticator.h"
+#include "quorum/raft/config.h"
+
+namespace faultline::quorum {
+
+struct NodeConfig {
+  std::string cluster_id;
+  raft::ReplicaKey self;
+  /// The node proves that it has this key on every stream that it opens.
+  std::optional<ClusterKey> key;
+  Dial dial;  // If this is set, it opens the node's streams instead of Network::connect.
+  /// A subdirectory of the node's data directory that only the quorum uses.
+  std::string directory = "quorum";
+  raft::Config raft;  // raft.bootstrap is filled in from `bootstrap` below.
+  /// The nodes in the settings, which may include this one. They are asked while the voters are
+  /// not known, and are the only nodes that this node dials if it has moved (own_address.h).
+  std::map<raft::NodeId, Endpoint> bootstrap;
+  std::optional<Endpoint> listener;        // The address to which the quorum port is bound.
+  std::optional<Endpoint> client_address;  // The address that a broker advertises to clients.
+  /// If true, `bootstrap` overrides the addresses in the log, as the lines of a zoo.cfg do.
+  /// Otherwise it confirms a voter's move only while there is no leader.
+  bool settings_confirm_moves = false;
+  std::string how_to_confirm_move;  // The end of a sentence for the operator.
+  Duration io_timeout{10s};
+  /// A new snapshot is taken when the bytes applied since the last snapshot reach both this number
+  /// and a quarter of the last snapshot's size.
+  std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
+  /// Snapshots and copies of the log are written in pieces of this size. Other work goes on between
+  /// two pieces.
+  std::size_t piece_bytes = std::size_t{256} << 10;
+  /// Whether a leader proposes the commands that other nodes forward to it.
+  bool accepts_forwards = false;
+  /// Whether refused connections show that a process has ended (departure.cc). If not, only
+  /// timeouts do.
+  bool notices_departures = true;
+};
+
+}  // namespace faultline::quorum

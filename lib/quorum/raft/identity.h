@@ -1,0 +1,103 @@
+// These pure functions decide which process is a node: one identity, one process.
+//
+// A copy of a data directory has the node id, the directory id and the key of its original. If both
+// took part, one voter could vote twice, or forget what it has acknowledged. The two differ only in
+// their addresses. So a voter is the process that answers at the voter's address in the log, and
+// that address changes only when an operator says so.
+// Decision: docs/internals/decisions/0042-one-identity-one-process.md.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "quorum/raft/types.h"
+
+namespace faultline::raft {
+
+/// Whether a process runs at the address that its own data directory has for it.
+enum class Location : std::uint8_t {
+  unknown,  // The process is still finding out.
+  at_home,
+  moved,  // The directory was moved or copied, or the address in its log is wrong.
+};
+
+/// What a process says about itself to other nodes.
+struct Process {
+  Incarnation incarnation;
+  /// The addresses in the process's own settings, as a text that a restart does not change.
+  std::string listeners;
+  /// A "host:port" at which the process has found its own quorum port. It may be empty.
+  std::string address;
+  Location location = Location::unknown;
+  /// A term whose leader this process cannot reach at the leader's address in the log, or 0.
+  Term unreachable_leader;
+
+  bool operator==(const Process&) const = default;
+};
+
+/// Who answers at the address that this node has for a voter.
+enum class Answer : std::uint8_t { newcomer, other_process, nobody };
+
+/// What a node knows about a process that it has not admitted yet.
+struct Arrival {
+  Process newcomer;
+  /// The node's address in this node's log, and in its settings. Each may be empty.
+  std::string logged;
+  std::string configured;
+  bool has_voters_id = false;
+  bool has_voters_directory = false;
+  bool is_ahead = false;           // The newcomer has committed entries that this node lacks.
+  bool has_other_history = false;  // None of its messages would reach the core (history.h).
+  /// Another process with this node id has an open link, and the newcomer is not its restart.
+  bool has_rival = false;
+
+  // The state of this node.
+  Location own_location = Location::at_home;
+  bool has_leader = false;
+  bool settings_confirm_moves = false;  // See quorum::NodeConfig.
+
+  // The evidence that the driver has gathered so far.
+  std::optional<Answer> answer;
+  std::optional<bool> rival_responds;
+
+  /// Returns the address at which the voter must answer. It is empty if none is known.
+  const std::string& expected_address() const;
+};
+
+enum class Admission : std::uint8_t {
+  ask_address,  // Fill in Arrival::answer, and decide again.
+  ask_rival,    // Fill in Arrival::rival_responds, and decide again.
+  admit_at_address,
+  /// The process takes part, but is not known to be at a voter's address. So it cannot lock this
+  /// node out (other_histories.h).
+  admit_elsewhere,
+  refuse_duplicate,
+  refuse_unconfirmed_move,
+};
+
+/// A process that restarts at its address is admitted without a question, or as soon as it answers.
+Admission decide_admission(const Arrival& arrival);
+
+/// Returns the voters with the addresses that the leader should write into the log.
+///
+/// `processes` has the leader and the voters with an open link; a value is empty for an older
+/// program. `configured` has the addresses in the leader's settings.
+VoterSet with_confirmed_addresses(const VoterSet& voters, NodeId leader,
+                                  const std::map<NodeId, std::optional<Process>>& processes,
+                                  const std::map<NodeId, std::string>& configured);
+
+/// A reason why an operator must not stop another node now.
+struct NodeProblem {
+  /// The values are part of the wire format.
+  enum class Kind : std::uint8_t { lagging_voter, stale_address, second_process, unconfirmed_move };
+
+  Kind kind = Kind::lagging_voter;
+  NodeId node;
+  std::string what;  // A sentence for the operator.
+};
+
+std::string_view to_string(NodeProblem::Kind kind);
+
+}  // namespace faultline::raft
