@@ -12,10 +12,10 @@ namespace {
 constexpr TracePoint group_rebalanced{"group.rebalanced", TraceLevel::info};
 constexpr TracePoint group_member_expelled{"group.member_expelled", TraceLevel::info};
 constexpr TracePoint group_migrated{"group.migrated", TraceLevel::info};
-constexpr TracePoint group_over_budget{"group.out_of_room", TraceLevel::warning};
 constexpr TracePoint group_too_large{"group.too_large", TraceLevel::warning};
 
-void trace_note(Trace& trace, const group::Note& note) {
+void trace_note(const CoordinatorHost& host, const group::Note& note) {
+  Trace& trace = host.env.trace;
   switch (note.kind) {
     case group::Note::rebalanced:
       return trace.emit(
@@ -29,8 +29,7 @@ void trace_note(Trace& trace, const group::Note& note) {
       return trace.emit(group_migrated,
                         {{"group", note.group_id}, {"generation", note.number}, {"to", note.text}});
     case group::Note::over_budget:
-      return trace.emit(group_over_budget,
-                        {{"group", note.group_id}, {"wanted_bytes", note.number}});
+      return host.replicas.limit_refusals().note(host.env, write_limits::groups, note.group_id);
     case group::Note::too_large:
       return trace.emit(
           group_too_large,
@@ -71,9 +70,9 @@ GroupCoordinator::GroupCoordinator(const CoordinatorHost& host, const BrokerConf
            .make_machine =
                [this, &config] { return std::make_unique<group::GroupMachine>(config, memory_); },
            .stepped =
-               [&trace = host.env.trace](Shard& shard) {
+               [this](Shard& shard) {
                  for (const group::Note& note : shard.machine<group::GroupMachine>().take_notes())
-                   trace_note(trace, note);
+                   trace_note(host_, note);
                }}) {}
 
 Outcome<std::shared_ptr<Shard>> GroupCoordinator::shard_of(const std::string& id,

@@ -51,6 +51,8 @@ class GroupCoordinator {
   /// Errors: cancelled.
   Result<> run() { return shards_.run(); }
   Shards& shards() { return shards_; }
+  /// Returns whether group.coordinator.max.bytes refuses new groups or the growth of large ones.
+  bool is_full() const { return memory_.is_full(); }
 
   /// Errors: INVALID_GROUP_ID, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS.
   Outcome<std::shared_ptr<Shard>> shard_of(const std::string& id, EmptyGroupId empty) const;

@@ -1,5 +1,6 @@
 #include "broker/coordinator/transaction_coordinator.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -58,6 +59,19 @@ Outcome<std::shared_ptr<Shard>> TransactionCoordinator::shard_of(const std::stri
   return shards_.of_key(id);
 }
 
+bool TransactionCoordinator::is_full() const {
+  if (commons_.excess.is_full(static_cast<std::size_t>(commons_.bytes_max))) return true;
+  const Outcome<std::vector<std::shared_ptr<Shard>>> shards = shards_.all();
+  return shards && std::ranges::any_of(*shards, [&](const std::shared_ptr<Shard>& shard) {
+           return !shard->machine<transaction::TransactionMachine>().has_memory_for_id(
+               host_.env.clock.now());
+         });
+}
+
+void TransactionCoordinator::note_refusal(const std::string& id) const {
+  host_.replicas.limit_refusals().note(host_.env, write_limits::transactional_ids, id);
+}
+
 // Returns whether the commit or abort of the transaction has completed.
 bool TransactionCoordinator::wait_for_markers(Shard& shard, const std::string& id,
                                               Duration timeout) {
@@ -89,6 +103,7 @@ Outcome<transaction::Producer> TransactionCoordinator::decide(const std::string&
     TRY(shard->decide<transaction::TransactionMachine>(take_step));
 
     const ErrorCode code = result ? ErrorCode::none : result.error().code;
+    if (code == ErrorCode::throttling_quota_exceeded) note_refusal(id);
     if (!wrote && !is_harmless_if_stale(code)) TRY(shard->confirm_leading());
     if (code != ErrorCode::concurrent_transactions || again ||
         !wait_for_markers(*shard, id, markers_timeout))

@@ -41,6 +41,8 @@ class TransactionCoordinator {
   const TransactionHost& host() const { return host_; }
   Shards& shards() { return shards_; }
   AddPartitionsToTxnManager& add_partitions_manager() { return add_partitions_manager_; }
+  /// Returns whether transaction.coordinator.max.bytes refuses new ids or wide transactions.
+  bool is_full() const;
 
   // These functions suspend. They return INVALID_REQUEST if the id is empty or too long, and pass
   // on the errors of Shards::of_key(), Shard::decide() and transaction::TransactionMachine.
@@ -63,6 +65,7 @@ class TransactionCoordinator {
                                                               Step&, transaction::FreshId)>;
 
   void stop();
+  void note_refusal(const std::string& id) const;
   Outcome<std::shared_ptr<Shard>> shard_of(const std::string& id) const;
   Outcome<transaction::Producer> decide(const std::string& id, const Decide& decision);
   bool wait_for_markers(Shard& shard, const std::string& id, Duration timeout);

@@ -126,6 +126,8 @@ std::vector<AdditionResult> TransactionCoordinator::add(std::span<const Addition
                               additions.size() > 1 ? batched_commit_timeout : host_.commit_timeout);
   for (std::size_t i = 0; i < additions.size(); ++i) {
     if (shards[i] == nullptr) continue;
+    if (has_code(results[i], ErrorCode::throttling_quota_exceeded))
+      note_refusal(additions[i].transactional_id);
     if (const Outcome<> certain = wait_until_certain(*shards[i], results[i], deadline); !certain)
       results[i] = same_for_all(additions[i], certain);
   }

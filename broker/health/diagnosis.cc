@@ -238,6 +238,45 @@ void check_directories(const Observation& seen, Problems& problems) {
   }
 }
 
+std::string remedy_for_limit(const std::string& limit) {
+  const std::string raise = fmt::format("raise {} and restart the broker", limit);
+  if (limit.starts_with("max.producers."))
+    return "let applications reuse their producers (idle ones are forgotten within ten minutes), "
+           "or " +
+           raise;
+  if (limit == "group.coordinator.max.bytes")
+    return "delete unused groups with `faultline group delete`, or " + raise;
+  if (limit == "transaction.coordinator.max.bytes")
+    return "let applications reuse their transactional ids, or " + raise;
+  if (limit == "aborted_transactions")
+    return "find the application that aborts its transactions, and lower the retention of these "
+           "topics";
+  if (limit == "queued.max.request.bytes")
+    return "the disk is slower than the producers: check the disk, or set quotas";
+  return "see the broker's resource limits";
+}
+
+void check_limits(const Observation& seen, Problems& problems) {
+  for (const auto& [broker, limits] : seen.full_limits) {
+    for (const protocol::FullLimit& limit : limits) {
+      std::vector<TopicPartition> partitions;
+      for (const auto& topic : limit.topics) {
+        for (const std::int32_t index : topic.partitions)
+          partitions.push_back({topic.topic, index});
+      }
+      problems.push_back(
+          {"full_limit",
+           Severity::critical,
+           fmt::format(
+               "broker {} has reached its limit {}: writes that need more of it are refused",
+               broker, limit.name),
+           remedy_for_limit(limit.name),
+           {broker},
+           partitions});
+    }
+  }
+}
+
 void check_repairs(const Observation& seen, Problems& problems) {
   for (const auto& [broker, directories] : seen.directories) {
     std::vector<TopicPartition> partitions;
@@ -363,6 +402,7 @@ std::vector<Problem> diagnose(const Observation& seen) {
   }
   check_brokers(seen, problems);
   check_directories(seen, problems);
+  check_limits(seen, problems);
   check_repairs(seen, problems);
   check_partitions(seen, problems);
   check_transactions(seen, problems);

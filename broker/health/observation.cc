@@ -62,6 +62,7 @@ class Observer {
     } else if (checked("data directories", status)) {
       seen_.directories[broker] = status->directories;
       seen_.full_directories[broker] = status->full_directories;
+      seen_.full_limits[broker] = status->full_limits;
       if (status->is_quorum_port_open) seen_.open_quorum_ports.insert(broker);
     }
   }

@@ -25,6 +25,7 @@ struct Observation {
   std::map<std::int32_t, std::vector<client::LogDirDescription>> directories;
   /// Directories that refuse writes, as reported by their broker.
   std::map<std::int32_t, std::vector<std::string>> full_directories;
+  std::map<std::int32_t, std::vector<protocol::FullLimit>> full_limits;
   std::set<std::int32_t> open_quorum_ports;
   /// The leader in this description is -1 if no leader has responded.
   std::optional<client::QuorumDescription> quorum;

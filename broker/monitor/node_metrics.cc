@@ -4,6 +4,7 @@
 #include <array>
 
 #include "broker/monitor/metrics.h"
+#include "broker/node/full_limits.h"
 #include "broker/replica/repair/repair.h"
 
 namespace faultline {
@@ -63,6 +64,18 @@ void write_repairs(MetricsPage& page, Broker& broker) {
   page.gauge("faultline_unrepaired_replicas",
              "Replicas with damaged records that no other replica could replace.")
       .add(count);
+}
+
+void write_limit_metrics(MetricsPage& page, Broker& broker) {
+  Metric& full = page.gauge("faultline_limit_full", "1 while a limit is full, and refuses writes.");
+  Metric& refusals =
+      page.counter("faultline_limit_refusals_total", "Writes that a limit has refused.");
+  const auto full_now = full_limits(broker);
+  for (const std::string_view limit : write_limits::all) {
+    const Labels labels = Labels().with("limit", limit);
+    full.add(full_now.contains(limit), labels);
+    refusals.add(broker.replicas().limit_refusals().count(limit), labels);
+  }
 }
 
 std::string_view request_name(const RequestKind& kind) {
@@ -171,6 +184,7 @@ void NodeMetrics::write(MetricsPage& page, Broker& broker, const ChangeCounts& c
                         const quorum::CommitTimes& commits) {
   write_directories(page, read_directories(broker, env_));
   if (broker.config().has_broker_role()) write_repairs(page, broker);
+  if (broker.config().has_broker_role()) write_limit_metrics(page, broker);
   write_controller(page, broker, changes);
   if (broker.config().has_broker_role()) write_broker(page, broker, changes);
 

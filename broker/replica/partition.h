@@ -39,6 +39,7 @@
 #include "broker/protocol/outcome.h"
 #include "broker/replica/batch_checker.h"
 #include "broker/replica/follower_role.h"
+#include "broker/replica/limit_refusals.h"
 #include "broker/replica/record_search.h"
 #include "broker/replica/repair/read_repair.h"
 #include "broker/replica/replication/fetch_check.h"
@@ -181,6 +182,7 @@ struct PartitionHost {
   DurableExtents* extents = nullptr;     // The pointer is null for a standalone partition.
   bool awaits_first_batches = true;      // See OwnFeatures::defers_after_refusal.
   replication::RefusedBatches refused{};
+  LimitRefusals limit_refusals{};
   BatchChecker batches{};
   Condition changed{};  // See Replicas::wait_for_change().
   /// Serializes searches by timestamp, because each search keeps a whole decompressed batch in
@@ -257,6 +259,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// NOT_ENOUGH_REPLICAS_AFTER_APPEND, KAFKA_STORAGE_ERROR (the disk failed, or was full),
   /// REQUEST_TIMED_OUT.
   Outcome<> wait_committed(const CommitTicket& ticket, std::int16_t acks, Time deadline);
+
+  /// Returns the name of the limit that refuses a new producer, if there is one.
+  std::optional<std::string_view> full_producer_limit() const;
 
   // --- transactions (partition_transactions.cc); none of these suspends ---
 
@@ -440,7 +445,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   void wake_all();
 
   // partition_produce.cc
-  bool has_capacity_for_producer() const;
+  bool has_capacity_for_producer() const { return !full_producer_limit(); }
+  /// Reports that `limit` refuses a write to this partition, and returns the error for the client.
+  ApiError refuse_for(std::string_view limit) const;
   Outcome<std::optional<AppendedBatch>> check_producer(const protocol::BatchView& batch,
                                                        protocol::Version produce_version);
   Outcome<> check_predecessors(const replication::ProducerBatch& batch,

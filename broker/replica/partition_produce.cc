@@ -80,6 +80,8 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
 
   const Result<AppendInfo> info = log_->append(batch, rules->leader_epoch());
   if (!info && info.error() == Errc::no_space) return disk_is_full(host_.self);
+  if (!info && info.error() == Errc::resource_exhausted)
+    host_.limit_refusals.note(host_.env, write_limits::unwritten_bytes, name_);
   if (!info)
     return ApiError(info.error() == Errc::too_large ? ErrorCode::message_too_large
                                                     : ErrorCode::kafka_storage_error,
@@ -101,22 +103,29 @@ Outcome<AppendedBatch> Partition::append_own(const protocol::BatchView& batch) {
   return AppendedBatch{.base_offset = info->base_offset, .ticket = {info->ticket, leader_epoch()}};
 }
 
-bool Partition::has_capacity_for_producer() const {
+std::optional<std::string_view> Partition::full_producer_limit() const {
   // Every partition may have this many producers even at the broker's limit, so that busy
   // partitions cannot starve the others.
   constexpr std::size_t guaranteed_producers = 16;
   const std::size_t count = log_->producers().entries().size();
-  return count < host_.producers_max && (count < guaranteed_producers || !log_->producers_full());
+  if (count >= host_.producers_max) return write_limits::partition_producers;
+  if (count >= guaranteed_producers && log_->producers_full())
+    return write_limits::broker_producers;
+  return std::nullopt;
+}
+
+ApiError Partition::refuse_for(std::string_view limit) const {
+  host_.limit_refusals.note(host_.env, limit, name_);
+  return ApiError(ErrorCode::throttling_quota_exceeded,
+                  "the limit " + std::string(limit) + " is reached");
 }
 
 // Returns the original batch if `batch` is a duplicate, or nullopt if `batch` may be appended.
 Outcome<std::optional<AppendedBatch>> Partition::check_producer(const protocol::BatchView& batch,
                                                                 protocol::Version produce_version) {
   if (!batch.has_producer_id()) return std::optional<AppendedBatch>();
-  if (!has_capacity_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
-    return ApiError(ErrorCode::throttling_quota_exceeded,
-                    "max.producers.per.partition or max.producers.per.broker is reached");
-  }
+  if (!has_capacity_for_producer() && !log_->producers().entries().contains(batch.producer_id()))
+    return refuse_for(*full_producer_limit());
 
   replication::ProducerBatch claimed;
   claimed.producer_id = batch.producer_id();

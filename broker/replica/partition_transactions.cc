@@ -28,10 +28,8 @@ Outcome<TransactionGuard> Partition::take_guard(replication::ProducerId producer
     return ApiError(ErrorCode::invalid_producer_epoch, "the producer has a later epoch");
 
   const bool open = is_open_in(entry, epoch);
-  if (!open && !log_->has_capacity_for_transaction()) {
-    return ApiError(ErrorCode::throttling_quota_exceeded,
-                    "too many aborted transactions are retained");
-  }
+  if (!open && !log_->has_capacity_for_transaction())
+    return refuse_for(write_limits::aborted_transactions);
 
   return TransactionGuard{
       .producer_id = producer_id,
@@ -89,8 +87,7 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
   // If there is no room for another producer, refuse the marker so that the coordinator resends it.
   // It cannot be skipped: only a committed marker proves that no later leader has batches of the
   // transaction.
-  if (entry == nullptr && !has_capacity_for_producer())
-    return ApiError(ErrorCode::throttling_quota_exceeded);
+  if (entry == nullptr && !has_capacity_for_producer()) return refuse_for(*full_producer_limit());
 
   const replication::MarkerSource source = marker.by_operator ? entry->last_marker : marker.source;
   const protocol::MarkerRecord record{marker.commit, std::max(source.coordinator_epoch, 0),

@@ -123,6 +123,7 @@ class Replicas {
   std::vector<TopicIdPartition> refused() const;
 
   replication::RefusedBatches& refused_batches() { return host_.refused; }
+  LimitRefusals& limit_refusals() { return host_.limit_refusals; }
   CatchUpThrottle& follower_throttle() { return follower_throttle_; }
   CatchUpThrottle& leader_throttle() { return leader_throttle_; }
 

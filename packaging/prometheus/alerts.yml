@@ -67,6 +67,24 @@ groups:
           summary: "{{ $labels.directory }} of {{ $labels.instance }} refuses writes for lack of space"
           description: "Free more space than disk.reserve.bytes keeps, and check the volume's quota. Writes resume by themselves."
 
+      - alert: KafkaLimitFull
+        expr: faultline_limit_full > 0
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has reached its limit {{ $labels.limit }}"
+          description: "New producers, groups, transactions or sessions are refused. `faultline health` says what to do."
+
+      - alert: KafkaWritesRefused
+        expr: increase(faultline_limit_refusals_total[10m]) > 0
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "The limit {{ $labels.limit }} of {{ $labels.instance }} has refused writes in the last 10 minutes"
+          description: "The server's log names the partition, group, transactional id or session."
+
       - alert: KafkaRepairFailed
         expr: faultline_unrepaired_replicas > 0
         for: 10s

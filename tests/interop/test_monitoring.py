@@ -11,11 +11,13 @@ import tempfile
 import time
 import unittest
 
-from confluent_kafka import Consumer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, TopicPartition
 
 from cluster import FAULTLINE, Cluster
 from scraping import TIMEOUT, Scrape, eventually, get
+from wire import Client, batch
 
+THROTTLING_QUOTA_EXCEEDED = 89
 BY_TOPIC = "kafka_server_brokertopicmetrics_"
 REPLICAS = "kafka_server_replicamanager_"
 CONTROLLER = "kafka_controller_kafkacontroller_"
@@ -416,6 +418,59 @@ class Failures(unittest.TestCase):
             faultline("127.0.0.1:1", "health", "--json", "--timeout", "200", status=6)
         )
         self.assertEqual(report["status"], "unknown")
+
+
+class Limits(unittest.TestCase):
+    def assert_full(self, cluster, limit):
+        """Returns the problem that `health` reports."""
+        problem = problems(cluster.address)["full_limit"]
+        self.assertIn(limit, problem["what"])
+        seen = Scrape(ports_of(cluster)[1])
+        self.assertEqual(seen.values("faultline_limit_full", limit=limit), [1])
+        self.assertEqual(seen.sum("faultline_limit_full"), 1)
+        self.assertGreater(seen.sum("faultline_limit_refusals_total", limit=limit), 0)
+        self.assertEqual(log_of(cluster, 1).count(f"limit.write_refused limit={limit} "), 1)
+        return problem
+
+    def test_a_full_limit_shows_in_log_metrics_and_health_until_it_has_capacity(self):
+        settings = (
+            "max.producers.per.partition=2",
+            "group.coordinator.max.bytes=8000",
+            "transaction.coordinator.max.bytes=4000",
+            "offsets.topic.num.partitions=1",
+            "transaction.state.log.num.partitions=1",
+        )
+        with Cluster(1, *settings) as cluster:
+            address = cluster.address
+            client = Client(address)
+
+            def init_producer(name):
+                return client.call(22, 0, "si", [name, 10_000], "ihqh")[1:]
+
+            faultline(address, "topic", "create", "t")
+            self.assertEqual(problems(address), {})
+            codes = [
+                client.produce("t", batch(producer=(*init_producer(None)[1:], 0))) for _ in range(4)
+            ]
+            self.assertEqual(codes, [0, 0, THROTTLING_QUOTA_EXCEEDED, THROTTLING_QUOTA_EXCEEDED])
+            problem = self.assert_full(cluster, "max.producers.per.partition")
+            self.assertEqual(problem["partitions"], ["t:0"])
+            faultline(address, "topic", "delete", "t")
+            eventually("health", lambda: not problems(address))
+
+            faultline(address, "topic", "create", "u")
+            with self.assertRaises(KafkaException):
+                for number in range(20):
+                    commit(address, f"group-{number}", "u", {0: 0})
+            self.assert_full(cluster, "group.coordinator.max.bytes")
+            faultline(address, "topic", "delete", "u")
+            eventually("health", lambda: not problems(address))
+
+            client.call(10, 1, "sb", ["id", 1], "ihsisi")  # FindCoordinator creates the topic.
+            eventually("the coordinator", lambda: init_producer("id")[0] == 0)
+            codes = [init_producer(f"id-{number}")[0] for number in range(10)]
+            self.assertEqual(codes[-1], THROTTLING_QUOTA_EXCEEDED)
+            self.assert_full(cluster, "transaction.coordinator.max.bytes")
 
 
 class Logs(unittest.TestCase):

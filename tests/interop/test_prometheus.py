@@ -29,6 +29,8 @@ SAMPLES = {
         ("faultline_disk_total_bytes", 100, 100),
     ],
     "KafkaDiskFull": [("faultline_disk_full", 0, 1)],
+    "KafkaLimitFull": [("faultline_limit_full", 0, 1)],
+    "KafkaWritesRefused": [("faultline_limit_refusals_total", 7, 8)],
     "KafkaRepairFailed": [("faultline_unrepaired_replicas", 0, 1)],
     "ZooKeeperTreeFull": [("faultline_zookeeper_tree_full", 0, 1)],
     "KafkaOfflineLogDirectory": [("kafka_log_logmanager_offlinelogdirectorycount", 0, 1)],

@@ -55,6 +55,28 @@ class Monitoring(Case):
         ensemble.start([first])
         logged(second, "notice quorum.regained")
 
+    def test_refused_sessions_and_ephemerals_are_logged_and_counted(self):
+        ensemble = self.start(
+            "metricsProvider.httpHost=127.0.0.1",
+            "metricsProvider.httpPort=0",
+            "maxSessions=1",
+            "maxEphemeralBytes=4096",
+            nodes=(1,),
+        )
+        port = re.findall(r"monitor.listening address=(\S+)", ensemble.log(1))[-1]
+        session = self.session()
+        large = wire.create("/" + "x" * 5000, mode=wire.EPHEMERAL)
+        self.assertEqual(session.call(large).error, wire.QUOTA_EXCEEDED)
+        self.assertRaises(ConnectionError, wire.Session, ensemble.addresses[1])
+        seen = Scrape(port)
+        self.assertEqual(seen.values("faultline_limit_full", limit="maxSessions"), [1])
+        for limit in ("maxSessions", "maxEphemeralBytes"):
+            self.assertEqual(seen.values("faultline_limit_refusals_total", limit=limit), [1])
+            self.assertIn(f" {limit}=", ensemble.log(1))
+
+        self.succeed(session, (wire.CLOSE, b""))
+        self.assertEqual(Scrape(port).values("faultline_limit_full"), [0])
+
     def test_a_full_server_sends_its_clients_away_unless_all_are_full(self):
         ensemble = self.start("metricsProvider.httpHost=127.0.0.1", "metricsProvider.httpPort=0")
         self.succeed(self.session(), wire.create("/a"), wire.create("/b"))

@@ -80,7 +80,8 @@ Result<bool> Connection::shake_hands() {
 }
 
 Result<> Connection::open_session(std::int32_t timeout_ms) {
-  if (std::ssize(service_.replica.state().sessions) >= service_.config.sessions_max) {
+  if (service_.are_sessions_full()) {
+    ++service_.refused_sessions;
     service_.env.trace.emit(too_many_sessions,
                             {{"peer", peer().host}, {"maxSessions", service_.config.sessions_max}});
     return Error(Errc::resource_exhausted, "too many sessions");

@@ -51,6 +51,7 @@ ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) 
       service_.replica.state().tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_;
   if (std::cmp_less_equal(held + cost.ephemeral_bytes, service_.config.ephemeral_bytes_max))
     return ErrorCode::ok;
+  ++service_.refused_ephemerals;
   service_.env.trace.emit(
       too_many_ephemerals,
       {{"session", hex(session_)}, {"maxEphemeralBytes", service_.config.ephemeral_bytes_max}});

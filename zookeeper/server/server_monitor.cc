@@ -46,6 +46,15 @@ void ServerMonitor::write_metrics(monitor::MetricsPage& page, const Service& ser
   page.gauge("faultline_zookeeper_tree_full",
              "1 while the tree has reached maxTreeBytes, and refuses to grow.")
       .add(service.is_tree_full());
+
+  const monitor::Labels sessions = monitor::Labels().with("limit", "maxSessions");
+  page.gauge("faultline_limit_full", "1 while a limit is full, and refuses writes.")
+      .add(service.are_sessions_full(), sessions);
+  monitor::Metric& refusals =
+      page.counter("faultline_limit_refusals_total", "Writes that a limit has refused.");
+  refusals.add(service.refused_sessions, sessions);
+  refusals.add(service.refused_ephemerals, monitor::Labels().with("limit", "maxEphemeralBytes"));
+
   if (const Result<DiskSpace> space = env_.disk.space(after(service.now(), space_timeout))) {
     page.gauge("faultline_disk_free_bytes", "Free space on the volume of a data directory.")
         .add(space->free_bytes, labels);

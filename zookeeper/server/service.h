@@ -36,6 +36,8 @@ class Service {
   Duration queued_cost{};  // The total cost of the waiting requests of all connections.
   Mutex costly_writes;     // A costly write holds this lock until the write is applied.
   Time next_costly_write_at{};
+  std::uint64_t refused_sessions = 0;    // The refusals because of maxSessions.
+  std::uint64_t refused_ephemerals = 0;  // The refusals because of maxEphemeralBytes.
 
   /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for
   /// plain text.
@@ -55,6 +57,9 @@ class Service {
   bool sends_clients_away() const;
   bool is_tree_full() const { return replica.state().tree.bytes() >= config.tree_bytes_max; }
   bool is_disk_full() const { return !disk_.suffices_for(DiskUse::produced, 0); }
+  bool are_sessions_full() const {
+    return std::ssize(replica.state().sessions) >= config.sessions_max;
+  }
   const DiskBudget& disk() const { return disk_; }
   /// Whether the tree and the disk have space for more.
   bool admits_growth();

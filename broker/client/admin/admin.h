@@ -92,6 +92,7 @@ struct BrokerStatus {
   std::vector<LogDirDescription> directories;
   std::vector<std::string> full_directories;  // The paths of the directories that refuse writes.
   bool is_quorum_port_open = false;
+  std::vector<protocol::FullLimit> full_limits{};
 };
 
 /// A partition's metadata, plus the replicas that may lead it when its in-sync set is empty

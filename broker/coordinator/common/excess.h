@@ -33,6 +33,11 @@ class Excess {
                     left(ordinary_bytes_ + left(total_bytes / 2, bytes_) / shares, key_bytes));
   }
 
+  /// Returns whether the excess has grown so far that the largest keys can no longer grow.
+  bool is_full(std::size_t total_bytes) const {
+    return left(total_bytes / 8 * 3, bytes_) < std::min(ordinary_bytes_, total_bytes / 8);
+  }
+
  private:
   static std::size_t left(std::size_t all, std::size_t taken) { return all - std::min(all, taken); }
 

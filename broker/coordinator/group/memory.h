@@ -18,13 +18,15 @@
 namespace faultline::group {
 
 inline constexpr std::size_t group_bytes_max = 32 << 20;
+/// An ordinary group has about 60 offsets or 10 members.
+inline constexpr std::size_t ordinary_group_bytes = 16 << 10;
 /// The maximum number of topic names that one step examines.
 inline constexpr std::size_t topic_names_max = 1'000'000;
 
 struct GroupMemory {
   std::size_t bytes_max = 0;
   std::size_t bytes_used = 0;
-  coordinator::Excess excess{16 << 10};  // An ordinary group has about 60 offsets or 10 members.
+  coordinator::Excess excess{ordinary_group_bytes};
 
   /// Records that a group has changed its size. A group that does not exist has size 0.
   void resize(std::size_t before, std::size_t after) {
@@ -48,6 +50,12 @@ struct GroupMemory {
                                    : std::max(budget(group_bytes_max, bytes_max / 8 * 7),
                                               budget(small_group_bytes, bytes_max));
     return std::min(by_use, excess.budget_for(group_bytes, bytes_max));
+  }
+
+  /// Returns whether a new group of ordinary size, or the growth of a large group, is refused.
+  bool is_full() const {
+    return budget_for(0) < std::min(ordinary_group_bytes, bytes_max / 4) ||
+           excess.is_full(bytes_max);
   }
 };
 

@@ -137,14 +137,17 @@ void TransactionMachine::expire_oldest(Step& step) {
 // maximum transaction timeout.
 Outcome<> TransactionMachine::free_memory_for_id(Step& step) {
   constexpr std::size_t expired_max = 16;
-  while (commons_.bytes >= commons_.bytes_max / 4 * 3) {
-    const bool has_old =
-        !idle_.empty() && step.now - find(idle_.begin()->second)->since > commons_.timeout_max;
-    if (!has_old || step.records.size() >= expired_max)
+  while (is_memory_short()) {
+    if (!has_memory_for_id(step.now) || step.records.size() >= expired_max)
       return ApiError(ErrorCode::throttling_quota_exceeded);
     expire_oldest(step);
   }
   return {};
+}
+
+bool TransactionMachine::has_memory_for_id(Time now) const {
+  if (!is_memory_short()) return true;
+  return !idle_.empty() && now - find(idle_.begin()->second)->since > commons_.timeout_max;
 }
 
 /// Fails if replacing the id's transaction with `next` would grow the entry beyond its memory

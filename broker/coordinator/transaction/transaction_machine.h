@@ -116,6 +116,8 @@ class TransactionMachine final : public coordinator::StateMachine {
   const Entry* find(std::string_view id) const;
   /// Returns an upper bound on the memory of this machine.
   std::int64_t bytes() const { return bytes_; }
+  /// Returns whether there is memory for a new id, possibly after an idle id has been forgotten.
+  bool has_memory_for_id(Time now) const;
 
   Result<> replay(const coordinator::LoggedRecord& record) override;
   void loaded(Step& step) override;
@@ -137,6 +139,7 @@ class TransactionMachine final : public coordinator::StateMachine {
   void write(Step& step, const std::string& id, Transaction transaction);
   void put(const std::string& id, Entry entry);
   void erase(const std::string& id);
+  bool is_memory_short() const { return commons_.bytes >= commons_.bytes_max / 4 * 3; }
   void expire_oldest(Step& step);
   Outcome<> free_memory_for_id(Step& step);
   Outcome<> check_excess(const std::string& id, const Transaction& next) const;

@@ -58,6 +58,19 @@ struct ReplicaCompaction {
   }
 };
 
+/// A limit of the broker that refuses writes at the moment (a Faultline extension).
+struct FullLimit {
+  std::string name;
+  std::vector<DescribeLogDirsRequest::Topic> topics;  // The partitions that the limit affects.
+
+  bool operator==(const FullLimit&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("name", &Self::name), field("topics", &Self::topics));
+  }
+};
+
 struct DescribeLogDirsResponse {
   static constexpr ApiKey api_key = ApiKey::describe_log_dirs;
 
@@ -122,6 +135,7 @@ struct DescribeLogDirsResponse {
   std::vector<std::string> full_log_dirs;
   /// True if the quorum port accepts unauthenticated peers even though clients must log in.
   bool is_quorum_port_open = false;
+  std::vector<FullLimit> full_limits;
 
   bool operator==(const DescribeLogDirsResponse&) const = default;
 
@@ -131,7 +145,8 @@ struct DescribeLogDirsResponse {
         field("throttle_time_ms", &Self::throttle_time_ms),
         field("error_code", &Self::error_code, since(3)), field("results", &Self::results),
         field("full_log_dirs", &Self::full_log_dirs, tagged(own_tags, 2)),
-        field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)));
+        field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)),
+        field("full_limits", &Self::full_limits, tagged(own_tags + 2, 2)));
   }
 };
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/log/compaction/compactor.h"
+#include "broker/node/full_limits.h"
 #include "broker/replica/repair/repair.h"
 #include "broker/server/handlers/handler.h"
 
@@ -55,6 +56,17 @@ void add_replica(DirectoryResult& directory, Partition& partition) {
   result.unrepaired_offset = first_unrepaired(partition).value_or(-1);
 }
 
+protocol::FullLimit describe_limit(std::string_view name,
+                                   const std::vector<TopicPartition>& partitions) {
+  protocol::FullLimit limit{std::string(name), {}};
+  for (const TopicPartition& partition : partitions) {
+    if (limit.topics.empty() || limit.topics.back().topic != partition.topic)
+      limit.topics.push_back({partition.topic, {}});
+    limit.topics.back().partitions.push_back(partition.partition);
+  }
+  return limit;
+}
+
 }  // namespace
 
 protocol::DescribeLogDirsResponse handle(HandlerContext context,
@@ -68,6 +80,8 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context,
       response.full_log_dirs.push_back(directory.path);
   }
   response.is_quorum_port_open = context.broker.tls().is_quorum_port_open();
+  for (const auto& [name, partitions] : full_limits(context.broker))
+    response.full_limits.push_back(describe_limit(name, partitions));
 
   std::map<TopicPartition, std::shared_ptr<Partition>> here;
   for (const std::shared_ptr<Partition>& partition : context.broker.replicas().partitions())
