@@ -220,8 +220,12 @@ class Log(unittest.TestCase):
                 client.call(
                     33, 0, "[bs[ss]]b", [[[TOPIC, "t", [["segment.jitter.ms", "1"]]]], 0], "i[hsbs]"
                 )[1][0][0],
+                # MirrorMaker 2 sends this in each round. Its deletions carry the default value.
+                client.alter(
+                    TOPIC, "t", ("segment.jitter.ms", SET, "1"), ("preallocate", DELETE, "false")
+                ),
             ]
-            self.assertEqual(codes, [OK] * 4)
+            self.assertEqual(codes, [OK] * 5)
             lines = stop_and_read_warnings(broker)
         self.assertEqual(
             [line.split()[2:5] for line in lines],

@@ -6,8 +6,9 @@ namespace faultline {
 
 protocol::AlterConfigsResponse handle(HandlerContext context,
                                       const protocol::AlterConfigsRequest& request) {
+  const ChangedSettings changed = changed_settings(context.broker.image(), request);
   protocol::AlterConfigsResponse response = forward_settings(context, request);
-  tell_idle_settings(context.env.trace, request, response);
+  tell_idle_settings(context.env.trace, changed, response);
   return response;
 }
 

@@ -9,6 +9,7 @@
 
 #include "broker/metadata/records.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/settings/changed_settings.h"
 
 namespace faultline {
 
@@ -16,14 +17,14 @@ namespace faultline {
 void tell_if_idle(Trace& trace, metadata::ConfigScope scope, std::string_view resource,
                   std::string_view key);
 
-/// Calls tell_if_idle() for each setting that an AlterConfigs or IncrementalAlterConfigs has set or
-/// only validated.
-template <class Request, class Response>
-void tell_idle_settings(Trace& trace, const Request& request, const Response& response) {
+/// Calls tell_if_idle() for each setting that an AlterConfigs or IncrementalAlterConfigs has
+/// changed or only validated.
+template <class Response>
+void tell_idle_settings(Trace& trace, const ChangedSettings& changed, const Response& response) {
   std::map<std::pair<std::int8_t, std::string_view>, ErrorCode> errors;
   for (const auto& result : response.responses)
     errors[{result.resource_type, result.resource_name}] = result.error_code;
-  for (const auto& resource : request.resources) {
+  for (const auto& resource : changed) {
     const auto error = errors.find({resource.resource_type, resource.resource_name});
     if (error == errors.end() || error->second != ErrorCode::none) continue;
     for (const auto& config : resource.configs) {

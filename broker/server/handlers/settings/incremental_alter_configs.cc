@@ -53,9 +53,10 @@ IncrementalAlterConfigsResponse handle(HandlerContext context,
       });
   if (others.resources.empty()) return response;
 
+  const ChangedSettings changed = changed_settings(context.broker.image(), others);
   for (auto& result : forward_settings(context, others).responses)
     response.responses.push_back(std::move(result));
-  tell_idle_settings(context.env.trace, others, response);
+  tell_idle_settings(context.env.trace, changed, response);
   return response;
 }
 
