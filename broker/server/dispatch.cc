@@ -5,6 +5,7 @@
 #include "broker/catalog/bugs.h"
 #include "broker/security/access/rules.h"
 #include "broker/server/dispatch_table.h"
+#include "broker/server/handlers/admin_log.h"
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/fetch_targets.h"
@@ -25,11 +26,12 @@ using BrokerApi = ServedApi<HandlerContext>;
 // The longest wait for metadata. After this time, the client should ask another broker instead.
 constexpr Duration metadata_timeout = 1s;
 
-/// Runs `handler` subject to the access checks of `rule`.
+/// Runs `handler` subject to the access checks of `rule`, and logs administrative changes.
 template <class Request, class Handler>
 client::ResponseTo<Request> screened(Rule<Request> rule, const BrokerCall& call, Request& request,
                                      const Handler& handler) {
-  return access::screen(rule, access_of(call.context), request, call.header.api_version, handler);
+  return access::screen(rule, access_of(call.context), request, call.header.api_version,
+                        [&] { return with_changes_logged(call.context, request, handler); });
 }
 
 template <class Request, Rule<Request> rule>

@@ -15,7 +15,7 @@ from confluent_kafka import Consumer, KafkaException, TopicPartition
 
 from cluster import FAULTLINE, Cluster
 from scraping import TIMEOUT, Scrape, eventually, get
-from wire import Client, batch
+from wire import BROKER, SET, TOPIC, Client, batch
 
 THROTTLING_QUOTA_EXCEEDED = 89
 BY_TOPIC = "kafka_server_brokertopicmetrics_"
@@ -474,6 +474,56 @@ class Limits(unittest.TestCase):
 
 
 class Logs(unittest.TestCase):
+    def test_each_administrative_change_is_logged_with_its_principal_and_without_secrets(self):
+        authorizer = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+        settings = (authorizer, "super.users=User:ANONYMOUS", "offsets.topic.num.partitions=1")
+        with Cluster(1, *settings) as cluster:
+            address = cluster.address
+            client = Client(address)
+            faultline(address, "topic", "create", "t", "--config", "retention.ms=60000")
+            faultline(address, "topic", "create", "t", status=1)
+            faultline(address, "topic", "grow", "t", "2")
+            client.alter(TOPIC, "t", ("retention.ms", SET, "1"), validate_only=True)
+            client.alter(TOPIC, "t", ("retention.ms", SET, "60000"), ("segment.ms", SET, "70000"))
+            client.alter(BROKER, "1", ("x.password", SET, "secret"))
+            client.call(21, 0, "[s[iq]]i", [[["t", [[0, -1]]]], 10_000], "i[s[iqh]]")
+            client.reassign("t", [1])
+            faultline(address, "user", "set", "bob", "--mechanism=SCRAM-SHA-256", input="secret\n")
+            for verb in ("add", "remove"):
+                faultline(address, "acl", verb, "--principal=bob", "--topic=t", "--operation=Read")
+            quota = [[["user", "bob"]], [["producer_byte_rate", 0x4090 << 48, 0]]]  # 1024.0
+            client.call(49, 0, "[[ss][sqb]]b", [[quota], 0], "i[hs[ss]]")
+            commit(address, "g", "t", {0: 0})
+            faultline(address, "group", "delete", "g")
+            faultline(address, "topic", "delete", "t")
+            client.topic("on-demand", create=True)
+            many = [[f"{number:0100}", 1, 1, [], []] for number in range(12)]
+            client.call(19, 4, "[sih[i<i>][ss]]ib", [many, 10_000, 0], "i[shs]")
+            log = log_of(cluster, 1)
+
+        prefix = r"notice admin\.(\w+) principal=User:ANONYMOUS host=127.0.0.1 outcome=done"
+        *lines, first, second = re.findall(prefix + r' changes="?(.*?)"?$', log, re.MULTILINE)
+        self.assertEqual(
+            lines,
+            [
+                ("topics_created", "t retention.ms=60000"),
+                ("partitions_added", "t to 2 partitions"),
+                ("settings_changed", "topic t segment.ms=70000"),
+                ("settings_changed", "broker 1 x.password=(hidden)"),
+                ("records_deleted", "t-0 before offset 0"),
+                ("partitions_reassigned", "t-0 to 1"),
+                ("users_changed", "bob SCRAM-SHA-256 set"),
+                ("acls_created", "Allow User:bob from * to Read Topic:t (Literal)"),
+                ("acls_deleted", "Allow User:bob from * to Read Topic:t (Literal)"),
+                ("quotas_changed", "user bob producer_byte_rate=1024"),
+                ("groups_deleted", "g"),
+                ("topics_deleted", "t"),
+                ("topics_created", "on-demand"),
+            ],
+        )
+        self.assertEqual(f"{first[1]}; {second[1]}".split("; "), [topic[0] for topic in many])
+        self.assertNotIn("secret", log)
+
     def test_every_line_on_stderr_is_json_also_that_of_a_failed_start(self):
         data = self.enterContext(tempfile.TemporaryDirectory(prefix="faultline-monitoring-"))
         log = pathlib.Path(data, "log")

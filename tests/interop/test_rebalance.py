@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import unittest
+from pathlib import Path
 
 from broker import FAULTLINE, kcat, wait_until
 from cluster import Cluster
@@ -87,6 +88,9 @@ class Rebalance(unittest.TestCase):
             "broker 3 is unregistered\nnode 3 is no longer a voter\n",
         )
         self.assertEqual(self.replicas(), {1: 8, 2: 8, 4: 8})
+        logs = "".join(log.read_text() for log in Path(self.cluster.directory).glob("node-*/log"))
+        for event in ("leaders_elected", "broker_unregistered", "voter_removed"):
+            self.assertIn(f"admin.{event} principal=User:ANONYMOUS ", logs)
         self.check_records()
 
     def test_the_throttle_holds_moves_back_and_wait_cleans_up_after_a_command_that_was_killed(self):

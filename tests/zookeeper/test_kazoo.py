@@ -4,6 +4,7 @@ where Debian's kazoo lacks it."""
 import concurrent.futures
 import contextlib
 import queue
+import re
 import struct
 import tempfile
 import threading
@@ -355,6 +356,16 @@ class Reconfig(Case):
             exceptions.BadVersionError, self.reconfig, admin, ensemble.lines[4], from_config=12345
         )
         self.assertIn(ensemble.lines[4], self.reconfig(admin, joining=ensemble.lines[4]))
+        admin.set_acls("/kept", [make_digest_acl("bob", "b", all=True), *OPEN_ACL_UNSAFE])
+        changes = re.findall(r"notice (admin\.\w+) (\S+) \S+ changes=(.*)", ensemble.log(stays))
+        self.assertEqual(
+            [(event, change) for event, _, change in changes],
+            [
+                ("admin.reconfigured", f'"joining {ensemble.lines[4]}"'),
+                ("admin.acl_set", '"/kept digest:bob:rwcda world:anyone:rwcda"'),
+            ],
+        )
+        self.assertRegex(changes[0][1], r"^identities=.*digest:super(,|$)")
         self.await_voters(4)
         self.assertNotIn(f"server.{leader}=", self.reconfig(admin, leaving=str(leader)))
         wait_for("another leader", lambda: ensemble.leader() != leader)

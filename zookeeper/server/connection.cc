@@ -2,6 +2,7 @@
 
 #include "zookeeper/catalog/bugs.h"
 #include "zookeeper/catalog/probes.h"
+#include "zookeeper/server/admin_log.h"
 #include "zookeeper/server/four_letter_words.h"
 #include "zookeeper/server/membership.h"
 #include "zookeeper/server/service.h"
@@ -200,6 +201,7 @@ Result<> Connection::wait_for_queue() {
 }
 
 Result<> Connection::submit(Queued queued, const Slice& frame) {
+  if (service_.config.reports_changes) queued.admin_change = describe_admin_change(queued.request);
   queued.request = {.xid = queued.request.xid, .operation = {.code = queued.request.code()}};
   TRY(queued.memory.grow(queued.cost.acl_bytes));
   if (queued.cost.time >= costly_write_min) {
@@ -255,7 +257,11 @@ Result<> Connection::finish_reconfig() {
 
 void Connection::take_write_outcome(const Outcome& outcome) {
   if (tasks_.cancelled()) return;
-  respond(queue_.front(), outcome.reply);
+  const Queued& write = queue_.front();
+  if (!write.admin_change.empty() && outcome.reply.error == ErrorCode::ok)
+    log_admin_change(service_.env.trace, write.request.code(), write.admin_change, session_,
+                     identities_);
+  respond(write, outcome.reply);
   for (dequeue(); !queue_.empty() && !queue_.front().is_logged; dequeue())
     respond_locally(queue_.front());
   reader_news_.notify_one();

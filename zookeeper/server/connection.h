@@ -99,6 +99,7 @@ class Connection {
     MemoryCharge memory{};
     WriteCost cost{};
     std::optional<Mutex::Guard> turn{};  // A costly write holds this lock.
+    std::string admin_change{};  // If not empty, this text is logged when the write succeeds.
   };
   /// Events that the writing fiber will encode, and the output that comes before them.
   struct DeferredEvents {

@@ -12,6 +12,7 @@
 
 #include "broker/client/error.h"
 #include "broker/metadata/topic_name.h"
+#include "broker/server/handlers/admin_log.h"
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/authorized_operations.h"
 #include "broker/server/handlers/cluster_view.h"
@@ -102,7 +103,9 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context,
   if (request.topics.empty()) return refused;
 
   const Time deadline = after(context.env.clock.now(), new_topics_timeout);
-  for (const auto& response : forward_within_quota(context, request).topics) {
+  const protocol::CreateTopicsResponse created =
+      with_changes_logged(context, request, [&] { return forward_within_quota(context, request); });
+  for (const auto& response : created.topics) {
     const bool is_there = response.error_code == ErrorCode::none ||
                           response.error_code == ErrorCode::topic_already_exists;
     if (!is_there && !client::is_retriable(response.error_code))
