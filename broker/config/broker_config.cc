@@ -78,6 +78,9 @@ constexpr std::array broker_keys{
     BrokerKey{"log.dirs", &BrokerConfig::log_dirs,
               "The data directories, separated by commas. A new replica goes to the directory with "
               "the fewest replicas."},
+    BrokerKey{"cordoned.log.dirs", &BrokerConfig::cordoned_log_dirs,
+              "The data directories that get no new replicas, or * for all of them (KIP-1066)."}
+        .dynamic(),
     BrokerKey{"metadata.log.dir", &BrokerConfig::metadata_log_dir,
               "The directory of the metadata, without which the node cannot run; by default the "
               "first of log.dirs."},

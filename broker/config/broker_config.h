@@ -66,6 +66,7 @@ struct BrokerConfig {
   std::int32_t max_login_cpu_percent = 25;
   std::string log_dirs;  // A comma-separated list of paths. See data_directories.h.
   std::string metadata_log_dir;
+  std::string cordoned_log_dirs;  // Paths from `log_dirs`, or "*".
   std::string rack;
   std::int32_t num_partitions = 1;
   bool auto_create_topics_enable = true;

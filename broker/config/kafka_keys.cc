@@ -19,7 +19,7 @@ constexpr std::string_view kafka_key_list =
     "controller.quorum.election.backoff.max.ms, controller.quorum.election.timeout.ms,"
     "controller.quorum.fetch.snapshot.max.bytes, controller.quorum.request.timeout.ms, "
     "controller.quorum.retry.backoff.ms,"
-    "controller.socket.timeout.ms, cordoned.log.dirs,"
+    "controller.socket.timeout.ms,"
     "create.topic.policy.class.name, delegation.token.expiry.check.interval.ms, "
     "delegation.token.expiry.time.ms,"
     "delegation.token.max.lifetime.ms, delegation.token.secret.key, "
@@ -153,7 +153,7 @@ constexpr std::string_view kafka_key_list =
 // The keys from the list above that Kafka can change at run time. Kafka accepts changes to
 // keystores and truststores only with a listener prefix.
 constexpr std::string_view dynamic_key_list =
-    "config.providers, cordoned.log.dirs, errors.deadletterqueue.auto.create.topics.enable,"
+    "config.providers, errors.deadletterqueue.auto.create.topics.enable,"
     "errors.deadletterqueue.topic.name.prefix, follower.fetch.last.tiered.offset.enable, "
     "group.consumer.assignment.interval.ms,"
     "group.consumer.assignor.offload.enable, group.coordinator.cached.buffer.max.bytes, "

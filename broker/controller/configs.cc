@@ -65,6 +65,16 @@ Outcome<> check_not_shared(ConfigScope scope, const std::string& name,
   return {};
 }
 
+Outcome<> check_cordon_has_broker(ConfigScope scope, const std::string& name,
+                                  const std::vector<ConfigEdit>& edits) {
+  if (scope != ConfigScope::broker || !name.empty()) return {};
+  for (const ConfigEdit& edit : edits) {
+    if (edit.key == cordoned_key && edit.value.has_value())
+      return ApiError(ErrorCode::invalid_request, edit.key + " can be set only for one broker");
+  }
+  return {};
+}
+
 }  // namespace
 
 // Stores the cluster-wide min.insync.replicas in the metadata if it is missing, as it is in a new
@@ -81,6 +91,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
                                    const std::vector<ConfigEdit>& edits, bool validate_only) {
   TRY(check_resource(image_, scope, name));
   TRY(check_not_shared(scope, name, edits));
+  TRY(check_cordon_has_broker(scope, name, edits));
   TRY(spend(1));
 
   const ConfigValues before = image_.config(scope, name);

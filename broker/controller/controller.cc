@@ -64,6 +64,7 @@ void Controller::resign() {
   decided_.clear();
   sessions_.clear();
   shut_downs_.clear();
+  reported_cordoned_.clear();
   log_ends_.clear();
   next_balance_ = no_deadline;
 }

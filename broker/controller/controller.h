@@ -23,6 +23,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -223,6 +224,8 @@ class Controller {
 
   // topics.cc
   /// `replication`: how many replicas each partition is to have.
+  std::set<BrokerId> cordoned_brokers() const;
+  Outcome<> check_not_cordoned(const std::vector<BrokerId>& new_replicas) const;
   Outcome<> check_assignment(const std::vector<std::vector<BrokerId>>& assignment,
                              std::size_t replication) const;
   Outcome<std::vector<std::vector<BrokerId>>> replicas_of_new(const NewTopic& topic);
@@ -259,7 +262,8 @@ class Controller {
   /// The value of image_.applied() when all partitions were last found to have a leader.
   mutable std::int64_t all_led_at_ = -1;
   Sessions sessions_;
-  Time noticed_{};  // The time of the driver's last call.
+  std::set<BrokerId> reported_cordoned_;  // The brokers whose last heartbeat had `is_cordoned`.
+  Time noticed_{};                        // The time of the driver's last call.
   std::map<BrokerId, std::int64_t>
       shut_downs_;  // A departing broker may stop once all brokers have applied this position.
   std::map<TopicIdPartition, std::map<BrokerId, std::pair<BrokerEpoch, LogState>>> log_ends_;

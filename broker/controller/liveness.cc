@@ -26,6 +26,8 @@ Outcome<HeartbeatResult> Controller::heartbeat(Time now, const Heartbeat& reques
   const BrokerRecord broker = *TRY(current_broker(request.broker_id, request.broker_epoch));
   notice_time(now);
   sessions_.touch(broker.broker_id, now, request.applied);
+  reported_cordoned_.erase(broker.broker_id);
+  if (request.is_cordoned) reported_cordoned_.insert(broker.broker_id);
 
   HeartbeatResult response;
   response.caught_up = request.applied > broker.broker_epoch;

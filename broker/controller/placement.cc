@@ -1,4 +1,5 @@
 #include "broker/controller/placement.h"
+#include "broker/controller/requests.h"
 
 #include <fmt/format.h>
 
@@ -15,19 +16,22 @@ using metadata::BrokerId;
 
 namespace {
 
+/// The brokers that may get new replicas, ordered by id.
+using Candidates = std::vector<const metadata::BrokerRecord*>;
+
 struct Seat {
   BrokerId broker = metadata::no_broker;
   std::size_t rack = 0;
 };
 
 /// Returns the active brokers in a random order that alternates between racks.
-std::vector<Seat> ring_of(const metadata::ClusterImage& image, RandomStream& random) {
+std::vector<Seat> ring_of(const Candidates& candidates, RandomStream& random) {
   // Brokers without a rack share one unnamed rack.
   std::map<std::string, std::vector<BrokerId>> by_name;
   std::size_t count = 0;
-  for (const auto& [id, broker] : image.brokers()) {
-    if (!broker.active()) continue;
-    by_name[broker.rack.value_or("")].push_back(id);
+  for (const metadata::BrokerRecord* broker : candidates) {
+    if (!broker->active()) continue;
+    by_name[broker->rack.value_or("")].push_back(broker->broker_id);
     ++count;
   }
 
@@ -111,20 +115,11 @@ class Followers {
   std::vector<Counts> at_position_;
 };
 
-std::int32_t active_brokers(const metadata::ClusterImage& image) {
-  std::int32_t count = 0;
-  for (const auto& [id, broker] : image.brokers()) count += broker.active() ? 1 : 0;
-  return count;
-}
-
 /// Fills up `replicas` with inactive brokers from the racks that have the fewest replicas. Ties are
 /// broken round-robin.
-void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& replicas,
-                  std::size_t replication, std::size_t turn) {
-  std::vector<const metadata::BrokerRecord*> left;
-  for (const auto& [id, broker] : image.brokers()) {
-    if (!broker.active()) left.push_back(&broker);
-  }
+void add_inactive(const metadata::ClusterImage& image, Candidates left,
+                  std::vector<BrokerId>& replicas, std::size_t replication, std::size_t turn) {
+  std::erase_if(left, [](const metadata::BrokerRecord* broker) { return broker->active(); });
   std::ranges::rotate(left, left.begin() + static_cast<std::ptrdiff_t>(turn % left.size()));
 
   std::map<std::optional<std::string>, int> in_rack;
@@ -143,26 +138,44 @@ void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& re
 Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::ClusterImage& image,
                                                            std::int32_t partitions,
                                                            std::int32_t replication,
-                                                           RandomStream& random) {
-  const std::int32_t active = active_brokers(image);
-  if (replication < 1 || static_cast<std::size_t>(replication) > image.brokers().size() ||
-      active == 0) {
-    return ApiError(
-        ErrorCode::invalid_replication_factor,
-        fmt::format("replication factor {} with {} registered brokers, {} of them active",
-                    replication, image.brokers().size(), active));
+                                                           RandomStream& random,
+                                                           const std::set<BrokerId>& cordoned) {
+  Candidates candidates;
+  std::int32_t active = 0;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (cordoned.contains(id)) continue;
+    candidates.push_back(&broker);
+    active += broker.active() ? 1 : 0;
   }
 
-  const std::vector<Seat> ring = ring_of(image, random);
+  if (replication < 1 || static_cast<std::size_t>(replication) > candidates.size() || active == 0) {
+    const std::string others =
+        cordoned.empty()
+            ? ""
+            : fmt::format("; cordoned.log.dirs excludes broker {}", fmt::join(cordoned, ", "));
+    return ApiError(
+        ErrorCode::invalid_replication_factor,
+        fmt::format("replication factor {} with {} registered brokers, {} of them active{}",
+                    replication, candidates.size(), active, others));
+  }
+
+  const std::vector<Seat> ring = ring_of(candidates, random);
   Followers followers(ring, static_cast<std::size_t>(std::min(replication, active)));
   std::vector<std::vector<BrokerId>> placed(static_cast<std::size_t>(partitions));
   for (std::size_t partition = 0; partition < placed.size(); ++partition) {
     std::vector<BrokerId>& replicas = placed[partition];
     replicas = followers.around(partition % ring.size());
     if (replication > active)
-      add_inactive(image, replicas, static_cast<std::size_t>(replication), partition);
+      add_inactive(image, candidates, replicas, static_cast<std::size_t>(replication), partition);
   }
   return placed;
+}
+
+bool is_cordoned_in(const metadata::ClusterImage& image, BrokerId broker) {
+  const metadata::ConfigValues& values =
+      image.config(metadata::ConfigScope::broker, std::to_string(broker));
+  const auto found = values.find(cordoned_key);
+  return found != values.end() && found->second == "*";
 }
 
 }  // namespace faultline::controller

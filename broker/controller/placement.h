@@ -10,10 +10,11 @@
 //
 // Brokers that are down get replicas only if there are too few active brokers, and never get the
 // first replica. They are not in the new ISR, and the partition commits nothing while the ISR is
-// below its minimum.
+// below its minimum. Cordoned brokers get no replicas (KIP-1066).
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include "base/random.h"
@@ -23,10 +24,14 @@
 namespace faultline::controller {
 
 /// Returns the replicas of `partitions` new partitions, each with its preferred leader first.
-/// Errors: INVALID_REPLICATION_FACTOR, if fewer than `replication` brokers are registered, or none
-/// is active.
+/// Errors: INVALID_REPLICATION_FACTOR, if fewer than `replication` brokers are registered and not
+/// `cordoned`, or none of those is active.
 Outcome<std::vector<std::vector<metadata::BrokerId>>> place_replicas(
     const metadata::ClusterImage& image, std::int32_t partitions, std::int32_t replication,
-    RandomStream& random);
+    RandomStream& random, const std::set<metadata::BrokerId>& cordoned = {});
+
+/// Returns whether the broker has cordoned.log.dirs=* in the metadata. A broker that is cordoned by
+/// its file or by a list of paths reports that in its heartbeats instead.
+bool is_cordoned_in(const metadata::ClusterImage& image, metadata::BrokerId broker);
 
 }  // namespace faultline::controller

@@ -61,6 +61,7 @@ Outcome<> Controller::reassign(const TopicIdPartition& id,
   // When a reassignment is cancelled, the old replicas are not checked. They may be lost, but that
   // must not prevent the cancellation.
   if (replicas.has_value()) TRY(check_assignment({wanted}, wanted.size()));
+  TRY(check_not_cordoned(without(wanted, partition.replicas)));
 
   PartitionChange move;
   move.adding = without(wanted, present);

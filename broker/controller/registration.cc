@@ -161,6 +161,13 @@ Outcome<> Controller::unregister_broker(BrokerId broker) {
   }
   if (!known->fenced)
     return ApiError(ErrorCode::invalid_request, fmt::format("broker {} is alive", broker));
+
+  // A later broker with this id must not inherit the cordon.
+  const std::string name = std::to_string(broker);
+  if (image_.config(metadata::ConfigScope::broker, name).contains(cordoned_key))
+    decide(metadata::ConfigRecord{metadata::ConfigScope::broker, name, std::string(cordoned_key),
+                                  std::nullopt});
+  reported_cordoned_.erase(broker);
   decide(metadata::RemoveBrokerRecord{broker});
   sessions_.end(broker);
   return {};

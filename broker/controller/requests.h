@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/time.h"
@@ -45,12 +46,16 @@ struct LastController {
   Time heard;
 };
 
+/// The broker setting that keeps new replicas away from data directories (KIP-1066).
+inline constexpr std::string_view cordoned_key = "cordoned.log.dirs";
+
 struct Heartbeat {
   BrokerId broker_id = metadata::no_broker;
   BrokerEpoch broker_epoch = metadata::no_broker_epoch;
   std::int64_t applied = 0;  // The number of metadata records that the broker has replayed.
   bool wants_fence = false;
   bool wants_shut_down = false;
+  bool is_cordoned = false;  // Whether the broker reports that all its directories are cordoned.
 };
 
 struct HeartbeatResult {

@@ -41,6 +41,23 @@ Outcome<> check_new_name(const metadata::ClusterImage& image, const std::string&
 
 }  // namespace
 
+std::set<BrokerId> Controller::cordoned_brokers() const {
+  std::set<BrokerId> cordoned;
+  for (const auto& [id, broker] : image_.brokers()) {
+    if (reported_cordoned_.contains(id) || is_cordoned_in(image_, id)) cordoned.insert(id);
+  }
+  return cordoned;
+}
+
+Outcome<> Controller::check_not_cordoned(const std::vector<BrokerId>& new_replicas) const {
+  for (const BrokerId id : new_replicas) {
+    if (!reported_cordoned_.contains(id) && !is_cordoned_in(image_, id)) continue;
+    return ApiError(ErrorCode::invalid_replica_assignment,
+                    fmt::format("broker {} takes no new replicas: see its cordoned.log.dirs", id));
+  }
+  return {};
+}
+
 Outcome<> Controller::check_assignment(const std::vector<std::vector<BrokerId>>& assignment,
                                        std::size_t replication) const {
   for (const std::vector<BrokerId>& replicas : assignment) {
@@ -75,21 +92,24 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
     TRY(check_partition_count(static_cast<std::int64_t>(topic.assignment.size())));
     TRY(spend(topic.assignment.size()));
     TRY(check_assignment(topic.assignment, topic.assignment.front().size()));
+    for (const std::vector<BrokerId>& replicas : topic.assignment)
+      TRY(check_not_cordoned(replicas));
     return topic.assignment;
   }
 
   const std::int32_t count = topic.partitions == -1 ? config_.default_partitions : topic.partitions;
   std::int32_t replication =
       topic.replication == -1 ? config_.default_replication : topic.replication;
+  const std::set<BrokerId> cordoned = cordoned_brokers();
   // Brokers that are down count too. Otherwise a topic that is created during a restart would
   // permanently have fewer replicas.
   if (replication == -1)
     replication = static_cast<std::int32_t>(
-        std::clamp<std::size_t>(image_.brokers().size(), 1, usual_replication));
+        std::clamp<std::size_t>(image_.brokers().size() - cordoned.size(), 1, usual_replication));
 
   TRY(check_partition_count(count));
   TRY(spend(static_cast<std::size_t>(count)));
-  return place_replicas(image_, count, replication, random_);
+  return place_replicas(image_, count, replication, random_, cordoned);
 }
 
 bool Controller::serves_coordinators(std::string_view topic) const {
@@ -193,14 +213,15 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
   std::vector<std::vector<BrokerId>> placed = assignment;
   const std::size_t replication = replicas_before_move(topic->partitions.front()).size();
   if (assignment.empty()) {
-    placed = TRY(
-        place_replicas(image_, count - present, static_cast<std::int32_t>(replication), random_));
+    placed = TRY(place_replicas(image_, count - present, static_cast<std::int32_t>(replication),
+                                random_, cordoned_brokers()));
   } else if (static_cast<std::int32_t>(assignment.size()) != count - present) {
     return ApiError(
         ErrorCode::invalid_replica_assignment,
         fmt::format("{} new partitions, {} assignments", count - present, assignment.size()));
   } else {
     TRY(check_assignment(assignment, replication));
+    for (const std::vector<BrokerId>& replicas : assignment) TRY(check_not_cordoned(replicas));
   }
 
   Footprint growth;

@@ -9,6 +9,7 @@
 #include "broker/config/effective_config.h"
 #include "broker/config/group_config.h"
 #include "broker/config/kafka_keys.h"
+#include "broker/controller/placement.h"
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/features.h"
@@ -429,12 +430,18 @@ BrokerReports Broker::reports() {
       request.torn.push_back({log.topic_id, log.partition});
     request.all_torn = losses.all_torn;
   };
+  // The controller reads "*" from the metadata itself. Reporting that too would delay its removal.
+  const auto cordoned = [this] {
+    return !controller::is_cordoned_in(metadata_.image(), config_.node_id) &&
+           are_all_cordoned(in_force_.cordoned_log_dirs, config_.log_dirs);
+  };
   return {.applied = [this] { return replicas_->applied(); },
           .disk_failure = [this] { return replicas_->disk_failure(); },
           .log_state =
               [this](const TopicIdPartition& partition) { return replicas_->log_state(partition); },
           .add_losses = add_losses,
-          .must_register = [this] { return replicas_->must_register(); }};
+          .must_register = [this] { return replicas_->must_register(); },
+          .is_cordoned = cordoned};
 }
 
 /// Runs after each quorum step that changes the image, and when this incarnation receives its
@@ -448,6 +455,8 @@ void Broker::follow_metadata() {
         std::max(in_force_.max_connections_per_ip, config_.max_connections_per_ip);
   }
 
+  for (LogDirectory& directory : log_directories().all())
+    directory.is_cordoned = is_cordoned(in_force_.cordoned_log_dirs, directory.path);
   replicas_->follower_throttle().set_rate(in_force_.follower_replication_throttled_rate);
   replicas_->leader_throttle().set_rate(in_force_.leader_replication_throttled_rate);
   if (meters_ != nullptr) meters_->forget_deleted_topics(metadata_.image());

@@ -129,6 +129,7 @@ Result<bool> Lifecycle::heartbeat() {
   request.current_metadata_offset = told_applied_;
   request.want_fence = failure.has_value();
   request.want_shut_down = leaving_ && !failure;
+  request.is_cordoned = reports_.is_cordoned();
   for (const TopicIdPartition& wanted : log_ends_wanted_) {
     const controller::LogState log =
         reports_.log_state(wanted).value_or(controller::LogState{controller::no_log});

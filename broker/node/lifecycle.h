@@ -50,6 +50,7 @@ struct BrokerReports {
   /// Adds the logs that may lack acknowledged records to the request.
   std::function<void(protocol::BrokerRegistrationRequest&)> add_losses;
   std::function<bool()> must_register;  // True if there are more such logs than were reported.
+  std::function<bool()> is_cordoned;    // True if no data directory takes new replicas.
 };
 
 struct HeartbeatTimes {

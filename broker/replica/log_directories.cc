@@ -105,8 +105,8 @@ LogDirectory* LogDirectories::home_of(const TopicIdPartition& log) const {
 
 LogDirectory& LogDirectories::emptiest() {
   return *std::ranges::min_element(all_, {}, [](const LogDirectory& one) {
-    return std::tuple(!is_usable(one), !one.budget.suffices_for(DiskUse::produced, 0),
-                      one.log_count);
+    return std::tuple(!is_usable(one), one.is_cordoned,
+                      !one.budget.suffices_for(DiskUse::produced, 0), one.log_count);
   });
 }
 

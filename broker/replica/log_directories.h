@@ -30,9 +30,10 @@ inline constexpr std::string_view placement_directory = "log-placement";
 
 struct LogDirectory {
   std::string path{};
-  Disk* disk = nullptr;    // The pointer is null if the directory could not be opened.
-  Uuid id{};               // The id is zero if it is unknown or if this is the first directory.
-  bool takes_logs = true;  // This is false for a metadata.log.dir that is not in log.dirs.
+  Disk* disk = nullptr;      // The pointer is null if the directory could not be opened.
+  Uuid id{};                 // The id is zero if it is unknown or if this is the first directory.
+  bool takes_logs = true;    // This is false for a metadata.log.dir that is not in log.dirs.
+  bool is_cordoned = false;  // A cordoned directory gets a new log only if no other one can.
   std::optional<Error> failure{};  // The reason why the directory is offline.
   DiskBudget budget{};
   std::size_t log_count = 0;

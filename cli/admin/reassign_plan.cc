@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "cli/admin/cordon.h"
 #include "cli/admin/throttled_moves.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
@@ -26,11 +27,13 @@ std::set<std::int32_t> brokers_with_replicas(const controller::ClusterLayout& la
 }
 
 Result<controller::Assignment> plan_moves(const ReassignOptions& options,
-                                          const controller::ClusterLayout& layout) {
+                                          controller::ClusterLayout layout,
+                                          const std::set<std::int32_t>& cordoned) {
   const std::set<std::int32_t> holders = brokers_with_replicas(layout);
+  for (const std::int32_t id : cordoned) layout.serving.erase(id);
   if (options.action == ReassignOptions::Action::balance) {
     for (const std::int32_t id : holders) {
-      if (!layout.serving.contains(id))
+      if (!layout.serving.contains(id) && !cordoned.contains(id))
         return Error(
             Errc::closed,
             fmt::format(
@@ -142,7 +145,8 @@ ClientResult<PlannedMoves> make_plan(const ReassignOptions& options,
                  "ends the moves");
   PlannedMoves moves;
   moves.layout = TRY(admin::describe_layout(cluster));
-  moves.targets = TRY(plan_moves(options, moves.layout));
+  moves.targets =
+      TRY(plan_moves(options, moves.layout, find_cordoned(cluster, moves.layout.serving)));
   TRY(check_leaders(cluster, moves.targets));
   moves.sizes = describe_sizes(cluster, moves.layout.serving);
   return moves;
@@ -168,6 +172,13 @@ ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options,
   if (!moves) return moves.error();
 
   options.json ? print_moves_as_json(*moves) : print_moves(*moves);
+  if (options.execute && options.action == ReassignOptions::Action::drain) {
+    std::fflush(stdout);
+    for (const std::int32_t id : options.brokers) {
+      // A broker that is no longer registered gets no replicas anyway.
+      if (moves->layout.racks.contains(id)) cordon(cluster, id, moves->layout.serving.contains(id));
+    }
+  }
   if (moves->targets.empty()) return ExitCode::ok;
   if (!options.json)
     fmt::print("\n{}", options.execute ? "" : "Nothing was changed: --execute carries this out.\n");

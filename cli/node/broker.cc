@@ -41,6 +41,7 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
   config.reports_changes = true;
 
   config.log_dirs = TRY(absolute_paths(options.data.empty() ? config.log_dirs : options.data));
+  TRY(check_cordoned(config.cordoned_log_dirs, config.log_dirs));
   config.metadata_log_dir = TRY(absolute_paths(config.metadata_log_dir));
   if (config.metadata_log_dir.find(',') != std::string::npos)
     return Error(Errc::invalid_argument, "metadata.log.dir: expected one directory");

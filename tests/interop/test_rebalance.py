@@ -2,6 +2,7 @@
 the default replication factor."""
 
 import collections
+import itertools
 import json
 import os
 import subprocess
@@ -111,6 +112,7 @@ class Rebalance(unittest.TestCase):
         with subprocess.Popen(
             line, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True
         ) as drain:
+            self.assertIn("broker 2 is cordoned", drain.stderr.readline())
             progress = drain.stderr.readline()
             drain.kill()
         self.assertRegex(progress, r"^[0-7] of 8 partitions done")
@@ -132,6 +134,21 @@ class Rebalance(unittest.TestCase):
             lambda: not self.throttles() and self.replicas() == {1: 8, 3: 8, 4: 8},
             "the end of the moves",
         )
+
+        # The drained broker stays empty until its cordon is removed.
+        self.faultline("topic", "grow", "orders", "12")
+        wait_until(lambda: self.replicas() == {1: 12, 3: 12, 4: 12}, "the new partitions")
+        self.assertIn("replicas to copy: 0,", self.faultline("reassign", "balance"))
+        self.faultline("config", "unset", "broker", "2", "cordoned.log.dirs")
+        self.assertIn("replicas to copy: 9,", self.faultline("reassign", "balance"))
+
+        # A list of all directories reaches the controller in a heartbeat.
+        cordon = ("config", "set", "broker", "1")
+        self.assertIn("/typo", self.faultline(*cordon, "cordoned.log.dirs=/typo", status=1))
+        paths = self.client.describe(BROKER, "1")["log.dirs"]["value"]
+        self.faultline(*cordon, f"cordoned.log.dirs={paths}")
+        names = (f"new-{number}" for number in itertools.count())
+        wait_until(lambda: self.client.create(next(names), replicas=[1]) != 0, "the cordon")
 
     def test_a_cluster_shrinks_to_two_brokers_and_new_topics_follow(self):
         wait_until(lambda: self.client.topic("on-demand", create=True)["partitions"], "the topic")

@@ -22,6 +22,7 @@ controller::Heartbeat parse(const BrokerHeartbeatRequest& request) {
   heartbeat.applied = request.current_metadata_offset;
   heartbeat.wants_fence = request.want_fence || !request.offline_log_dirs.empty();
   heartbeat.wants_shut_down = request.want_shut_down;
+  heartbeat.is_cordoned = request.is_cordoned;
   return heartbeat;
 }
 

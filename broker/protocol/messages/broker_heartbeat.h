@@ -50,6 +50,8 @@ struct BrokerHeartbeatRequest {
   bool want_shut_down = false;
   std::vector<Uuid> offline_log_dirs;
   std::vector<LogEnd> log_ends;  // The log ends that the last response asked for.
+  /// A Faultline extension: all data directories are cordoned.
+  bool is_cordoned = false;
 
   bool operator==(const BrokerHeartbeatRequest&) const = default;
 
@@ -60,7 +62,8 @@ struct BrokerHeartbeatRequest {
         field("current_metadata_offset", &Self::current_metadata_offset),
         field("want_fence", &Self::want_fence), field("want_shut_down", &Self::want_shut_down),
         field("offline_log_dirs", &Self::offline_log_dirs, tagged(0, 1)),
-        field("log_ends", &Self::log_ends, tagged(own_tags, 0)));
+        field("log_ends", &Self::log_ends, tagged(own_tags, 0)),
+        field("is_cordoned", &Self::is_cordoned, tagged(own_tags + 1, 0)));
   }
 };
 

@@ -1,11 +1,13 @@
 // Forwards AlterConfigs and IncrementalAlterConfigs to the controller. A request may change this
 // broker's key stores or trust stores, which only this broker can read. So the broker validates the
-// stores before forwarding the request, and loads them before responding (KIP-226).
+// stores before forwarding the request, and loads them before responding (KIP-226). It also
+// validates the paths in its cordoned.log.dirs.
 #pragma once
 
 #include <algorithm>
 #include <string>
 
+#include "broker/config/data_directories.h"
 #include "broker/server/handlers/forward.h"
 
 namespace faultline {
@@ -32,6 +34,15 @@ inline metadata::ConfigValues values_after(
   return values;
 }
 
+/// Checks the settings that only this broker can check. Errors: invalid_argument.
+template <class Resource>
+Result<> check_own_settings(Broker& broker, const Resource& own) {
+  const metadata::ConfigValues values = values_after(broker.tls().values(), own);
+  if (const auto cordoned = values.find(controller::cordoned_key); cordoned != values.end())
+    TRY(check_cordoned(cordoned->second, broker.config().log_dirs));
+  return broker.tls().check(values);
+}
+
 /// Requires: the caller is authorized to alter every resource in the request, because an error
 /// reveals which files exist on this machine.
 template <class Request>
@@ -45,11 +56,11 @@ client::ResponseTo<Request> forward_settings(HandlerContext context, const Reque
   };
   const auto own = std::ranges::find_if(request.resources, is_own);
   if (own == request.resources.end() || std::ranges::none_of(own->configs, [](const auto& config) {
-        return is_store_of_listener(config.name);
+        return is_store_of_listener(config.name) || config.name == controller::cordoned_key;
       }))
     return forward(context, request);
 
-  if (const Result<> checked = tls.check(values_after(tls.values(), *own)); !checked) {
+  if (const Result<> checked = check_own_settings(context.broker, *own); !checked) {
     Request others = request;
     std::erase_if(others.resources, is_own);
     client::ResponseTo<Request> response = forward(context, others);

@@ -141,6 +141,49 @@ TEST_CASE(
   CHECK(code_of({1, 3}) == ErrorCode::none);
 }
 
+TEST_CASE("controller: a cordoned broker gets no new replicas (KIP-1066)") {
+  Cluster cluster;
+  for (BrokerId id = 1; id <= 3; ++id) cluster.join(id);
+  const auto create = [&](const char* name, std::int32_t replication) {
+    NewTopic topic;
+    topic.name = name;
+    topic.partitions = 6;
+    topic.replication = replication;
+    return cluster.controller.create_topic(topic, false);
+  };
+  const std::vector<ConfigEdit> cordon{{std::string(cordoned_key), "*"}};
+  const Uuid old_topic = create("old", 3).value().id;
+
+  SECTION("by its setting") {
+    CHECK_FALSE(
+        cluster.controller.alter_config(ConfigScope::broker, "", cordon, false).has_value());
+    REQUIRE(cluster.controller.alter_config(ConfigScope::broker, "3", cordon, false).has_value());
+  }
+  SECTION("by its heartbeat") {
+    const Heartbeat beat{.broker_id = 3,
+                         .broker_epoch = cluster.epochs[3],
+                         .applied = cluster.image().applied(),
+                         .is_cordoned = true};
+    REQUIRE(cluster.controller.heartbeat(cluster.now, beat).has_value());
+  }
+
+  CHECK(create("wide", 3).error().code == ErrorCode::invalid_replication_factor);
+  const Uuid id = create("new", 2).value().id;
+  REQUIRE(cluster.controller.create_partitions("new", 12, {}, false).has_value());
+  for (const auto& partition : cluster.image().topic(id)->partitions)
+    CHECK(std::ranges::count(partition.replicas, 3) == 0);
+  CHECK_FALSE(cluster.controller.create_partitions("new", 13, {{1, 3}}, false).has_value());
+  CHECK_FALSE(cluster.controller.reassign({id, 0}, Ids{1, 3}).has_value());
+  CHECK(cluster.controller.reassign({old_topic, 0}, Ids{3, 1}).has_value());
+  cluster.commit();
+
+  // A new broker with the same id is not cordoned.
+  cluster.fall_silent(3);
+  REQUIRE(cluster.controller.unregister_broker(3).has_value());
+  cluster.join(3);
+  CHECK(create("wide", 3).has_value());
+}
+
 TEST_CASE("controller: replicas are spread over brokers and racks") {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     Cluster cluster;
