@@ -13,6 +13,7 @@ struct Administration {
   std::function<Time()> deadline;  // Returns the deadline for an operation that begins now.
   const Clock& clock;
   Secrets& secrets;
+  const client::ClusterConfig& config;
 };
 
 }  // namespace faultline::admin

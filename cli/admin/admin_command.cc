@@ -32,8 +32,8 @@ ExitCode administer(
   ClientSession session(command, options);
   return session.run([&](Env& env) {
     client::Admin admin(env, session.cluster());
-    const client::ClientResult<ExitCode> done =
-        body({admin, [&] { return session.deadline(env); }, env.clock, env.secrets});
+    const client::ClientResult<ExitCode> done = body(
+        {admin, [&] { return session.deadline(env); }, env.clock, env.secrets, session.cluster()});
     if (done) return *done;
 
     const ClientError& error = done.error();

@@ -75,7 +75,9 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
       ->check(CLI::Range(4096, 16384))
       ->capture_default_str();
   add("delete", "Delete a user; connections stay until connections.max.reauth.ms has passed",
-      Action::remove);
+      Action::remove)
+      ->add_flag("--force", options.force,
+                 "Also delete the password that this command logs in with");
 }
 
 void add_health(CLI::App& app, HealthOptions& options, Command& command) {

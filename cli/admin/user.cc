@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "broker/client/admin/admin_users.h"
+#include "broker/client/security.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/listing.h"
 
@@ -54,8 +55,23 @@ client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin
   return {};
 }
 
+/// Only an administrator can delete users. So the last administrator can be deleted only by that
+/// same user, wherever the other administrators have their passwords or certificates.
+bool deletes_own_login(const Administration& cluster, const UserOptions& options) {
+  const client::ClientSecurity* login = cluster.config.connection.security.get();
+  return login != nullptr && is_scram(login->mechanism) && login->user == options.name &&
+         is_chosen(options, login->mechanism);
+}
+
 client::ClientResult<> delete_user(const Administration& cluster, client::UserAdmin& users,
                                    const UserOptions& options) {
+  if (!options.force && deletes_own_login(cluster, options)) {
+    return Error(Errc::invalid_argument,
+                 fmt::format("this command is logged in as {}, who may be the last administrator: "
+                             "log in as another administrator, or add --force",
+                             options.name));
+  }
+
   // If no mechanism is given, it is enough that one of the two passwords exists. Both deletions are
   // tried without a lookup, because the brokers' description of the user may be stale.
   client::ClientResult<> outcome = client::ClientError(protocol::ErrorCode::resource_not_found,

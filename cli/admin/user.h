@@ -18,6 +18,7 @@ struct UserOptions {
   std::string password;   // If empty, the password is read from the terminal or from stdin.
   std::int32_t iterations = 4096;
   bool json = false;
+  bool force = false;  // Allows `delete` to remove the password of the command's own login.
 };
 
 ExitCode user(const UserOptions& options);

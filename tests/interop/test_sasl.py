@@ -450,6 +450,37 @@ class Renewal(SaslCase):
         )
 
 
+class LastAdministrator(SaslCase):
+    SETTINGS = (
+        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "super.users=User:alice",
+        "sasl.enabled.mechanisms=SCRAM-SHA-512",
+    )
+
+    def test_deleting_the_own_login_needs_force_and_the_guide_has_a_way_back(self):
+        def restart(*settings):
+            self.broker.stop()
+            self.broker.settings = settings
+            self.broker.start()
+
+        refused = self.command("user", "delete", "alice")
+        self.assertEqual(refused.returncode, 2)
+        self.assertIn("--force", refused.stderr)
+        self.assertEqual(self.command("user", "delete", "alice", "--force").returncode, 0)
+        self.assertIn("SASL_AUTHENTICATION_FAILED", self.command("user", "list").stderr)
+
+        usual = self.broker.settings
+        restart(
+            *usual,
+            "sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN",
+            'listener.name.plaintext.plain.sasl.jaas.config=M required user_alice="temporary";',
+        )
+        rescue = "sasl.mechanism=PLAIN\nsasl.username=alice\nsasl.password=temporary\n"
+        self.command("user", "set", "alice", properties=rescue, stdin="a-secret\n")
+        restart(*usual)
+        self.assertIn("alice", self.command("user", "list").stdout)
+
+
 class Guessing(SaslCase):
     SETTINGS = ("max.connection.creation.rate=2", "quota.window.num=2")
 

@@ -203,9 +203,10 @@ class BrokerService final : public Service {
   /// Runs `body` with new connections, as a process of its own would.
   Result<> command(Env& env, const Site& site,
                    const std::function<ClientResult<>(const Administration&)>& body) {
-    client::Admin connections(env, client_config(site.client_addresses()), next_client_name());
+    const client::ClusterConfig config = client_config(site.client_addresses());
+    client::Admin connections(env, config, next_client_name());
     const auto deadline = [&env] { return after(env.clock.now(), command_timeout); };
-    return as_printed(body({connections, deadline, env.clock, env.secrets}));
+    return as_printed(body({connections, deadline, env.clock, env.secrets, config}));
   }
 
   Result<> change_metadata(Env& env, const std::vector<Endpoint>& servers, Ledger& ledger) {
