@@ -550,6 +550,10 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
 Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value) {
   TRY(refuse_protection(key, value));
   if (find_security_key(key) != nullptr) return set_security_entry(config.security, key, value);
+  // The broker always selects replicas as this class of Kafka does (KIP-392).
+  if (key == "replica.selector.class" &&
+      value == "org.apache.kafka.common.replica.RackAwareReplicaSelector")
+    return {};
 
   const std::string_view name = usual_key(key);
   const std::optional<bool> effect = broker_key_has_effect(name);

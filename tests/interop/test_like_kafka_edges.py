@@ -241,6 +241,11 @@ class Log(unittest.TestCase):
         )
         self.assertNotIn("secret", str(lines))
 
+    def test_only_another_replica_selector_than_the_rack_aware_one_has_no_effect(self):
+        for name, count in (("RackAwareReplicaSelector", 0), ("Other", 1)):
+            with Broker(f"replica.selector.class=org.apache.kafka.common.replica.{name}") as broker:
+                self.assertEqual(broker.stop()[1].count("replica.selector.class"), count)
+
     def test_each_connection_that_the_broker_closes_gets_a_line_with_the_reason(self):
         reasons = {
             wire.request(3, 1, struct.pack(">i", 9)): "Metadata version 1 of client '': topics",
