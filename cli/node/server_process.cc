@@ -5,12 +5,35 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <csignal>
 #include <fstream>
 #include <sstream>
 
 namespace faultline::cli {
+namespace {
+
+constexpr TracePoint signal_ignored{"node.signal_ignored", TraceLevel::notice};
+
+// This flag is global, because a signal handler has no other way to reach the program.
+std::atomic<bool> has_hung_up = false;
+
+/// Sets `stop` after SIGINT or SIGTERM, and logs each SIGHUP until then. Suspends.
+void watch_signals(RealWorld& world, Env& env, Event& stop) {
+  constexpr Duration hangup_poll = 500ms;
+  for (;;) {
+    const Result<int> received = world.wait_signal(after(env.clock.now(), hangup_poll));
+    if (has_hung_up.exchange(false))
+      env.trace.emit(signal_ignored,
+                     {{"signal", "SIGHUP"},
+                      {"why", "settings are read only at the start; SIGTERM stops the server"}});
+    if (received) return stop.set();
+    if (received.error() != Errc::timed_out) return;
+  }
+}
+
+}  // namespace
 
 Result<std::string> read_file(const std::string& path) {
   std::ifstream file(path);
@@ -65,14 +88,14 @@ Result<> run_until_signal(const RealOptions& options,
                           const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve) {
   // The server must keep running if the process that reads its log exits.
   std::signal(SIGPIPE, SIG_IGN);
+  // Operators and logrotate send SIGHUP to make a server reload, and do not expect it to stop.
+  std::signal(SIGHUP, [](int) { has_hung_up = true; });
   const std::unique_ptr<RealWorld> world = TRY(RealWorld::open(options));
   Result<> ended;
   world->run([&](Env& env) {
     Event stop;
     TaskGroup signals(env.tasks);
-    signals.spawn("signals", [&] {
-      if (world->wait_signal()) stop.set();
-    });
+    signals.spawn("signals", [&] { watch_signals(*world, env, stop); });
     ended = serve(*world, env, stop);
   });
   return ended;

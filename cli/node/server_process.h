@@ -27,8 +27,8 @@ void print_message(std::string_view command, const std::string& log_format, Trac
 /// Raises the limit on open file descriptors as far as possible, and returns the new limit.
 std::int64_t allow_open_files();
 
-/// Runs `serve` in a RealWorld. SIGINT and SIGTERM set the `stop` event. Errors: as
-/// RealWorld::open(), and those of `serve`.
+/// Runs `serve` in a RealWorld. SIGINT and SIGTERM set the `stop` event, and SIGHUP is only
+/// logged. Errors: as RealWorld::open(), and those of `serve`.
 Result<> run_until_signal(const RealOptions& options,
                           const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve);
 

@@ -5,6 +5,7 @@ import contextlib
 import json
 import pathlib
 import re
+import signal
 import socket
 import subprocess
 import tempfile
@@ -547,6 +548,8 @@ class Logs(unittest.TestCase):
         ):
             try:
                 self.assertIn(b" ready on ", broker.stdout.readline())
+                broker.send_signal(signal.SIGHUP)
+                eventually("the line", lambda: "signal_ignored" in log.read_text())
                 self.assertEqual(
                     subprocess.run(command, stderr=errors, timeout=TIMEOUT).returncode, 2
                 )

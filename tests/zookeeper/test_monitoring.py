@@ -2,6 +2,7 @@
 the log."""
 
 import re
+import signal
 
 from interop.scraping import Scrape, eventually, get
 from zookeeper import wire
@@ -42,6 +43,8 @@ class Monitoring(Case):
             self.assertEqual(seen.values(name), [float(words[f"zk_{name}"])])
         self.assertEqual(seen.values("faultline_zookeeper_state", state="leader"), [1])
         logged(first, f"notice quorum.leader_elected leader={leader} ")
+        ensemble.processes[second].send_signal(signal.SIGHUP)
+        logged(second, "notice node.signal_ignored signal=SIGHUP ")
 
         ensemble.kill(first)
         logged(leader, f"warning quorum.node_unreachable node={first} ")
