@@ -9,6 +9,8 @@ from . import program
 # The brokers are detached processes. This shell stops them when its input ends, so they also stop
 # if pytest is killed. It waits for the cluster's lock, because `down` fails beside another command.
 WATCHDOG = 'read -r line; flock "$1/lock" true; exec "$0" cluster down --dir "$1" --timeout 5s'
+# By default a new group waits 3 s for more members, which only slows a test down.
+NO_REBALANCE_DELAY = "--set=group.initial.rebalance.delay.ms=0"
 
 
 class Cluster:
@@ -22,6 +24,8 @@ class Cluster:
         self.directory = os.path.abspath(directory)
         self.bootstrap_servers = None
         self._options = program.flags({"brokers": brokers, **options})
+        if brokers:
+            self._options.insert(0, NO_REBALANCE_DELAY)  # A later --set overrides it.
 
     def __enter__(self):
         # `up` would fail too, but the watchdog would then stop the brokers of another test.

@@ -33,6 +33,8 @@ public final class Cluster implements AutoCloseable {
 
   void start(int brokers, String... settings) {
     var words = new ArrayList<>(List.of("up", "--brokers", Integer.toString(brokers)));
+    // By default a new group waits 3 s for more members. A later --set overrides this one.
+    words.addAll(List.of("--set", "group.initial.rebalance.delay.ms=0"));
     for (String setting : settings) words.addAll(List.of("--set", setting));
     control(words.toArray(String[] ::new));
     bootstrapServers = control("status", "--json").json().get("bootstrap").getAsString();
