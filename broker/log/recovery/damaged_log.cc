@@ -130,7 +130,11 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
       TRY(find_later_batch(file, timeout_, gap.position, inspection.file.bytes, may_follow));
   gap.bytes = (later ? later->position : inspection.file.bytes) - gap.position;
   gap.end = later ? later->header.base_offset : next_segment;
-  if (later) gap.epoch_after = later->header.leader_epoch;
+  if (later) {
+    gap.epoch_after = later->header.leader_epoch;
+  } else if (gap.end != no_next_segment && !files_.epochs.epoch_at(gap.begin)) {
+    gap.epoch_after = TRY(epoch_after_segment(gap));
+  }
   if (gap.end != no_next_segment) return gap;
 
   gap.ends_log = true;
@@ -141,6 +145,28 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
   // offsets.
   gap.end = bad && !bad->thinned ? gap.begin + bad->last_offset_delta + 1 : gap.begin + 1;
   return gap;
+}
+
+/// Returns LogGap::epoch_after for a gap that reaches up to the next segment.
+Result<std::int32_t> DamagedLog::epoch_after_segment(const LogGap& gap) const {
+  const auto follows = [&](const FoundBatch& found) {
+    return found.header.base_offset >= gap.end && has_right_epoch(found.header, gap.epoch_before);
+  };
+  for (const LogFiles::SegmentFile& segment : files_.segments) {
+    if (segment.base_offset < gap.end || segment.bytes == 0) continue;
+    const std::unique_ptr<ZeroFillingFile> file =
+        TRY(ZeroFillingFile::open(disk_, path_of(segment.text()), timeout_.deadline()));
+    BatchWalker walker(*file, timeout_, 0, segment.bytes);
+    const Result<std::optional<BatchHeader>> first = walker.next(BatchWalker::Depth::checksums);
+    if (!first && first.error() != Errc::corrupt) return first.error();
+    if (first && *first && follows({.header = **first})) return (*first)->leader_epoch;
+
+    const std::optional<FoundBatch> later =
+        TRY(find_later_batch(*file, timeout_, 0, segment.bytes, follows));
+    if (later) return later->header.leader_epoch;
+  }
+  // An extent that ends before the gap's end does not limit the epochs of the gap.
+  return known_ && known_->end >= gap.end ? known_->leader_epoch : -1;
 }
 
 Result<DurableExtent> DamagedLog::extent_of_files() const {

@@ -31,7 +31,10 @@ struct LogGap {
   std::uint64_t position = 0;  // The file position at which the bad bytes start.
   std::uint64_t bytes = 0;
   std::int32_t epoch_before = 0;  // The epoch of the batch before the gap.
-  std::int32_t epoch_after = -1;  // The epoch of the batch after the gap, or -1 if it is unknown.
+  /// The epoch of the next valid batch, which may be in a later segment. If there is none, the
+  /// epoch with which the log ended. It may be -1 (unknown). Only a log that has lost its epoch
+  /// file needs it.
+  std::int32_t epoch_after = -1;
   /// True if no valid batch follows. The log may then have extended past `end`.
   bool ends_log = false;
 };
@@ -118,6 +121,7 @@ class DamagedLog {
   std::optional<std::int32_t> epoch_in(const LogGap& gap, std::int64_t offset) const;
   Result<LogGap> gap_after(const SegmentInspection& inspection, File& file,
                            std::int64_t next_segment) const;
+  Result<std::int32_t> epoch_after_segment(const LogGap& gap) const;
   bool has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const;
   Result<> fill(Draft& draft, const LogGap& gap, const Source& source) const;
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }

@@ -113,6 +113,47 @@ TEST_CASE_METHOD(
 }
 
 TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: without the epoch file, a later segment shows whose batches fill a "
+                 "gap at the end of a segment") {
+  const std::vector<std::uint8_t> good = all_bytes();
+  disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
+  known->leader_epoch = -1;  // Only the segments show the epochs.
+  const std::size_t last_of_segment = GENERATE(2U, 5U);
+  const bool next_is_damaged = GENERATE(false, true);
+  const bool is_stale = GENERATE(false, true);
+  const std::int64_t next_segment = 2 * static_cast<std::int64_t>(last_of_segment + 1);
+  disk.bytes_of("t-0/" + segment_file_name(next_segment - 6))[2 * batch_bytes + 70] ^= 1;
+  std::uint8_t& byte_of_next = disk.bytes_of("t-0/" + segment_file_name(next_segment))[70];
+  if (next_is_damaged) byte_of_next ^= 1;
+  for (std::size_t i = last_of_segment; is_stale && i < batches.size(); ++i)
+    protocol::BatchView::parse(batches[i])->stamp(2 * static_cast<std::int64_t>(i), 0);
+
+  // Epoch 2 begins with the second batch of the second segment. If the first one is damaged, no
+  // valid batch of epoch 1 follows the gap.
+  const std::int32_t epoch_after = last_of_segment == 2 && !next_is_damaged ? 1 : 2;
+  const bool is_proven = !is_stale && (last_of_segment == 5 || !next_is_damaged);
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(inspection.gaps.size() == 1);
+    CHECK(inspection.gaps[0].epoch_after == epoch_after);
+    CHECK(repair(damaged, inspection).has_value() == is_proven);
+  });
+  if (is_proven && !next_is_damaged) CHECK(all_bytes() == good);
+}
+
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: without the epoch file and any later batch, the extent shows whose "
+                 "batches fill a gap, unless it ends before the gap does") {
+  disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
+  disk.bytes_of(second_segment)[2 * batch_bytes + 70] ^= 1;  // Offsets 10 and 11.
+  std::ranges::fill(disk.bytes_of("t-0/" + segment_file_name(12)), 0);
+  known->end = GENERATE(10, 12, 18);
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(inspection.gaps.size() == 1);
+    CHECK(repair(damaged, inspection).has_value() == (known->end >= 12));
+  });
+}
+
+TEST_CASE_METHOD(RefusedLog,
                  "damaged log: empty batches keep the offsets and the epochs of what is given up") {
   std::fill_n(disk.bytes_of(second_segment).begin(), 2 * batch_bytes, 0);
   with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
