@@ -6,6 +6,7 @@
 #include "broker/node/format.h"
 #include "broker/replica/partition_directories.h"
 #include "harness/systems/kafka/cluster/second_disk.h"
+#include "harness/systems/kafka/faults/replaceable.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
@@ -136,10 +137,7 @@ bool DamageGuard::has_other_copy(const BrokerHost& host, const TopicPartition& p
     const std::shared_ptr<Partition> copy =
         other.get() == &host ? nullptr : running_replica(*other, *record);
     return copy != nullptr && replication::contains(record->isr, other->node_id()) &&
-           copy->leader_epoch() == record->leader_epoch &&
-           copy->log().epochs().last_written(0, copy->log_end_offset()) ==
-               own->log().epochs().last_written(0, own->log_end_offset()) &&
-           copy->log().durable_end() >= own->log_end_offset();
+           has_whole_log(*copy, *own);
   });
 }
 

@@ -48,10 +48,17 @@ class Copies {
     // The replica has a newer epoch than the image, so the newest metadata must be on a stopped
     // server.
     if (partition.leader_epoch() > record->leader_epoch) return false;
+
+    const bool may_be_repair_source =
+        std::ranges::any_of(record->replicas, [&](std::int32_t replica) {
+          return replica != server.broker->node_id() &&
+                 damage_.affected_log(partition.topic_partition(), replica);
+        });
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
       if (damage_.affected_log(partition.topic_partition(), other.broker->node_id())) return false;
-      return other.broker != server.broker && is_active_broker(other) && has_all(other, *record) &&
-             leader_counts(other, *record);
+      if (other.broker == server.broker || !is_active_broker(other)) return false;
+      if (!has_all(other, *record) || !leader_counts(other, *record)) return false;
+      return !may_be_repair_source || has_whole_log(*replica_on(other, *record), partition);
     });
   }
 
@@ -85,6 +92,13 @@ class Copies {
 };
 
 }  // namespace
+
+bool has_whole_log(const Partition& copy, const Partition& original) {
+  return copy.leader_epoch() == original.leader_epoch() &&
+         copy.log().epochs().last_written(0, copy.log_end_offset()) ==
+             original.log().epochs().last_written(0, original.log_end_offset()) &&
+         copy.log().durable_end() >= original.log_end_offset();
+}
 
 std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image,
                                               std::span<const RunningServer> servers,

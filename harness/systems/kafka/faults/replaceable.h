@@ -6,6 +6,10 @@
 // to both the newest metadata and the leader. Even a log that deletion has emptied (start = end >
 // 0) needs a copy. Otherwise the partition would restart at 0, and reuse offsets that clients have
 // seen.
+//
+// If another replica of the partition is damaged, the copy must also have the broker's uncommitted
+// records. DamageGuard may have allowed that damage because this broker had those records. The
+// damaged replica can still become the only eligible one, and then needs them for its repair.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +19,9 @@
 #include "harness/systems/kafka/monitors/commit_monitor.h"
 
 namespace faultline::harness {
+
+/// Returns whether `copy` has every record of `original` on its disk, committed or not.
+bool has_whole_log(const Partition& copy, const Partition& original);
 
 /// Returns the node ids in order.
 std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image,

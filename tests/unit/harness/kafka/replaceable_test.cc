@@ -24,11 +24,12 @@ client::ClusterConfig config_of_client() {
   return config;
 }
 
-bool is_replaceable(ClusterWorld& cluster) {
+bool is_replaceable(ClusterWorld& cluster, const DamageLedger& damage = {}) {
   std::vector<RunningServer> servers;
   for (std::int32_t id = 1; id <= cluster.count(); ++id)
     servers.push_back({std::to_string(id), 1, &cluster.broker(id)});
-  return std::ranges::count(replaceable_brokers(*newest_image(servers), servers, {}), observer) > 0;
+  return std::ranges::count(replaceable_brokers(*newest_image(servers), servers, damage),
+                            observer) > 0;
 }
 
 // Reassigns the partition to `replicas`, and waits until the reassignment is complete.
@@ -44,12 +45,8 @@ void move_to(ClusterWorld& cluster, const std::vector<std::int32_t>& replicas) {
   });
 }
 
-}  // namespace
-
-TEST_CASE(
-    "replaceable broker: a broker with a partition's only log is not replaceable, even if deletion "
-    "has emptied the log") {
-  ClusterWorld cluster(observer, {}, {}, 1);
+// Creates the partition with the observer as its only replica.
+void create_on_observer(ClusterWorld& cluster) {
   cluster.as_client([&](Env& env) {
     client::Admin admin(env, config_of_client());
     const client::NewTopic topic{
@@ -57,16 +54,30 @@ TEST_CASE(
     REQUIRE(admin.create_topic(topic, env.clock.now() + 10s).has_value());
   });
   move_to(cluster, {observer});
-  cluster.run_until([&] { return is_replaceable(cluster); }, 5s);  // Nothing is written yet.
+}
 
+void produce(ClusterWorld& cluster, std::int16_t acks) {
   cluster.as_client([&](Env& env) {
     client::ProducerConfig settings;
     settings.cluster = config_of_client();
+    settings.acks = acks;
     client::Producer producer(env, settings);
     client::ProducerRecord record;
     record.topic = position_holder.topic;
     REQUIRE(producer.send_and_wait(record).has_value());
   });
+}
+
+}  // namespace
+
+TEST_CASE(
+    "replaceable broker: a broker with a partition's only log is not replaceable, even if deletion "
+    "has emptied the log") {
+  ClusterWorld cluster(observer, {}, {}, 1);
+  create_on_observer(cluster);
+  cluster.run_until([&] { return is_replaceable(cluster); }, 5s);  // Nothing is written yet.
+
+  produce(cluster, -1);
   REQUIRE_FALSE(is_replaceable(cluster));
 
   cluster.as_client([&](Env& env) {
@@ -80,4 +91,36 @@ TEST_CASE(
 
   move_to(cluster, {observer, 1});
   cluster.run_until([&] { return is_replaceable(cluster); }, 5s);
+}
+
+TEST_CASE(
+    "replaceable broker: a leader is not replaceable while it has the only good copy of a damaged "
+    "follower's uncommitted record") {
+  ClusterWorld cluster(observer, {}, {}, 1);
+  // The client starts at broker 1, and the quorum keeps its leader.
+  const std::int32_t damaged = 1;
+  const std::int32_t lagging = cluster.active_controller() == 2 ? 3 : 2;
+  DamageLedger damage;
+  damage.logs[position_holder] = {damaged};
+  const auto durable_end_on = [&](std::int32_t id) {
+    return cluster.broker(id).replicas().partitions().front()->log().durable_end();
+  };
+
+  create_on_observer(cluster);
+  move_to(cluster, {observer, damaged, lagging});
+  produce(cluster, -1);
+  cluster.run_until([&] { return is_replaceable(cluster, damage); }, 5s);
+
+  // The paused broker stays in the ISR, so the second record is not committed.
+  cluster.world.pause(cluster.node(lagging));
+  produce(cluster, 1);
+  cluster.run_until([&] { return durable_end_on(damaged) == 2; }, 1s);
+  REQUIRE(durable_end_on(lagging) == 1);
+  REQUIRE(cluster.broker(observer).replicas().partitions().front()->high_watermark() == 1);
+  CHECK(is_replaceable(cluster));
+  CHECK_FALSE(is_replaceable(cluster, damage));
+
+  cluster.world.resume(cluster.node(lagging));
+  cluster.run_until([&] { return is_replaceable(cluster, damage); }, 5s);
+  CHECK(durable_end_on(lagging) == 2);
 }
