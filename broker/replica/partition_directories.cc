@@ -258,9 +258,16 @@ Result<bool> PartitionDirectories::was_never_finished(Disk& disk, const std::str
 
 // Rebuilds a lost `DurableExtent` from the log's files. Read errors are ignored here, because
 // opening the log then fails and reports them.
+//
+// The log may have lost its end too, and the new extent would hide that at the next start. So the
+// log is first marked as torn. A full disk does not keep the log from opening.
 Result<> PartitionDirectories::replace_lost_extent(const FoundDirectory& found) {
   const TopicIdPartition id{found.topic_id, found.name.partition};
   if (!extents_.is_incomplete() || extents_.of(id)) return {};
+  const Result<bool> noted =
+      leave_note(*directories_.home_of(id)->disk, to_string(found.name), torn_file, deadline());
+  if (!noted && noted.error() != Errc::no_space) return noted.error();
+
   const Result<DamagedLog> log = open_damaged(found);
   if (log && log->files().checkpoint_state != LogFiles::Checkpoint::read) return {};
   const Result<DurableExtent> extent = log ? log->extent_of_files() : log.error();
@@ -274,10 +281,12 @@ Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const Foun
   FoundLog opened;
   const RecoveryReport& report = opened.report;
   const std::string directory = to_string(found.name);
-  TRY(replace_lost_extent(found));
-  Result<std::unique_ptr<PartitionLog>> log = PartitionLog::open(
-      context_in(*directories_.home_of(found.id())), directory, LogOpen::existing, config,
-      opened.report, extents_.of({found.topic_id, found.name.partition}));
+  const auto recover = [&]() -> Result<std::unique_ptr<PartitionLog>> {
+    TRY(replace_lost_extent(found));
+    return PartitionLog::open(context_in(*directories_.home_of(found.id())), directory,
+                              LogOpen::existing, config, opened.report, extents_.of(found.id()));
+  };
+  Result<std::unique_ptr<PartitionLog>> log = recover();
   if (log) {
     opened.log = std::move(*log);
     return opened;

@@ -26,6 +26,15 @@ replication::PartitionState state_of(const metadata::PartitionRecord& record) {
           .recovering = record.recovering};
 }
 
+/// Returns whether the controller may use this broker's log to elect the partition's next leader,
+/// because the broker once had all committed records.
+bool awaits_comparison(const metadata::ClusterImage& image, const TopicIdPartition& id,
+                       BrokerId self) {
+  const metadata::PartitionRecord* record = image.partition(id.topic_id, id.partition);
+  return record != nullptr && record->leader == replication::no_broker &&
+         replication::contains(record->last_known_elr, self);
+}
+
 }  // namespace
 
 void Replicas::learn(const metadata::ClusterImage& image, metadata::BrokerEpoch self_epoch) {
@@ -256,6 +265,9 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
     close_damaged(*slot.partition, -1);
     return {};
   }
+  // The log may have been lost without a trace. An empty log in its place would look complete after
+  // a restart, and the controller would stop waiting for the replicas that have the records.
+  if (slot.partition == nullptr && awaits_comparison(*image_, id, config_.broker_id)) return {};
   if (slot.partition == nullptr) TRY(make(id, slot, target));
   if (slot.partition == nullptr) return {};
 

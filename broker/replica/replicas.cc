@@ -157,6 +157,8 @@ void Replicas::add_missing_logs() {
     const auto [missing, is_new] = slots_.try_emplace(id);
     if (!is_new) continue;
     const std::optional<DurableExtent> extent = directory_.extents().of(id);
+    // A log has no extent if it was empty, if it was being cut, or if the extent is lost. The end 0
+    // then only means that no record is known, so the controller still waits for all replicas.
     const DurableExtent former = extent.value_or(DurableExtent{});
     Slot& slot = missing->second;
     slot.bad_log = true;
@@ -248,11 +250,20 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
   const auto found = slots_.find(id);
   if (found == slots_.end()) return std::nullopt;
   const Slot& slot = found->second;
+
+  // A missing log is not replaced before the election (see restore() and step()). It takes part as
+  // the empty log that would replace it, because the other replicas may have no log either.
+  constexpr controller::LogEnd empty_log{};
   if (slot.damage) {
+    const controller::LogEnd former_end = slot.damage->former_end;
     const bool may_come_back = directory_.directories().is_offline(id);
-    return controller::LogState{
-        .end = controller::no_log, .torn = may_come_back, .former_end = slot.damage->former_end};
+    const bool may_begin_anew = !may_come_back && !slot.damage->offset && former_end.offset == 0;
+    return controller::LogState{.end = may_begin_anew ? empty_log : controller::no_log,
+                                .torn = may_come_back,
+                                .former_end = former_end};
   }
+  if (slot.partition == nullptr && slot.target && !slot.bad_log)
+    return controller::LogState{.end = empty_log, .torn = true, .former_end = slot.former_end};
   if (slot.partition == nullptr || slot.partition->log().fenced()) return std::nullopt;
 
   const PartitionLog& log = slot.partition->log();

@@ -132,9 +132,12 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     }
   }
 
-  // This is true if an operator has abandoned a lost log directory.
-  const bool is_given_up = !damage.offset && damage.former_end.offset == 0;
-  if (is_given_up) return drop_damaged(id, slot);
+  // The log is gone, and none of its records is known: it was empty, its extent is lost, or an
+  // operator has given it up. Another replica may have records all the same. So the broker keeps
+  // the evidence of the loss until the controller has elected a leader, which may be this replica.
+  const bool may_begin_anew = !damage.offset && damage.former_end.offset == 0;
+  if (may_begin_anew && target.state.leader != replication::no_broker)
+    return drop_damaged(id, slot);
 
   // If the broker has repaired one segment and now fails to read another, it restarts the count of
   // attempts before it drops the log.

@@ -289,3 +289,90 @@ TEST_CASE("repair: a search by time finds its record after damage") {
   REQUIRE(found.has_value());
   CHECK(found->offset == 0);
 }
+
+// --- a log is lost together with its extent ---
+
+namespace {
+
+enum class Loss : std::uint8_t {
+  log,             // The log's directory and the extents are gone, so nothing shows the loss.
+  data_directory,  // The same, but a note says that the log was in another data directory.
+  tail,            // The extents are gone, and the log has only its first batch.
+  given_up,        // The log's directory is gone, and an operator has given it up.
+};
+
+/// Inflicts `loss` on orders-0 of broker 1, and crashes the broker.
+void lose(RottenCluster& cluster, const TopicIdPartition& name, Loss loss) {
+  cluster.run_for(2s);  // The broker syncs its extents, and then leaves the file alone.
+  cluster.in_fiber(1, [&] {
+    Env& env = cluster.world().env(cluster.node(1));
+    if (loss == Loss::tail) {
+      const std::unique_ptr<File> segment =
+          env.disk.open("orders-0/" + segment_file_name(0), OpenMode::write, no_deadline).value();
+      REQUIRE(segment->truncate(batch_of("a").size(), no_deadline).has_value());
+      REQUIRE(segment->sync(no_deadline).has_value());
+    } else {
+      REQUIRE(remove_tree(env.disk, "orders-0", no_deadline).has_value());
+    }
+
+    if (loss == Loss::given_up) {
+      DurableExtents extents(env, 5s);
+      REQUIRE(extents.load().has_value());
+      REQUIRE(extents.give_up(name).has_value());
+    } else {
+      REQUIRE(env.disk.remove(extents_file, no_deadline).has_value());
+    }
+
+    if (loss == Loss::data_directory) {
+      const std::string notes(placement_directory);
+      const std::string note = to_string(name.topic_id) + ".0." + to_string(Uuid::of(3, 1));
+      REQUIRE(env.disk.create_directory(notes, no_deadline).has_value());
+      REQUIRE(env.disk.open(notes + "/" + note, OpenMode::create, no_deadline).has_value());
+      REQUIRE(env.disk.sync_dir(notes, no_deadline).has_value());
+    }
+    REQUIRE(env.disk.sync_dir("", no_deadline).has_value());
+  });
+  cluster.world().crash(cluster.node(1));
+}
+
+}  // namespace
+
+TEST_CASE(
+    "repair: the last in-sync replica loses its log and its extent, and the election waits for "
+    "the complete replica however often it restarts") {
+  const Loss loss = GENERATE(Loss::log, Loss::data_directory, Loss::tail, Loss::given_up);
+  CAPTURE(loss);
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2, 3});
+  cluster.world().crash(cluster.node(3));
+  REQUIRE(cluster.produce_now(1, name, "d") == ErrorCode::none);
+  cluster.world().crash(cluster.node(2));
+  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr == std::vector<BrokerId>{1}; }));
+
+  lose(cluster, name, loss);
+  cluster.start(1);
+  cluster.start(3);
+  for (int restarts = 0; restarts < 3; ++restarts) {
+    CAPTURE(restarts);
+    cluster.run_for(5s);
+    REQUIRE(cluster.at(name).leader == replication::no_broker);
+    cluster.power_loss(1, 10ms);
+  }
+
+  cluster.start(2);
+  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 3; }));
+  for (const BrokerId id : {1, 2, 3}) CHECK(cluster.log_of(id, name) == Values{"a", "b", "c", "d"});
+}
+
+TEST_CASE("repair: the only replica begins anew if no record of its lost log is known") {
+  const Loss loss = GENERATE(Loss::log, Loss::data_directory, Loss::given_up);
+  CAPTURE(loss);
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1});
+  lose(cluster, name, loss);
+  cluster.start(1);
+  REQUIRE(cluster.run_until(
+      [&] { return cluster.has(1, name) && cluster.partition(1, name)->leads(); }));
+  CHECK(cluster.produce_now(1, name, "d") == ErrorCode::none);
+  CHECK(cluster.log_of(1, name) == Values{"d"});
+}

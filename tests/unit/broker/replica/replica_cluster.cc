@@ -203,6 +203,7 @@ void ReplicaCluster::register_and_heartbeat(BrokerId id, Env& env, Replicas& rep
     const Replicas::Losses& losses = replicas.begin_registration();
     request.damaged = losses.damaged;
     request.torn = losses.torn;
+    request.all_torn = losses.all_torn;
   };
   begin_incarnation();
   bool registered = false;
