@@ -34,6 +34,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
   const std::string_view directory = parent_path(path);
   if (const std::optional<TopicPartition> partition = parse_partition_directory(directory)) {
     if (guards && !has_other_copy(host, *partition)) return false;
+    if (guards && !keeps_epochs(host, *partition, path.substr(directory.size() + 1))) return false;
     state_.damage.logs[*partition].insert(host.node_id());
   } else if (directory == "quorum") {
     const bool is_promises = path.starts_with("quorum/promises");
@@ -74,7 +75,18 @@ bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
 
 /// Allows damage to only one file of a redundant pair. The first call decides which file that is.
 bool DamageGuard::keeps_twin(const BrokerHost& host, std::string_view pair, bool first) {
-  return twins_.try_emplace({host.node_id(), pair}, first).first->second == first;
+  return twins_.try_emplace({host.node_id(), std::string(pair)}, first).first->second == first;
+}
+
+// A log has its leader epochs twice: in the epoch file and in the batches. If both lose the end of
+// an epoch, the log may be beyond repair. That matters only if no other replica can lead instead.
+bool DamageGuard::keeps_epochs(const BrokerHost& host, const TopicPartition& partition,
+                               std::string_view file) {
+  if (commits_on_two(partition.topic)) return true;
+  if (file.ends_with(draft_suffix)) file.remove_suffix(draft_suffix.size());
+  const bool is_epoch_file = file.starts_with(epoch_file);
+  if (!is_epoch_file && !SegmentName::parse(file)) return true;
+  return keeps_twin(host, to_string(partition), is_epoch_file);
 }
 
 // Returns whether the host certainly has intact persistent Raft state. A new disk has none until

@@ -4,7 +4,8 @@
 // an operator (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
 //
 // - A partition's files may be damaged on only one replica per run. Another replica must have every
-//   record that the damaged replica could commit.
+//   record that the damaged replica could commit. If the replica may commit records alone, either
+//   its segments or its epoch file may be damaged, but not both.
 // - The quorum's files may be damaged on observers, and on one of at least three voters. A node's
 //   `promises` file is never damaged together with another quorum file.
 // - A node's identity may be damaged in one of its two copies.
@@ -33,6 +34,7 @@ class DamageGuard {
 
  private:
   bool has_other_copy(const BrokerHost& host, const TopicPartition& partition) const;
+  bool keeps_epochs(const BrokerHost& host, const TopicPartition& partition, std::string_view file);
   bool commits_on_two(const std::string& topic) const;
   bool has_promises(const BrokerHost& host) const;
   bool quorum_survives(const BrokerHost& host) const;
@@ -42,7 +44,7 @@ class DamageGuard {
   const Hosts& hosts_;
   // For each node and each pair of redundant files, records whether the damaged file is the first
   // of the pair.
-  std::map<std::pair<std::int32_t, std::string_view>, bool> twins_;
+  std::map<std::pair<std::int32_t, std::string>, bool> twins_;
 };
 
 }  // namespace faultline::harness
