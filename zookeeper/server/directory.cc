@@ -155,6 +155,7 @@ quorum::NodeConfig node_config(const ServerConfig& config, const raft::ReplicaKe
   }
   if (!config.members.empty()) node.listener = config.peer_address();
   node.settings_confirm_moves = !config.is_reconfig_enabled;
+  node.admits_replacement_elsewhere = false;  // It would serve clients, and forward their writes.
   node.how_to_confirm_move = config.is_reconfig_enabled
                                  ? "remove it and add it again with `reconfig`"
                                  : "change its line in each zoo.cfg, and restart the servers";

@@ -155,8 +155,7 @@ std::string problem_lines(const Service& service) {
   };
   if (service.is_disk_full()) refuses("writes that grow the tree: its disk is full");
   if (service.is_tree_full()) refuses("writes that grow the tree: it has reached maxTreeBytes");
-  if (std::ssize(service.replica.state().sessions) >= config.sessions_max)
-    refuses("new sessions: the ensemble has reached maxSessions");
+  if (service.are_sessions_full()) refuses("new sessions: the ensemble has reached maxSessions");
   return text;
 }
 

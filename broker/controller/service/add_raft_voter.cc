@@ -39,12 +39,16 @@ bool is_candidate(const raft::Core& core, const raft::ReplicaKey& key, bool is_m
 
 Outcome<> check_address(quorum::Node& node, const raft::Voter& voter) {
   const Result<Endpoint> address = parse_endpoint(voter.endpoint);
+  // The leader's own machine would reach this address, but no other machine would.
+  if (address && (address->host == "0.0.0.0" || address->host == "::"))
+    return ApiError(ErrorCode::invalid_request,
+                    voter.endpoint + " names no machine; give the node's host name or IP address");
   const Result<> answered = address ? node.check_address(voter.key, *address) : address.error();
   if (answered) return {};
   // A client repeats a request that has timed out. A slow lookup may have ended by then.
   const bool may_pass = answered.error() == Errc::timed_out || answered.error() == Errc::cancelled;
   return ApiError(may_pass ? ErrorCode::request_timed_out : ErrorCode::invalid_request,
-                  answered.error().detail);
+                  answered.error().detail + "; give the address of its controller.listeners");
 }
 
 }  // namespace

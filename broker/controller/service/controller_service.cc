@@ -100,8 +100,20 @@ void ControllerService::follow() {
     last = {.node = core.predecessor()->node.value(), .heard = core.predecessor()->at};
   controller_.lead(env_.clock.now(), log_.image(), last);
   env_.trace.emit(active_point, {{"term", term_.value()}, {"applied", log_.image().applied()}});
+  if (node_.has_moved()) fence_all_brokers();
   propose_decided();
   if (last) probe(raft::NodeId(last->node));
+}
+
+// A controller that has moved may be a restored copy. The brokers in its metadata are then those of
+// the original cluster, and neither followers nor clients must be sent there. A broker of this
+// cluster is unfenced again by its next heartbeat.
+void ControllerService::fence_all_brokers() {
+  std::vector<std::pair<metadata::BrokerId, metadata::BrokerEpoch>> unfenced;
+  for (const auto& [id, broker] : controller_.image().brokers()) {
+    if (!broker.fenced) unfenced.emplace_back(id, broker.broker_epoch);
+  }
+  for (const auto& [id, epoch] : unfenced) controller_.departed(id, epoch);
 }
 
 void ControllerService::probe(raft::NodeId node) {

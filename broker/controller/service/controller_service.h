@@ -118,6 +118,7 @@ class ControllerService {
 
   /// Activates the controller or resigns, to match this node's role in the quorum.
   void follow();
+  void fence_all_brokers();
   void resign();
   /// Fences the broker on `node` if its process turns out to have exited. Does not suspend.
   void probe(raft::NodeId node);

@@ -69,4 +69,11 @@ void MetadataLog::stepped() {
   changed_.notify_all();
 }
 
+std::string MetadataLog::registered_address(raft::NodeId node) const {
+  const metadata::BrokerRecord* const broker = image_.broker(node.value());
+  if (broker == nullptr || broker->endpoints.empty()) return {};
+  const metadata::Endpoint& first = broker->endpoints.front();
+  return to_string(Endpoint{first.host, first.port});
+}
+
 }  // namespace faultline::control

@@ -45,6 +45,7 @@ class MetadataLog final : public quorum::StateMachine {
   Result<> apply(const raft::Entry& entry) override;
   quorum::SnapshotPieces snapshot() override;
   void stepped() override;
+  std::string registered_address(raft::NodeId node) const override;
 
  private:
   metadata::ClusterImage image_;

@@ -32,6 +32,7 @@ constexpr TracePoint admin_topics_deleted{"admin.topics_deleted", TraceLevel::no
 constexpr TracePoint admin_transactions_aborted{"admin.transactions_aborted", TraceLevel::notice};
 constexpr TracePoint admin_users_changed{"admin.users_changed", TraceLevel::notice};
 constexpr TracePoint admin_voter_added{"admin.voter_added", TraceLevel::notice};
+constexpr TracePoint admin_voter_moved{"admin.voter_moved", TraceLevel::notice};
 constexpr TracePoint admin_voter_removed{"admin.voter_removed", TraceLevel::notice};
 
 /// Collects the changes of one request into lines of bounded length. The changes share lines, so
@@ -380,7 +381,7 @@ void log_changes(HandlerContext context, const protocol::UnregisterBrokerRequest
 
 void log_changes(HandlerContext context, const protocol::AddRaftVoterRequest& request,
                  const protocol::AddRaftVoterResponse& response) {
-  ChangeLines lines(context, admin_voter_added);
+  ChangeLines lines(context, request.is_move ? admin_voter_moved : admin_voter_added);
   std::string change = fmt::format("node {} with directory {}", request.voter_id,
                                    to_string(request.voter_directory_id));
   for (const auto& listener : request.listeners)

@@ -1,4 +1,4 @@
-// The addresses of the voters are checked while the quorum runs, because a wrong one does no harm
+// The addresses of the voters are checked while the quorum runs, because a wrong one has no impact
 // until its voter is elected: links work in both directions, but brokers must dial the leader
 // (KAFKA-20661).
 //
@@ -51,7 +51,8 @@ void Node::update_process() {
 
   if (now.location == raft::Location::moved && process_.location != raft::Location::moved) {
     env_.trace.emit(node_moved, {{"was_at", logged.empty() ? "another address" : logged},
-                                 {"is_at", own_address_.listeners()},
+                                 {"listens_at", config_.listener ? to_string(*config_.listener)
+                                                                 : own_address_.listeners()},
                                  {"effect", "this node dials only the addresses in its settings"}});
   }
   process_ = std::move(now);
@@ -225,6 +226,7 @@ raft::ProposalOutcome Node::change_addresses(const raft::VoterSet& voters) {
     const std::string& old = before.find(voter.key)->endpoint;
     if (old.empty() || old == voter.endpoint) continue;
     reachable(probes::voter_moved);
+    refused_.erase(voter.key.node);
     env_.trace.emit(address_changed,
                     {{"node", voter.key.node.value()}, {"from", old}, {"to", voter.endpoint}});
   }
@@ -246,6 +248,7 @@ bool Node::is_unreachable_leader() const {
   for (const raft::Voter& voter : core_.voters()) {
     const raft::Process* const process = process_of(voter.key.node);
     if (voter.key == config_.self || process == nullptr || !core_.responds(voter)) continue;
+    if (process->location != raft::Location::at_home) continue;  // It does not check the leader.
     if (process->unreachable_leader != core_.term()) return false;
     has_witness = true;
   }
@@ -287,6 +290,17 @@ std::vector<raft::NodeProblem> Node::problems(std::uint64_t read_round) const {
   for (const raft::Voter& voter : core_.voters()) {
     const raft::NodeId node = voter.key.node;
     if (voter.key == config_.self) continue;
+    if (const raft::Process* const process = process_of(node); process && process->refused) {
+      const raft::NodeId refused = process->refused->node;
+      const auto is_same = [&](const raft::NodeProblem& other) {
+        return other.node == refused && other.kind == process->refused->kind;
+      };
+      // A follower remembers its refusal for some time after the move has been confirmed.
+      const bool has_joined =
+          process->refused->kind == Kind::unconfirmed_move && process_of(refused) != nullptr;
+      if (!has_joined && std::ranges::none_of(found, is_same)) found.push_back(*process->refused);
+    }
+
     const raft::Progress& peer = leader->peers.at(voter.key);
     const auto check = address_checks_.find(voter.key);
     const auto lags = [&](std::string_view how) {
@@ -303,17 +317,23 @@ std::vector<raft::NodeProblem> Node::problems(std::uint64_t read_round) const {
       lags("has not caught up with the leader");
     } else if (check != address_checks_.end() && check->second.failures >= failures_of_stale) {
       found.push_back({Kind::stale_address, node, check->second.error});
+    } else if (voter.endpoint.empty() && process_of(node) != nullptr &&
+               !config_.bootstrap.contains(node)) {
+      found.push_back({Kind::stale_address, node,
+                       fmt::format("neither the log nor the leader's settings have the address of "
+                                   "voter {}",
+                                   node.value())});
     }
   }
   return found;
 }
 
 Result<std::vector<raft::NodeProblem>> Node::problems_after(std::uint64_t earlier_round) {
-  const std::uint64_t round = earlier_round + 1;
   const Time give_up = after(env_.clock.now(), election_timeout() / 2);
   for (;;) {
     const auto* const leader = std::get_if<raft::Leader>(&core_.role());
     if (leader == nullptr) return Error(Errc::unsupported, "this node does not lead");
+    const std::uint64_t round = std::min(earlier_round + 1, leader->read_round);
     const bool is_awaited = std::ranges::any_of(core_.voters(), [&](const raft::Voter& voter) {
       return voter.key != config_.self && core_.responds(voter) &&
              transport_.has_link(voter.key.node) && leader->peers.at(voter.key).read_round < round;

@@ -2,7 +2,8 @@
 // claims to be. This file gathers the evidence, and quorum/raft/identity.h decides.
 //
 // The check runs once for each start of a peer's process. A process of an older program does not
-// identify itself, and is admitted unless it would displace one that does.
+// identify itself. It is checked for each link, and is admitted unless a process that does identify
+// itself has its address or its link.
 #include <fmt/format.h>
 
 #include "quorum/catalog/bugs.h"
@@ -14,6 +15,7 @@ namespace faultline::quorum {
 namespace {
 
 constexpr TracePoint process_refused{"quorum.process_refused", TraceLevel::error};
+constexpr TracePoint identity_copied{"quorum.identity_copied", TraceLevel::error};
 constexpr TracePoint refused_by_peer{"quorum.refused_by_peer", TraceLevel::error};
 
 // A refusal is reported until the process has been silent for this many election timeouts.
@@ -28,8 +30,11 @@ raft::Incarnation incarnation_of(const std::optional<raft::Process>& process) {
 
 /// Returns a text such as "10.0.0.7:9093" or "0.0.0.0:9093 on 10.0.0.7".
 std::string whereabouts(const raft::Process& process, const std::string& host) {
-  if (!process.address.empty()) return process.address;
-  return process.listeners.empty() ? host : fmt::format("{} on {}", process.listeners, host);
+  // The texts are cut, because a reason that includes them has to fit into a message.
+  if (!process.address.empty()) return fmt::format("{:.300}", process.address);
+  if (process.listeners.empty()) return host;
+  const bool names_host = process.listeners.starts_with(host + ":");
+  return fmt::format("{:.300}{}", process.listeners, names_host ? "" : " on " + host);
 }
 
 }  // namespace
@@ -38,7 +43,8 @@ Result<> Node::admit(const ClusterMessage& first, const Origin& origin) {
   const raft::NodeId node = first.message.from.node;
   const raft::Incarnation incarnation = incarnation_of(first.process);
   const auto is_admitted = [&] {
-    return admitted_.contains(node) && incarnation_of(admitted_.at(node).process) == incarnation;
+    return first.process && admitted_.contains(node) &&
+           incarnation_of(admitted_.at(node).process) == incarnation;
   };
   if (is_admitted()) return {};
 
@@ -62,6 +68,7 @@ Result<> Node::admit(const ClusterMessage& first, const Origin& origin) {
   admitted_[node] = {first.process, first.message.from, origin.host,
                      admission == raft::Admission::admit_at_address};
   if (refused_.contains(node) && refused_.at(node).incarnation == incarnation) refused_.erase(node);
+  publish_refusal();
   transport_.close_other_links(node, incarnation);
   return {};
 }
@@ -76,6 +83,8 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
   arrival.newcomer = first.process.value_or(raft::Process());
   arrival.logged = listed != nullptr ? listed->endpoint : "";
   arrival.configured = configured_address(key.node);
+  if (hint_ && hint_->is_from_member && hint_->leader == key)
+    arrival.hinted = to_string(hint_->endpoint);
   arrival.has_voters_id = voter != nullptr;
   arrival.has_voters_directory = core_.voters().contains(key);
   arrival.is_ahead = first.history && first.history->commit > core_.history().commit;
@@ -83,18 +92,29 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
   arrival.own_location = process_.location;
   arrival.has_leader = live_leader(core_, env_.clock.now()).has_value();
   arrival.settings_confirm_moves = config_.settings_confirm_moves;
+  arrival.admits_replacement_elsewhere = config_.admits_replacement_elsewhere;
   if (origin.dialled && to_string(*origin.dialled) == arrival.expected_address())
     arrival.answer = raft::Answer::newcomer;
   // An older program does not say where it runs, and does not answer inquiries.
   if (!first.process) arrival.newcomer.address = arrival.expected_address();
 
-  // Two processes on one machine cannot have the same listeners, so that is a restart.
   const auto known = admitted_.find(key.node);
+  const Result<Endpoint> claimed = parse_endpoint(arrival.newcomer.address);
+  const bool was_at_host =
+      known != admitted_.end() && known->second.is_at_address && known->second.host == origin.host;
+  arrival.is_from_known_host =
+      first.process && (was_at_host || (claimed && claimed->host == origin.host));
+
+  // Two processes on one machine cannot have the same listeners, so that is a restart.
   if (known == admitted_.end() || !known->second.process) return arrival;
   const raft::Process& earlier = *known->second.process;
   const bool is_restart =
       known->second.host == origin.host && earlier.listeners == arrival.newcomer.listeners;
   arrival.has_rival = !is_restart && transport_.last_heard(key.node, earlier.incarnation);
+
+  const std::string registered = machine_.registered_address(key.node);
+  arrival.is_registered_instead = !registered.empty() && arrival.newcomer.listeners == registered &&
+                                  earlier.listeners != registered;
   return arrival;
 }
 
@@ -146,8 +166,9 @@ Error Node::refuse_process(raft::NodeId node, const raft::Arrival& arrival,
   if (admission == raft::Admission::refuse_unconfirmed_move) {
     problem.kind = Kind::unconfirmed_move;
     problem.what = fmt::format(
-        "the process at {} has the directory of voter {}, which does not answer at its address {}",
-        place, node.value(), arrival.expected_address());
+        "the process at {} has the {} of voter {}, which does not answer at its address {}", place,
+        arrival.has_voters_directory ? "directory" : "id", node.value(),
+        arrival.expected_address());
   }
 
   reachable(probes::process_refused);
@@ -156,8 +177,11 @@ Error Node::refuse_process(raft::NodeId node, const raft::Arrival& arrival,
   if (!is_known)
     env_.trace.emit(process_refused,
                     {{"node", node.value()}, {"why", problem.what}, {"fix", fix_of(problem)}});
+  if (!is_known && problem.kind == Kind::second_process)
+    introduce_to(node, {.duplicate_at = place});
   if (refused_.size() < known_processes_max || earlier != refused_.end())
     refused_[node] = {arrival.newcomer.incarnation, problem, env_.clock.now()};
+  publish_refusal();
   return Error(Errc::invalid_argument, problem.what);
 }
 
@@ -173,6 +197,13 @@ void Node::refused_by(raft::NodeId node, const std::string& why) {
   own_refusal_ = {why, env_.clock.now()};
 }
 
+void Node::report_duplicate(const raft::Message& message) {
+  const auto* const introduction = std::get_if<raft::Introduction>(&message.body);
+  if (introduction == nullptr || introduction->duplicate_at.empty()) return;
+  env_.trace.emit(identity_copied, {{"second_process", introduction->duplicate_at},
+                                    {"refused_by", message.from.node.value()}});
+}
+
 std::string Node::refusal() const {
   if (!own_refusal_ || live_leader(core_, env_.clock.now())) return {};
   return "other nodes refuse this one: " + own_refusal_->first;
@@ -182,6 +213,14 @@ void Node::forget_old_refusals() {
   const Time oldest = env_.clock.now() - refusal_timeouts * election_timeout();
   std::erase_if(refused_, [oldest](const auto& refused) { return refused.second.at < oldest; });
   if (own_refusal_ && own_refusal_->second < oldest) own_refusal_.reset();
+  publish_refusal();
+}
+
+/// Makes this node's next message to the leader name a refused process, because a copy may never
+/// reach the leader itself.
+void Node::publish_refusal() {
+  process_.refused.reset();
+  if (!refused_.empty()) process_.refused = refused_.begin()->second.problem;
 }
 
 /// Returns whether the sender runs at the address that this node has for the sender's id. It does
@@ -191,8 +230,11 @@ bool Node::is_at_address(const ClusterMessage& message, const Origin& origin) co
   const bool was_found_there =
       known != admitted_.end() && known->second.is_at_address &&
       incarnation_of(known->second.process) == incarnation_of(message.process);
-  return was_found_there ||
-         raft::decide_admission(arrival_of(message, origin)) == raft::Admission::admit_at_address;
+  if (was_found_there) return true;
+
+  raft::Arrival arrival = arrival_of(message, origin);
+  arrival.is_from_known_host = true;
+  return raft::decide_admission(arrival) == raft::Admission::admit_at_address;
 }
 
 }  // namespace faultline::quorum

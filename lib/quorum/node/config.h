@@ -29,6 +29,9 @@ struct NodeConfig {
   /// If true, `bootstrap` overrides the addresses in the log, as the lines of a zoo.cfg do.
   /// Otherwise it confirms a voter's move only while there is no leader.
   bool settings_confirm_moves = false;
+  /// Whether a process with a voter's id and a new directory may observe from another address. A
+  /// broker does so until the operator moves the vote to it.
+  bool admits_replacement_elsewhere = true;
   std::string how_to_confirm_move;  // The end of a sentence for the operator.
   Duration io_timeout{10s};
   /// A new snapshot is taken when the bytes applied since the last snapshot reach both this number

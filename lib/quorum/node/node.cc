@@ -155,7 +155,9 @@ void Node::serve(Stream& stream, const Slice& first_frame, const NextFrame& next
 }
 
 void Node::received(ClusterMessage received) {
+  bool is_from_member = false;
   if (const auto known = admitted_.find(received.message.from.node); known != admitted_.end()) {
+    is_from_member = known->second.is_at_address;
     std::optional<raft::Process>& process = known->second.process;
     if (received.process && process) {
       process = received.process;
@@ -164,6 +166,7 @@ void Node::received(ClusterMessage received) {
     received.process = process;
     known->second.key = received.message.from;  // An older program may have restarted unnoticed.
   }
+  report_duplicate(received.message);
   if (!passes_history(received)) return;
   if (std::holds_alternative<raft::Inquiry>(received.message.body))
     return introduce_to(received.message.from.node, {});
@@ -173,7 +176,7 @@ void Node::received(ClusterMessage received) {
     return refuse(screened.error());
   if (const std::optional<raft::ReplicaKey> leader = leader_named_in(received.message)) {
     if (const Result<Endpoint> endpoint = parse_endpoint(received.leader_endpoint))
-      hint_ = Hint{*leader, *endpoint};
+      hint_ = Hint{*leader, *endpoint, is_from_member};
   }
   step(raft::Received{std::move(received.message)});
 }
@@ -306,6 +309,14 @@ void Node::finish_reads(const std::vector<raft::ReadOutcome>& reads) {
 }
 
 std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t missed) const {
+  // A node that catches up has an old part of the log. In a restored copy, that part has the
+  // addresses of the live cluster, which this node must neither dial nor pass on in a hint.
+  // Known bug: the address in the log is used although the node is connected from elsewhere.
+  const raft::Process* const linked = node != config_.self.node ? process_of(node) : nullptr;
+  if (linked != nullptr && !logged_address(node).empty() && !bug(bugs::voter_address_unchecked)) {
+    if (const Result<Endpoint> own = parse_endpoint(linked->address)) return *own;
+  }
+
   std::vector<Endpoint> known;  // The addresses in the order in which they are tried.
   const auto add = [&known](const Result<Endpoint>& endpoint) {
     if (endpoint && std::ranges::find(known, *endpoint) == known.end()) known.push_back(*endpoint);

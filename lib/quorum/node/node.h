@@ -153,6 +153,8 @@ class Node {
   /// Returns why other nodes refuse this process, or an empty string if it has a leader or they do
   /// not.
   std::string refusal() const;
+  /// Whether this process runs at another address than its log or its directory has for it.
+  bool has_moved() const { return process_.location == raft::Location::moved; }
 
   // --- other histories (quorum/raft/history.h) ---
 
@@ -207,6 +209,7 @@ class Node {
   struct Hint {
     raft::ReplicaKey leader;
     Endpoint endpoint;
+    bool is_from_member = false;  // Whether its sender runs at a voter's address.
   };
 
   /// The process that this node takes for a peer.
@@ -254,7 +257,9 @@ class Node {
                        const Origin& origin);
   std::string fix_of(const raft::NodeProblem& problem) const;
   void refused_by(raft::NodeId node, const std::string& why);
+  void report_duplicate(const raft::Message& message);
   void forget_old_refusals();
+  void publish_refusal();
   bool is_at_address(const ClusterMessage& message, const Origin& origin) const;
 
   // addresses.cc

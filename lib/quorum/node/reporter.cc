@@ -71,10 +71,12 @@ void Reporter::check_majority(const raft::Core& core, Time now) {
   std::string voters;
   for (const raft::Voter& voter : core.voters())
     voters += (voters.empty() ? "" : ",") + std::to_string(voter.key.node.value());
-  env_.trace.emit(quorum_lost,
-                  {{"no_leader_for_ms", (now - since_) / 1ms},
-                   {"voters", voters.empty() ? "unknown" : voters},
-                   {"remedy", "a majority of the voters must run, and this node must reach them"}});
+  env_.trace.emit(
+      quorum_lost,
+      {{"no_leader_for_ms", (now - since_) / 1ms},
+       {"voters", voters.empty() ? "unknown" : voters},
+       {"remedy",
+        "a majority of the voters must run and admit this node, and this node must reach them"}});
 }
 
 void Reporter::check_peers(const raft::Core& core, Time now) {

@@ -49,6 +49,9 @@ class StateMachine {
   /// Called after the available entries were applied, and when this node follows a new leader, or
   /// starts or stops leading: see Node::core(). Never called inside propose().
   virtual void stepped() = 0;
+  /// Returns the NodeConfig::client_address with which `node` has registered, as "host:port", or an
+  /// empty string. It decides between two processes of a node without a vote.
+  virtual std::string registered_address(raft::NodeId /*node*/) const { return {}; }
 };
 
 }  // namespace faultline::quorum

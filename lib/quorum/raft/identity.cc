@@ -19,12 +19,15 @@ Admission decide_move(const Arrival& arrival) {
     return Admission::admit_at_address;
 
   // Neither of these can vote. One is an observer, and the other is only reported.
-  if (!arrival.has_voters_directory || arrival.has_other_history) return Admission::admit_elsewhere;
+  const bool is_replacement = !arrival.has_voters_directory && arrival.admits_replacement_elsewhere;
+  if (is_replacement || arrival.has_other_history) return Admission::admit_elsewhere;
   // The log of a node that has moved does not say where its peers are.
   if (arrival.own_location == Location::moved) return Admission::admit_elsewhere;
 
+  // The leader of a rehearsal is ahead and at home too, but no member names its address.
+  const bool is_named = claims(newcomer, arrival.hinted) || claims(newcomer, arrival.configured);
   const bool has_missed_move =
-      !arrival.has_leader && arrival.is_ahead && newcomer.location == Location::at_home;
+      is_named && !arrival.has_leader && arrival.is_ahead && newcomer.location == Location::at_home;
   return has_missed_move ? Admission::admit_elsewhere : Admission::refuse_unconfirmed_move;
 }
 
@@ -41,10 +44,13 @@ Admission decide_admission(const Arrival& arrival) {
                               claims(arrival.newcomer, arrival.expected_address());
 
   if (arrival.answer == Answer::newcomer) return Admission::admit_at_address;
-  if (claims_address && !arrival.has_rival) return Admission::admit_at_address;
+  if (claims_address && arrival.is_from_known_host && !arrival.has_rival)
+    return Admission::admit_at_address;
   if (is_expected && !arrival.answer) return Admission::ask_address;
   if (arrival.answer == Answer::other_process) return Admission::refuse_duplicate;
 
+  // A copy of a node without a vote may reach a new leader before its original does.
+  if (!arrival.has_voters_id && arrival.is_registered_instead) return Admission::admit_elsewhere;
   if (arrival.has_rival && !arrival.rival_responds) return Admission::ask_rival;
   if (arrival.has_rival && *arrival.rival_responds) return Admission::refuse_duplicate;
 

@@ -23,6 +23,20 @@ enum class Location : std::uint8_t {
   moved,  // The directory was moved or copied, or the address in its log is wrong.
 };
 
+/// A reason why an operator must not stop another node now.
+struct NodeProblem {
+  /// The values are part of the wire format.
+  enum class Kind : std::uint8_t { lagging_voter, stale_address, second_process, unconfirmed_move };
+
+  Kind kind = Kind::lagging_voter;
+  NodeId node;
+  std::string what;  // A sentence for the operator.
+
+  bool operator==(const NodeProblem&) const = default;
+};
+
+std::string_view to_string(NodeProblem::Kind kind);
+
 /// What a process says about itself to other nodes.
 struct Process {
   Incarnation incarnation;
@@ -33,6 +47,8 @@ struct Process {
   Location location = Location::unknown;
   /// A term whose leader this process cannot reach at the leader's address in the log, or 0.
   Term unreachable_leader;
+  /// One of the processes that this process refuses now. The leader reports it.
+  std::optional<NodeProblem> refused{};
 
   bool operator==(const Process&) const = default;
 };
@@ -46,17 +62,25 @@ struct Arrival {
   /// The node's address in this node's log, and in its settings. Each may be empty.
   std::string logged;
   std::string configured;
+  /// The address at which a voter has told this node to find the node as its leader, if any.
+  std::string hinted;
+  /// Whether the connection comes from the machine that this node knows to have that address. A
+  /// claim alone proves little, because a cloned machine resolves its own host name to itself.
+  bool is_from_known_host = false;
   bool has_voters_id = false;
   bool has_voters_directory = false;
   bool is_ahead = false;           // The newcomer has committed entries that this node lacks.
   bool has_other_history = false;  // None of its messages would reach the core (history.h).
   /// Another process with this node id has an open link, and the newcomer is not its restart.
   bool has_rival = false;
+  /// The newcomer has the address with which the node has registered, and the rival does not.
+  bool is_registered_instead = false;
 
   // The state of this node.
   Location own_location = Location::at_home;
   bool has_leader = false;
-  bool settings_confirm_moves = false;  // See quorum::NodeConfig.
+  bool settings_confirm_moves = false;  // See quorum::NodeConfig for this and the next member.
+  bool admits_replacement_elsewhere = true;
 
   // The evidence that the driver has gathered so far.
   std::optional<Answer> answer;
@@ -77,7 +101,7 @@ enum class Admission : std::uint8_t {
   refuse_unconfirmed_move,
 };
 
-/// A process that restarts at its address is admitted without a question, or as soon as it answers.
+/// A process that restarts on its machine is admitted without a question, or as soon as it answers.
 Admission decide_admission(const Arrival& arrival);
 
 /// Returns the voters with the addresses that the leader should write into the log.
@@ -87,17 +111,5 @@ Admission decide_admission(const Arrival& arrival);
 VoterSet with_confirmed_addresses(const VoterSet& voters, NodeId leader,
                                   const std::map<NodeId, std::optional<Process>>& processes,
                                   const std::map<NodeId, std::string>& configured);
-
-/// A reason why an operator must not stop another node now.
-struct NodeProblem {
-  /// The values are part of the wire format.
-  enum class Kind : std::uint8_t { lagging_voter, stale_address, second_process, unconfirmed_move };
-
-  Kind kind = Kind::lagging_voter;
-  NodeId node;
-  std::string what;  // A sentence for the operator.
-};
-
-std::string_view to_string(NodeProblem::Kind kind);
 
 }  // namespace faultline::raft

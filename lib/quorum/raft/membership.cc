@@ -13,6 +13,17 @@
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
+namespace {
+
+/// Returns whether so many of the replaced voters vote again that the rest cannot form a majority.
+/// The old quorum is gone for good then, even if those voters are removed later.
+bool has_absorbed(const VoterSet& voters, const VoterSet& replaced) {
+  const auto absent = std::ranges::count_if(
+      replaced, [&](const Voter& old) { return voters.find(old.key.node) == nullptr; });
+  return voters.size() > 1 && static_cast<std::size_t>(absent) < replaced.majority();
+}
+
+}  // namespace
 
 Rejection Core::may_change_voters() const {
   const auto* leader = std::get_if<Leader>(&role_);
@@ -93,14 +104,24 @@ void Core::on(const ChangeAddresses& change) {
 // A recovery appends the first entry of a term, and then the new voter set. Recovering a sole voter
 // again replaces no other node.
 const VoterSet& Core::replaced_up_to(Index index) const {
-  for (auto start = lineage_->terms.rbegin(); start != lineage_->terms.rend(); ++start) {
-    if (start->at.index <= snapshot_.last.index) break;
-    if (start->at.index > index || !start->leader.is_of_recovery()) continue;
-    const VoterSet& before = voters_.at(start->at.index);
-    const auto* const recovered = std::get_if<NewLeader>(&log_.at(start->at.index).body);
-    if (before.size() > 1 || before.find(recovered->node) == nullptr) return before;
+  const VoterSet* replaced = &snapshot_.replaced_voters;
+  Index since = snapshot_.last.index;
+  for (const auto& start : lineage_->terms) {
+    if (start.at.index <= since || start.at.index > index || !start.leader.is_of_recovery())
+      continue;
+    const VoterSet& before = voters_.at(start.at.index);
+    const auto* const recovered = std::get_if<NewLeader>(&log_.at(start.at.index).body);
+    if (before.size() == 1 && before.find(recovered->node) != nullptr) continue;
+    replaced = &before;
+    since = start.at.index;
   }
-  return snapshot_.replaced_voters;
+
+  static const VoterSet none;
+  for (Index at = next_after(since); at <= index && !replaced->empty(); at = next_after(at)) {
+    const auto* const change = std::get_if<VotersChanged>(&log_.at(at).body);
+    if (change != nullptr && has_absorbed(change->voters, *replaced)) return none;
+  }
+  return *replaced;
 }
 
 bool Core::responds(const Voter& voter) const {

@@ -112,6 +112,8 @@ struct Introduction {
   bool wants_reply = false;  // If true, the receiver replies if it has a different history.
   /// If this is not empty, the sender refuses the receiver's process for this reason (identity.h).
   std::string refusal{};
+  /// If this is not empty, the sender has refused a process there that has the receiver's id.
+  std::string duplicate_at{};
 };
 
 /// Asks which process the receiver is. The driver replies with an Introduction.

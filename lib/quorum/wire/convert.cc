@@ -288,14 +288,24 @@ Forward to_wire(const raft::Forward& body) {
 }
 
 Introduction to_wire(const raft::Introduction& body) {
-  return {.envelope = {}, .wants_reply = body.wants_reply, .refusal = body.refusal};
+  return {.envelope = {},
+          .wants_reply = body.wants_reply,
+          .refusal = body.refusal,
+          .duplicate_at = body.duplicate_at};
 }
 
 Inquiry to_wire(const raft::Inquiry& body) { return {.envelope = {}, .address = body.address}; }
 
 Process to_wire(const raft::Process& process) {
-  return {to_wire(process.incarnation), process.listeners, process.address,
-          static_cast<std::int8_t>(process.location), process.unreachable_leader.value()};
+  const raft::NodeProblem refused = process.refused.value_or(raft::NodeProblem());
+  return {to_wire(process.incarnation),
+          process.listeners,
+          process.address,
+          static_cast<std::int8_t>(process.location),
+          process.unreachable_leader.value(),
+          static_cast<std::int8_t>(refused.kind),
+          refused.node.value(),
+          refused.what};
 }
 
 Result<raft::Process> from_wire(const Process& process) {
@@ -309,6 +319,10 @@ Result<raft::Process> from_wire(const Process& process) {
   result.address = TRY(text_from_wire(process.address));
   result.location = static_cast<raft::Location>(process.location);
   result.unreachable_leader = TRY(term_from_wire(process.unreachable_leader));
+  if (!process.refused_why.empty()) {
+    result.refused = {static_cast<raft::NodeProblem::Kind>(process.refused_kind),
+                      raft::NodeId(process.refused_node), TRY(text_from_wire(process.refused_why))};
+  }
   return result;
 }
 
@@ -404,7 +418,8 @@ Result<raft::Forward> from_wire(const Forward& message) {
 
 Result<raft::Introduction> from_wire(const Introduction& message) {
   std::string refusal = TRY(text_from_wire(message.refusal));
-  return raft::Introduction{message.wants_reply, std::move(refusal)};
+  std::string duplicate_at = TRY(text_from_wire(message.duplicate_at));
+  return raft::Introduction{message.wants_reply, std::move(refusal), std::move(duplicate_at)};
 }
 
 Result<raft::Inquiry> from_wire(const Inquiry& message) {

@@ -116,15 +116,20 @@ struct Process {
   std::string address;
   std::int8_t location = 0;  // The value is 0 for unknown, 1 for at home, and 2 for moved.
   std::int32_t unreachable_leader = 0;
+  std::int8_t refused_kind = 0;  // A value of raft::NodeProblem::Kind.
+  std::int32_t refused_node = 0;
+  std::string refused_why{};  // This is empty if the process refuses no other.
 
   bool operator==(const Process&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("incarnation", &Self::incarnation),
-                      field("listeners", &Self::listeners), field("address", &Self::address),
-                      field("location", &Self::location),
-                      field("unreachable_leader", &Self::unreachable_leader));
+    return field_list(
+        field("incarnation", &Self::incarnation), field("listeners", &Self::listeners),
+        field("address", &Self::address), field("location", &Self::location),
+        field("unreachable_leader", &Self::unreachable_leader),
+        field("refused_kind", &Self::refused_kind), field("refused_node", &Self::refused_node),
+        field("refused_why", &Self::refused_why));
   }
 };
 
@@ -390,13 +395,15 @@ struct Introduction {
   Envelope envelope;
   bool wants_reply = false;
   std::string refusal{};
+  std::string duplicate_at{};
 
   bool operator==(const Introduction&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("envelope", &Self::envelope), field("wants_reply", &Self::wants_reply),
-                      field("refusal", &Self::refusal, tagged(0, 0)));
+                      field("refusal", &Self::refusal, tagged(0, 0)),
+                      field("duplicate_at", &Self::duplicate_at, tagged(1, 0)));
   }
 };
 

@@ -172,8 +172,8 @@ class Histories:
 
         self.kill(3)
         self.empty(3)
-        self.start(3)
-        self.assertEqual(self.names(3), {"first", "second"})
+        self.launch(3)  # A broker on a new directory is not ready until it is made a voter.
+        eventually("the topics or znodes", lambda: self.names(3) == {"first", "second"})
         eventually("the end of the problem", lambda: "other_history" not in self.problems())
 
 

@@ -53,6 +53,16 @@ std::size_t Cluster::add_observer(bool listens) {
   return machines_.size() - 1;
 }
 
+std::size_t Cluster::add_copy_of(std::size_t original) {
+  const std::size_t copy = add_observer(true);
+  machine(copy).key = machine(original).key;
+  machine(copy).binds_all_addresses = machine(original).binds_all_addresses;
+  world_.kill(machine(copy).sim);
+  world_.restore(machine(copy).sim, world_.back_up(machine(original).sim));
+  world_.restart(machine(copy).sim, 1ms);
+  return copy;
+}
+
 void Cluster::wipe(std::size_t i) {
   world_.wipe(machine(i).sim);
   machine(i).key.directory = {.high = 3, .low = ++directories_};
@@ -68,6 +78,8 @@ NodeConfig Cluster::config(std::size_t i) const {
   config.cluster_id = machines_.at(i).cluster_id;
   config.self = machines_.at(i).key;
   config.raft = options_.raft;
+  if (machines_.at(i).listens)
+    config.listener = {machines_.at(i).binds_all_addresses ? "0.0.0.0" : host(i), port};
   config.snapshot_after_bytes = options_.snapshot_after_bytes;
   for (std::size_t v = 0; v < static_cast<std::size_t>(options_.voters); ++v) {
     config.bootstrap.emplace(machines_.at(v).key.node, Endpoint{host(v), port});
@@ -114,7 +126,7 @@ Result<std::unique_ptr<Node>> Cluster::open(std::size_t i, Env& env, Ledger& led
 }
 
 void Cluster::listen(std::size_t i, Env& env, Node& node, TaskGroup& serving) {
-  const Result<std::unique_ptr<Listener>> listener = env.network.listen({host(i), port});
+  const Result<std::unique_ptr<Listener>> listener = env.network.listen(*config(i).listener);
   if (!listener) return;
   for (;;) {
     Result<std::unique_ptr<Stream>> accepted = (*listener)->accept(no_deadline);

@@ -41,6 +41,7 @@ class Cluster {
     std::string cluster_id = "test";
     bool founder = false;  // Whether this is one of the initial voters.
     bool listens = true;
+    bool binds_all_addresses = false;
     Node* node = nullptr;  // This is set while the node runs.
     Ledger* ledger = nullptr;
     std::vector<Error> ends{};  // The reason for each exit of the process.
@@ -61,6 +62,8 @@ class Cluster {
 
   /// Adds a machine, which joins as an observer.
   std::size_t add_observer(bool listens);
+  /// Adds a machine with a copy of the original's directory and its list of nodes.
+  std::size_t add_copy_of(std::size_t original);
   /// Sets the desired voters. The leader moves towards this set, one change at a time.
   void want_voters(std::vector<std::size_t> voters) { wanted_ = std::move(voters); }
   bool has_wanted_voters();

@@ -117,7 +117,8 @@ class Arbitrary {
       case 8: return raft::Observe{position()};
       case 9: return raft::LeaderHint{maybe_key()};
       case 10: return raft::Forward{flip(), Slice::copy_of(text())};
-      default: return raft::Introduction{flip()};
+      case 11: return raft::Introduction{flip(), text(), text()};
+      default: return raft::Inquiry{text()};
     }
   }
 
@@ -175,7 +176,14 @@ inline auto parts(const raft::Observe& m) {
   const auto& [last] = m;
   return last;
 }
-inline auto parts(const raft::Introduction& m) { return m.wants_reply; }
+inline auto parts(const raft::Introduction& m) {
+  const auto& [wants_reply, refusal, duplicate_at] = m;
+  return std::tuple(wants_reply, refusal, duplicate_at);
+}
+inline auto parts(const raft::Inquiry& m) {
+  const auto& [address] = m;
+  return address;
+}
 inline auto parts(const raft::Forward& m) {
   const auto& [is_command, data] = m;
   return std::pair(is_command, std::string(as_text(data)));

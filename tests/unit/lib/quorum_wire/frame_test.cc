@@ -92,6 +92,21 @@ TEST_CASE("quorum wire: every message survives a round trip") {
   }
 }
 
+TEST_CASE("quorum wire: the sender's process survives a round trip, unless it is impossible") {
+  ClusterMessage sent{"cluster", Arbitrary(1).message(0)};
+  sent.process = {raft::Incarnation::of(1, 2), "a:1", "b:2", raft::Location::moved, raft::Term(3)};
+  sent.process->refused = {raft::NodeProblem::Kind::second_process, raft::NodeId(4), "why"};
+  const auto received = [&] {
+    return decode_message(concatenate(message_frame(sent)).from(codec::frame_length_bytes));
+  };
+  CHECK(received().value().process == sent.process);
+
+  SECTION("no incarnation") { sent.process->incarnation = {}; }
+  SECTION("a long address") { sent.process->address.assign(5000, 'x'); }
+  SECTION("an unknown location") { sent.process->location = static_cast<raft::Location>(9); }
+  CHECK(received().error() == Errc::malformed);
+}
+
 TEST_CASE("quorum wire: a truncated message is an error, and so is an extra byte") {
   for (std::uint64_t seed = 0; seed < 5; ++seed) {
     Arbitrary arbitrary(seed);

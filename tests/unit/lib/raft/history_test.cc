@@ -163,7 +163,7 @@ TEST_CASE("history: a lineage drops old terms, and keeps its founder") {
 
 TEST_CASE(
     "history: a node is excluded if conflicting nodes deny it a majority of its voters, or are a "
-    "majority of its configured nodes") {
+    "majority of the voters that a recovery has replaced") {
   const auto [voters, configured, others, is_left_out] =
       GENERATE(table<int, int, int, bool>({{3, 3, 1, false},
                                            {3, 3, 2, true},
@@ -177,12 +177,65 @@ TEST_CASE(
                                            {1, 3, 2, true}}));
   std::set<NodeId> named;
   for (int node = 1; node <= configured; ++node) named.insert(NodeId(node));
+  const VoterSet replaced = configured > voters ? voters_up_to(configured) : VoterSet();
+  const bool is_at_address = GENERATE(false, true);
   OtherHistories seen;
   for (int node = 2; node < 2 + others; ++node)
-    seen.add(NodeId(node), Divergence::founding, Time());
-  CHECK(seen.outnumber(voters_up_to(voters), named) == is_left_out);
+    seen.add(NodeId(node), {Divergence::founding, Time(), is_at_address});
+  CHECK(seen.outnumber(voters_up_to(voters), replaced, named) == (is_left_out && is_at_address));
   seen.expire(Time(1s));
-  CHECK(!seen.outnumber(voters_up_to(voters), named));
+  CHECK(!seen.outnumber(voters_up_to(voters), replaced, named));
+}
+
+TEST_CASE("history: nodes that are not members exclude no node") {
+  OtherHistories seen;
+  for (const int node : {4, 5, 6}) seen.add(NodeId(node), {Divergence::founding, Time(), true});
+  const std::set<NodeId> retired{NodeId(4), NodeId(5), NodeId(6)};
+  CHECK(!seen.outnumber(voters_up_to(3), {}, retired));
+
+  // Replaced voters count until the quorum has grown and the settings have dropped them.
+  const VoterSet replaced({{replica(1), ""}, {replica(4), ""}, {replica(5), ""}});
+  CHECK(seen.outnumber(voters_up_to(1), replaced, {}));
+  CHECK(seen.outnumber(voters_up_to(3), replaced, retired));
+  CHECK(!seen.outnumber(voters_up_to(3), replaced, {}));
+}
+
+TEST_CASE(
+    "history: the replaced voters outlast a second recovery and a snapshot, until they vote") {
+  Recovered disk = GrowingLog().lead(1, 11, 5).commit().disk;
+  const auto open = [&](std::uint64_t incarnation) {
+    const Config config{.bootstrap = {}, .incarnation = Incarnation::of(0, incarnation)};
+    return Core(config, replica(3), disk, RandomStream(1), Time());
+  };
+  CHECK(open(30).replaced_voters().empty());
+
+  for (const std::uint64_t incarnation : {31u, 32u}) {
+    Core survivor = open(incarnation);
+    survivor.start();
+    const Writes writes = survivor.force_sole_voter().writes;
+    disk.hard_state = *writes.hard_state;
+    disk.entries.insert(disk.entries.end(), writes.append.begin(), writes.append.end());
+    CHECK(open(33).replaced_voters() == voters_up_to(3));
+  }
+
+  Core leader = open(34);
+  leader.start();
+  for (Effects effects = leader.step(Time(), Tick{}); effects.writes.sequence != 0;)
+    effects = leader.step(Time(), Persisted{effects.writes.sequence});
+  disk.snapshot = leader.describe_snapshot(leader.commit_index(), 1);
+  disk.entries.clear();
+  CHECK(open(35).replaced_voters() == voters_up_to(3));
+
+  Position last = disk.snapshot.last;
+  const auto change_to = [&](int other) {
+    last.index = next_after(last.index);
+    disk.entries.push_back(
+        {last, VotersChanged{VoterSet({{replica(3), ""}, {replica(other), ""}})}});
+    return open(36).replaced_voters();
+  };
+  CHECK(change_to(4) == voters_up_to(3));
+  CHECK(change_to(2).empty());  // Node 1 alone is no majority of the old voters.
+  CHECK(change_to(4).empty());
 }
 
 TEST_CASE(
