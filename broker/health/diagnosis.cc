@@ -33,7 +33,8 @@ std::string brokers_named(const std::vector<std::int32_t>& ids) {
   return fmt::format("broker{} {}", ids.size() == 1 ? "" : "s", fmt::join(ids, ", "));
 }
 
-void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
+void check_quorum(const Observation& seen, Problems& problems) {
+  const client::QuorumDescription& quorum = *seen.quorum;
   if (quorum.leader < 0) {
     problems.push_back(
         {"no_quorum_leader",
@@ -55,7 +56,11 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
   }
 
   for (const client::QuorumReplica& voter : quorum.voters) {
-    if (contains(quorum.other_history, voter.id)) continue;
+    const bool awaits_move = std::ranges::any_of(quorum.problems, [&](const auto& reported) {
+      const auto kind = static_cast<raft::NodeProblem::Kind>(reported.kind);
+      return reported.node_id == voter.id && kind == raft::NodeProblem::Kind::unconfirmed_move;
+    });
+    if (awaits_move || contains(quorum.other_history, voter.id)) continue;
     const std::int64_t silence_ms = voter.last_fetch_ms < 0 ? 0 : now_ms - voter.last_fetch_ms;
     const std::int64_t lag = quorum.high_watermark - voter.log_end_offset;
     std::string what;
@@ -65,6 +70,8 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
       what = fmt::format("has been silent for {} s", silence_ms / 1000);
     } else if (lag > voter_lag_max) {
       what = fmt::format("is {} entries behind", lag);
+    } else if (seen.silent_voters.contains(voter.id)) {
+      what = "does not respond to the leader";
     } else {
       continue;
     }
@@ -147,6 +154,19 @@ void check_brokers(const Observation& seen, Problems& problems) {
          fmt::format("broker {} is advertised to clients at {}, but does not respond: {}", id,
                      to_string(seen.brokers.at(id)), error),
          "check that it runs, and that clients can reach the address in its advertised.listeners",
+         {id},
+         {}});
+  }
+
+  for (const auto& [id, known] : seen.disagreements) {
+    problems.push_back(
+        {"foreign_broker",
+         Severity::critical,
+         fmt::format("the process at {}, which is advertised as broker {}, may belong to another "
+                     "cluster: it knows broker {} at {}, not at {}",
+                     to_string(seen.brokers.at(id)), id, known.first, to_string(known.second),
+                     to_string(seen.brokers.at(known.first))),
+         "unless a broker has just moved, correct advertised.listeners before any client connects",
          {id},
          {}});
   }
@@ -395,7 +415,7 @@ Problem other_history(const std::string& what) {
 std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;
   if (seen.quorum) {
-    check_quorum(*seen.quorum, problems);
+    check_quorum(seen, problems);
     check_leaders_view(*seen.quorum, problems);
     check_two_voters(*seen.quorum, problems);
     check_sole_voter(*seen.quorum, problems);

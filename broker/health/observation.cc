@@ -4,6 +4,8 @@
 
 #include "base/text.h"
 #include "broker/protocol/messages/describe_configs.h"
+#include "broker/protocol/messages/metadata.h"
+#include "runtime/sync.h"
 
 namespace faultline::health {
 namespace {
@@ -12,6 +14,9 @@ using client::ClientError;
 
 constexpr const char* min_isr_key = "min.insync.replicas";
 constexpr const char* unclean_key = "unclean.leader.election.enable";
+// An idle voter of Apache Kafka fetches every 500 ms.
+constexpr Duration voter_wait_max = 1500ms;
+constexpr Duration voter_poll_pause = 100ms;
 
 /// Returns whether the error means that the server is unavailable, rather than that it refuses the
 /// request.
@@ -29,7 +34,9 @@ class Observer {
     seen_.brokers = admin_.cluster().metadata().brokers;
     ask_for_fenced();
     for (const auto& [id, address] : seen_.brokers) ask_for_directories(id);
+    for (const auto& [id, directories] : seen_.directories) compare_addresses(id);
     ask_for_quorum();
+    wait_for_voters();
     ask_for_settings();
     ask_for_reassignments();
     ask_for_hanging();
@@ -64,6 +71,45 @@ class Observer {
       seen_.full_directories[broker] = status->full_directories;
       seen_.full_limits[broker] = status->full_limits;
       if (status->is_quorum_port_open) seen_.open_quorum_ports.insert(broker);
+    }
+  }
+
+  // A restored copy that still advertises its original's address sends clients to the live cluster.
+  // Both have the same cluster id, but they know the other brokers at different addresses.
+  void compare_addresses(std::int32_t broker) {
+    protocol::MetadataRequest request;
+    request.topics.emplace();
+    const auto response = admin_.cluster().call(broker, request, {.deadline = deadline_()});
+    if (!checked("the addresses of the brokers", response)) return;
+    for (const auto& other : response->brokers) {
+      const Endpoint address{other.host, static_cast<std::uint16_t>(other.port)};
+      const auto listed = seen_.brokers.find(other.node_id);
+      if (listed != seen_.brokers.end() && listed->second != address)
+        seen_.disagreements.try_emplace(broker, other.node_id, address);
+    }
+  }
+
+  // Apache Kafka and older brokers report only when they last heard from each voter. A voter that
+  // has just stopped shows in those times because its time does not advance.
+  void wait_for_voters() {
+    if (!seen_.quorum || !seen_.quorum->problems.empty()) return;
+    const auto leader =
+        std::ranges::find(seen_.quorum->voters, seen_.quorum->leader, &client::QuorumReplica::id);
+    if (leader == seen_.quorum->voters.end()) return;
+    const std::int64_t began_ms = leader->last_fetch_ms;
+
+    const Clock& clock = admin_.cluster().clock();
+    const Time give_up = after(clock.now(), voter_wait_max);
+    for (bool is_first = true;; is_first = false) {
+      seen_.silent_voters.clear();
+      if (!seen_.quorum) return;
+      for (const client::QuorumReplica& voter : seen_.quorum->voters) {
+        if (voter.id != seen_.quorum->leader && voter.last_fetch_ms < began_ms)
+          seen_.silent_voters.insert(voter.id);
+      }
+      if (seen_.silent_voters.empty() || clock.now() >= give_up) return;
+      if (!is_first && !sleep_until(after(clock.now(), voter_poll_pause))) return;
+      ask_for_quorum();
     }
   }
 

@@ -22,6 +22,8 @@ struct Observation {
   std::set<std::int32_t> fenced;
   /// The error for each broker in `brokers` that did not respond.
   std::map<std::int32_t, std::string> unreachable;
+  /// For each broker that disagrees with `brokers`: a broker that it knows at another address.
+  std::map<std::int32_t, std::pair<std::int32_t, Endpoint>> disagreements;
   std::map<std::int32_t, std::vector<client::LogDirDescription>> directories;
   /// Directories that refuse writes, as reported by their broker.
   std::map<std::int32_t, std::vector<std::string>> full_directories;
@@ -29,6 +31,8 @@ struct Observation {
   std::set<std::int32_t> open_quorum_ports;
   /// The leader in this description is -1 if no leader has responded.
   std::optional<client::QuorumDescription> quorum;
+  /// The voters that the leader has not heard from since this observation began.
+  std::set<std::int32_t> silent_voters;
   std::map<std::int32_t, std::string> racks;  // The rack of each broker that has a rack.
   std::map<std::string, std::int32_t> min_isr;
   std::set<std::string> with_unclean_election;

@@ -13,7 +13,8 @@ foreach(suite kcat confluent kafka_python like_kafka hostile canary kill command
 endforeach()
 
 # These mostly wait, so each class is a test of its own, and they can run side by side.
-foreach(suite verify_OneBroker verify_ThreeBrokers histories_Brokers histories_ZooKeeper)
+foreach(suite verify_OneBroker verify_ThreeBrokers histories_Brokers histories_ZooKeeper
+  identities_Brokers identities_ZooKeeper)
   string(REGEX REPLACE "(.*)_(.*)" "\\1.test_\\1.\\2" class ${suite})
   add_test(NAME interop_${suite} COMMAND /usr/bin/python3 -m unittest -v ${class}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
