@@ -66,5 +66,10 @@ add_test(NAME fidelity
 add_test(NAME known_bugs COMMAND faultline known-bugs --clean 3)
 set_tests_properties(known_bugs PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE" COST 100)
 
+# A short hunt with the simulated operator, for brokers and for ZooKeeper.
+add_test(NAME operations COMMAND faultline hunt --focus operations --runs 60 --seed 1 --no-reports
+  --strategy swarm --out ${CMAKE_CURRENT_BINARY_DIR}/operations)
+
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
-set_tests_properties(fidelity known_bugs check_corpus PROPERTIES LABELS program PROCESSORS 2)
+set_tests_properties(fidelity known_bugs operations check_corpus
+  PROPERTIES LABELS program PROCESSORS 2)

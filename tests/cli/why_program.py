@@ -66,7 +66,7 @@ CHAINS = {
     "kip-903": "lost its disk.*joined the in-sync set[^;]*without .* committed",
     "kip-966": "only replica.*lost power with.*unsynced.*began to lead[^;]*without .* committed",
     "late-marker": (
-        "lost packets.*a late WriteTxnMarkers request.*a commit marker.*aborted the transaction"
+        "lost packets(?=.*aborted the transaction).*a late WriteTxnMarkers request.*a commit marker"
     ),
     "prepare-not-resumed": "Prepare.*lost power.*became the coordinator",
     "raft-figure-8": "of the older term.*without the committed entry",

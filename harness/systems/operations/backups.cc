@@ -86,6 +86,7 @@ Result<> Operator::rehearse_restore() {
 
   if (makes(Mistake::stale_settings) || makes(Mistake::mistyped_address)) {
     TRY(pause(failed_rehearsal_time));
+    has_had_intruders_ = true;
   } else {
     TRY(wait_until_healthy(rehearsal));
     TRY(pause(2s));

@@ -41,6 +41,8 @@ class OperatorDeployment final : public Deployment {
 
   void check() override {
     run_.result.metrics.push_back({"steps", "steps of the operator", operator_.steps_taken()});
+    for (const auto& [mistake, count] : operator_.mistakes_made())
+      run_.result.ordered.push_back({std::string(name_of(mistake)), count});
     ledger_.conclude();
   }
 

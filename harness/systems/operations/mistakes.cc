@@ -40,18 +40,17 @@ Result<> Operator::end_mistake() {
     TRY(wait_until_healthy(site_));
     machines_.set_dns({});
   }
-  if (!makes(Mistake::retired_node_starts) && !makes(Mistake::retired_node_formatted) &&
-      !makes(Mistake::copied_directory))
-    return {};
-
-  // A retired broker or its copy may have registered again. `health` then says to unregister it.
-  for (std::int32_t id = 1; id <= last_id_; ++id) {
-    if (site_.nodes().contains(id)) continue;
-    TRY(repeat(fmt::format("drain node {}", id), [&] { return service_.drain(*env_, site_, id); }));
-    TRY(repeat(fmt::format("unregister node {}", id),
-               [&] { return service_.unregister(*env_, site_, id); }));
-  }
   return {};
+}
+
+/// An intruder with the id of a retired broker looks like a new broker, and may have registered,
+/// also in a backup. Once it has been stopped, the operator does what `health` says about it.
+void Operator::forget_intruders(const Site& site) {
+  if (!has_had_intruders_ || run_.world.now() < mistake_ends_) return;
+  for (std::int32_t id = 1; id <= last_id_; ++id) {
+    if (!site.nodes().contains(id) && service_.drain(*env_, site, id))
+      static_cast<void>(service_.unregister(*env_, site, id));
+  }
 }
 
 /// Returns a wrong address for node `id`: a wrong port, an unknown host, or a node of production.
@@ -81,6 +80,18 @@ void Operator::mistype_settings(Member& member) {
        member.machine);
 }
 
+/// Returns the nodes to list in a new node's settings. A stale file is copied from the oldest node.
+/// If it names no running voter, the new node cannot join, and the operator corrects it at once.
+NodeList Operator::settings_for_new_node() const {
+  const NodeList& copied = site_.members.front().listed;
+  const bool names_voter = std::ranges::any_of(site_.members, [&](const Member& member) {
+    return member.is_voter && copied.contains(member.id) &&
+           copied.at(member.id).address == member.quorum_address();
+  });
+  const bool is_stale = makes(Mistake::stale_settings) && !has_static_voters() && names_voter;
+  return is_stale ? copied : site_.nodes();
+}
+
 /// Returns false if `health` fails for so long that the operator looks for a mistake.
 Result<bool> Operator::becomes_healthy() {
   const Time give_up = after(run_.world.now(), intruder_time);
@@ -101,6 +112,7 @@ Result<> Operator::correct_typo(std::int32_t id, const NodeList& correct) {
 
 void Operator::start_intruder(const Site& site, const Member& member, Preparation preparation) {
   start(site, member, preparation);
+  has_had_intruders_ = true;
   mistake_ends_ = after(run_.world.now(), intruder_time);
   run_.world.schedule(mistake_ends_, [this, machine = member.machine] {
     // A restore may have returned the machine to production.
@@ -151,6 +163,9 @@ void Operator::start_neighbour() {
        fmt::format("founded another cluster, whose settings name node {} of production", named.id));
 
   for (Member& founder : neighbour.members) {
+    // With production's id and key, an empty node without a vote is simply a new production node.
+    // Several of them would be several mistakes, and `copied_directory` covers one.
+    if (is_from_same_template && !founder.is_voter) continue;
     if (founder.id != named.id) founder.listed[named.id] = {named.quorum_address()};
     start_intruder(neighbour, founder, Preparation::found);
   }

@@ -84,6 +84,10 @@ Result<> Operator::take(const Step& step) {
   activity_ = to_string(step);
   note("operator.step", "began to " + activity_);
 
+  if (step.mistake != Mistake::none) ++mistakes_made_[step.mistake];
+  // The leader forgets a retired node after some seconds, and treats it differently afterwards.
+  if (makes(Mistake::retired_node_starts) || makes(Mistake::retired_node_formatted))
+    TRY(pause(step.variant * 2s));
   begin_mistake();
   expect_service();
   TRY(follow(step.procedure));
@@ -199,8 +203,11 @@ Result<> Operator::repeat(const std::string& what, const std::function<Result<>(
 }
 
 Result<> Operator::wait_until_healthy(const Site& site) {
-  return repeat("get `health` to succeed for " + site.name,
-                [&] { return service_.check_health(*env_, site); });
+  return repeat("get `health` to succeed for " + site.name, [&] {
+    const Result<> healthy = service_.check_health(*env_, site);
+    if (!healthy) forget_intruders(site);
+    return healthy;
+  });
 }
 
 Result<> Operator::wait_until_ready(const Member& member) {
@@ -235,7 +242,7 @@ void Operator::expect_service() {
                          makes(Mistake::slow_dns) ? 2 * outage_max : outage_max);
 }
 
-/// Adds one of the operator's deeds to the report.
+/// Adds one of the operator's actions to the report.
 void Operator::note(std::string kind, std::string text, const Machine* machine) const {
   run_.events.add({.kind = std::move(kind),
                    .node = machine != nullptr ? run_.world.name_of(machine->node()) : "operator",

@@ -28,6 +28,7 @@ class Operator {
   std::vector<Endpoint> client_addresses() const;
   const std::string& activity() const { return activity_; }
   std::uint64_t steps_taken() const { return steps_taken_; }
+  const std::map<Mistake, std::uint64_t>& mistakes_made() const { return mistakes_made_; }
 
   /// Returns the number of machines that the first cluster has.
   static std::int64_t first_machines(const Cluster& cluster);
@@ -87,9 +88,11 @@ class Operator {
   // mistakes.cc
   void begin_mistake();
   Result<> end_mistake();
+  void forget_intruders(const Site& site);
   bool makes(Mistake mistake) const { return step_.mistake == mistake; }
   Endpoint mistyped(const Endpoint& address, std::int32_t id) const;
   void mistype_settings(Member& member);
+  NodeList settings_for_new_node() const;
   Result<bool> becomes_healthy();
   Result<> correct_typo(std::int32_t id, const NodeList& correct);
   void start_intruder(const Site& site, const Member& member, Preparation preparation);
@@ -113,11 +116,13 @@ class Operator {
   std::vector<Member> retired_;  // The nodes that were left behind, with their disks and settings.
   std::optional<Backup> backup_;
   bool are_clients_stopped_ = true;
+  bool has_had_intruders_ = false;
 
   // The present step.
   Step step_;
   std::string activity_;
   std::uint64_t steps_taken_ = 0;
+  std::map<Mistake, std::uint64_t> mistakes_made_;
   bool has_mistyped_ = false;
   Time mistake_ends_{};  // The time at which intruders are stopped and DNS is repaired.
 };

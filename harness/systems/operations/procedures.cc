@@ -87,7 +87,7 @@ Result<> Operator::add_node(bool is_voter) {
                .serves_clients = !is_voter || !spec_.cluster.dedicated_controllers.low,
                .is_upgraded = site_.members.front().is_upgraded};
   place(site_, added);
-  added.listed = site_.nodes();
+  added.listed = settings_for_new_node();
   added.listed[added.id] = {added.quorum_address(), is_voter};
 
   if (has_static_voters()) {

@@ -37,21 +37,49 @@ bool can_happen(Mistake mistake, Procedure procedure) {
   return true;
 }
 
-Step sample_step(const OperationsSpec& spec, RandomStream random) {
+std::string procedures_with(Mistake mistake) {
+  std::string names;
+  for (const auto& [procedure, name] : names_of(Procedure())) {
+    if (can_happen(mistake, procedure)) names += (names.empty() ? "" : ", ") + std::string(name);
+  }
+  return names;
+}
+
+bool needs_retired_node(Mistake mistake) {
+  return mistake == Mistake::retired_node_starts || mistake == Mistake::retired_node_formatted;
+}
+
+bool retires_node(const Step& step) {
+  using enum Procedure;
+  return is_among(step.procedure,
+                  {remove_voter, replace_voter, move_voter, remove_broker, move_cluster});
+}
+
+/// Samples a mistake that has an effect after the steps so far. Few sequences leave retired nodes,
+/// so those that do use them often.
+Mistake sample_mistake(const OperationsSpec& spec, Procedure procedure, RandomStream& random) {
+  const bool wakes_retired = std::ranges::any_of(spec.steps, retires_node) && random.chance({1, 3});
+  std::vector<Mistake> mistakes;
+  for (const auto& [mistake, name] : names_of(Mistake())) {
+    const bool has_effect = spec.cluster.host_names.low || !is_about_dns(mistake);
+    if (has_effect && can_happen(mistake, procedure) &&
+        needs_retired_node(mistake) == wakes_retired)
+      mistakes.push_back(mistake);
+  }
+  return mistakes[random.below(mistakes.size())];
+}
+
+/// A forgetful operator never updates the list of nodes in the settings.
+Step sample_step(const OperationsSpec& spec, bool is_forgetful, RandomStream random) {
   std::vector<Procedure> procedures;
   for (const auto& [procedure, name] : names_of(Procedure())) {
     if (has_procedure(spec.service, procedure)) procedures.push_back(procedure);
   }
   Step step;
   step.procedure = procedures[random.below(procedures.size())];
-
-  std::vector<Mistake> mistakes;
-  for (const auto& [mistake, name] : names_of(Mistake())) {
-    const bool has_effect = spec.cluster.host_names.low || !is_about_dns(mistake);
-    if (has_effect && can_happen(mistake, step.procedure)) mistakes.push_back(mistake);
-  }
-  step.mistake = mistakes[random.below(mistakes.size())];
-  if (random.chance({1, 4})) step.mistake = Mistake::none;
+  if (random.chance({4, 5})) step.mistake = sample_mistake(spec, step.procedure, random);
+  if (is_forgetful && can_happen(Mistake::stale_settings, step.procedure))
+    step.mistake = Mistake::stale_settings;
 
   step.node = random.between(0, 7);
   step.variant = random.between(0, 5);
@@ -154,8 +182,10 @@ void check_spec(const OperationsSpec& spec, Problems& problems) {
     const std::string procedure(name_of(step.procedure));
     if (!has_procedure(spec.service, step.procedure))
       problems.add(path + ".do", "only brokers have the procedure '" + procedure + "'");
-    if (!can_happen(step.mistake, step.procedure))
-      problems.add(path + ".mistake", "this mistake cannot be made during '" + procedure + "'");
+    if (!can_happen(step.mistake, step.procedure)) {
+      problems.add(path + ".mistake", "this mistake cannot be made during '" + procedure +
+                                          "', only during: " + procedures_with(step.mistake));
+    }
     if (is_about_dns(step.mistake) && !cluster.host_names.low)
       problems.add(path + ".mistake", "this mistake needs cluster.host_names = true");
     if (step.each_node && !takes_node(step.procedure))
@@ -176,8 +206,9 @@ void sample_spec(SampledScenario& sampled) {
 
   sampled.fix("random_steps", spec.random_steps);
   const RandomSource steps = sampled.source.child("steps");
+  const bool is_forgetful = steps.stream("habits").chance({1, 3});
   for (std::int64_t i = 0; i < spec.random_steps.low; ++i)
-    spec.steps.push_back(sample_step(spec, steps.stream(std::to_string(i))));
+    spec.steps.push_back(sample_step(spec, is_forgetful, steps.stream(std::to_string(i))));
   spec.random_steps = {0, 0};
 }
 
