@@ -95,12 +95,12 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
   EnsembleHealth seen;
   std::vector<std::string> leaders;
   std::map<std::string, std::string> server_of_history;
-  std::vector<health::Problem> warnings;
+  std::vector<health::Problem> reported;
   std::optional<std::string> voters;  // Apache ZooKeeper does not report their number.
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const std::string address = to_string(servers[i]);
     if (!summaries[i]) {
-      warnings.push_back(server_problem(
+      reported.push_back(server_problem(
           "unreachable_server",
           fmt::format("{} does not respond: {}", address, to_string(summaries[i].error())),
           "start it, or read its log"));
@@ -118,9 +118,9 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
     if (const auto count = line_of(*summaries[i], "Voters: ");
         count && (!voters || mode == "leader"))
       voters = count;
-    if (!conflict) add_reported_problems(*summaries[i], warnings);
+    if (!conflict) add_reported_problems(*summaries[i], reported);
     if (!mode && !conflict)
-      warnings.push_back(server_problem("server_not_serving", address + " serves no clients",
+      reported.push_back(server_problem("server_not_serving", address + " serves no clients",
                                         "its /ready and its log say why"));
   }
 
@@ -152,18 +152,20 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
          {}});
   }
   if (voters && leaders.empty()) {
-    warnings.push_back(server_problem("voters_not_checked",
+    reported.push_back(server_problem("voters_not_checked",
                                       "none of these servers leads, so the voters were not checked",
                                       "name all servers of the ensemble"));
   }
   if (voters == "2") {
-    warnings.push_back(server_problem(
+    reported.push_back(server_problem(
         "two_voters", "the ensemble has two voters, so it stops when either of them does",
         "add a third server, or wait until it votes"));
   }
 
-  std::ranges::move(warnings, std::back_inserter(seen.problems));
-  std::ranges::stable_sort(seen.problems, {}, &health::Problem::severity);
+  for (const health::Severity severity : {health::Severity::critical, health::Severity::warning}) {
+    std::ranges::copy_if(reported, std::back_inserter(seen.problems),
+                         [&](const health::Problem& each) { return each.severity == severity; });
+  }
   return seen;
 }
 
