@@ -109,7 +109,7 @@ class BrokerService final : public Service {
 
   Result<> drain(Env& env, const Site& site, std::int32_t id) override {
     return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
-      const Error unfinished(Errc::closed, "partitions are being moved");
+      Error unfinished(Errc::closed, "partitions are being moved");
       if (!TRY(cluster.admin.list_reassignments(cluster.deadline())).empty()) return unfinished;
       const controller::Assignment moves =
           TRY(controller::plan_drain(TRY(admin::describe_layout(cluster)), {id}, false));
