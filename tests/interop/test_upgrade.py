@@ -1,8 +1,8 @@
 """A cluster without coordinators is upgraded node by node while a producer writes. Then it has
 groups and transactions.
 
-FAULTLINE_PREVIOUS names an older program to begin with. Without it, this program begins with
-metadata.version.max=1.
+The cluster begins with metadata.version.max=1. FAULTLINE_PREVIOUS names an older program to begin
+with.
 """
 
 import json
@@ -17,8 +17,8 @@ from confluent_kafka import Producer
 
 
 def older_cluster():
-    previous = os.environ.get("FAULTLINE_PREVIOUS")
-    return Cluster(3, program=previous) if previous else Cluster(3, "metadata.version.max=1")
+    previous = os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE)
+    return Cluster(3, "metadata.version.max=1", program=previous)
 
 
 def install_new_program(cluster):
