@@ -61,6 +61,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT CMAKE_DISABLE_PRECOMPILE_HEADE
   faultline_precompiled_header(cold nlohmann_json::nlohmann_json)
   if(FAULTLINE_TESTS)
     faultline_precompiled_header(test Catch2::Catch2)
+    target_include_directories(faultline_precompiled_test
+      PRIVATE ${PROJECT_SOURCE_DIR}/tests/support)
   endif()
 endif()
 

@@ -1,4 +1,3 @@
 // The precompiled header for tests. See cmake/Compile.cmake.
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "hot.h"

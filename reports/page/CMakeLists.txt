@@ -4,8 +4,6 @@ faultline_component(page reports/page
   PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
 
 include(Embed)
-find_file(FAULTLINE_DYGRAPHS dygraph.min.js PATHS /usr/share/javascript/dygraphs REQUIRED
-  DOC "The charting library: Debian's libjs-dygraphs, or dist/dygraph.min.js of dygraphs 2")
 set(scripts common labels time_scale drawing diagram replicas timeline_axis lifetimes group
   transactions cycle plots main)
 list(TRANSFORM scripts REPLACE "(.+)" "web/\\1.js")

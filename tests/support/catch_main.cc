@@ -1,4 +1,10 @@
-// The one translation unit that holds Catch2's runner; it is slow to compile, so every test
-// executable shares it.
-#define CATCH_CONFIG_MAIN
-#include <catch2/catch.hpp>
+// The main() of every unit test. With Catch2 2 this unit also holds the whole runner, which is slow
+// to compile, so the tests share it.
+#define CATCH_CONFIG_RUNNER
+#include "catch2.h"
+
+#if __has_include(<catch2/catch_session.hpp>)
+#include <catch2/catch_session.hpp>
+#endif
+
+int main(int argc, char** argv) { return Catch::Session().run(argc, argv); }

@@ -1,10 +1,10 @@
 // Tests the data directory of a supervised program: which data the simulated disk keeps, and which
 // disk errors the program sees.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 
+#include "catch2.h"
 #include "sim/process/machine.h"
 #include "sim/world.h"
 

@@ -2,20 +2,20 @@
 // that a shell cannot make.
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <string>
 
+#include "catch2.h"
 #include "runtime/sync.h"
 #include "sim/process/machine.h"
 #include "sim/process/step_cost.h"
 #include "sim/world.h"
 
 using namespace faultline;
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 using sim::process::Exit;
 using sim::process::Machine;
 
@@ -108,7 +108,7 @@ TEST_CASE("supervisor: the program gets the same environment in every terminal")
   const std::string first = Supervised({"env"}).run();
   ::setenv("SSH_TTY", "/dev/pts/99", 1);
   CHECK(Supervised({"env"}).run() == first);
-  CHECK_THAT(first, Contains("PATH="));
+  CHECK_THAT(first, ContainsSubstring("PATH="));
 }
 
 TEST_CASE("supervisor: children, pipes that fill up, and signals work") {
@@ -201,7 +201,7 @@ TEST_CASE(
   }
   CHECK_FALSE(std::filesystem::exists(file));
   CHECK_FALSE(std::filesystem::exists("/tmp/" + file));
-  CHECK_THAT(Supervised(shell("echo x > /etc/" + file)).run(), Contains("cannot create"));
+  CHECK_THAT(Supervised(shell("echo x > /etc/" + file)).run(), ContainsSubstring("cannot create"));
   CHECK(Supervised(shell("test -w /proc/sys/vm/overcommit_memory || echo no")).run() == "no\n");
 }
 
@@ -212,12 +212,13 @@ TEST_CASE("supervisor: the output is a terminal, and its lines are plain text") 
 
 TEST_CASE("supervisor: what cannot be simulated is an error with a remedy, and never a hang") {
   CHECK_THAT(Supervised({"no-such-program"}).run(),
-             Contains("cannot be started") && Contains("PATH"));
-  CHECK_THAT(Supervised(shell("while :; do :; done")).run(), Contains("without a system call"));
+             ContainsSubstring("cannot be started") && ContainsSubstring("PATH"));
+  CHECK_THAT(Supervised(shell("while :; do :; done")).run(),
+             ContainsSubstring("without a system call"));
   const auto unseen_wait = python(
       "import socket as s\na, b = s.socketpair()\nb.setsockopt(1, s.SO_RCVLOWAT, "
       "2)\na.send(b'x')\nb.recv(2)");
-  CHECK_THAT(Supervised(unseen_wait).run(), Contains("waits in the system call recvfrom"));
+  CHECK_THAT(Supervised(unseen_wait).run(), ContainsSubstring("waits in the system call recvfrom"));
 }
 
 TEST_CASE("supervisor: a call that is not simulated fails, and is noted") {

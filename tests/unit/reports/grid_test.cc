@@ -1,6 +1,6 @@
 #include "reports/grid.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 namespace faultline::reports {
 namespace {

@@ -1,8 +1,7 @@
 // The statistics of many runs, and the page that shows them.
 #include "reports/page/overview.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "reports/page/page.h"
 
 namespace faultline::reports {
@@ -36,8 +35,8 @@ TEST_CASE("overview: a rule has held only if it was applied and never broken") {
   overview.statistics.examined = {{"records", 7, {"lost-write", "unseen"}},
                                   {"commits", 0, {"zombie-commit", "unseen"}}};
   const std::string html = overview_html(overview);
-  CHECK_THAT(html, Catch::Contains("Rules that held: 1") &&
-                       Catch::Contains("Rules that were never exercised: 1"));
+  CHECK_THAT(html, Catch::Matchers::ContainsSubstring("Rules that held: 1") &&
+                       Catch::Matchers::ContainsSubstring("Rules that were never exercised: 1"));
   CHECK(html.find(">lost-write<") < html.find("Rules that held"));
   CHECK(html.find(">unseen<") < html.find("never exercised"));
   CHECK(html.find(">zombie-commit<") > html.find("never exercised"));
@@ -51,10 +50,11 @@ TEST_CASE("index: a report that matches a known cause is linked from that cause'
   const std::vector<Overview> hunt{
       {.causes = {{"first", {"replicas-differ", "lost-write"}, {{"replicas-differ", 3}}}}}};
   const std::string html = index_html("hunt", entries, hunt);
-  CHECK_THAT(html, Catch::Contains(R"(See also <a href="earlier/report.html">)"));
-  CHECK_THAT(html, !Catch::Contains(R"(<h2><a href="earlier/)"));
-  CHECK_THAT(
-      html, Catch::Contains(R"(<h2><a href="first/)") && Catch::Contains(R"(<h2><a href="other/)"));
+  CHECK_THAT(html,
+             Catch::Matchers::ContainsSubstring(R"(See also <a href="earlier/report.html">)"));
+  CHECK_THAT(html, !Catch::Matchers::ContainsSubstring(R"(<h2><a href="earlier/)"));
+  CHECK_THAT(html, Catch::Matchers::ContainsSubstring(R"(<h2><a href="first/)") &&
+                       Catch::Matchers::ContainsSubstring(R"(<h2><a href="other/)"));
 }
 
 }  // namespace

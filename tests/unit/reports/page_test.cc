@@ -2,8 +2,7 @@
 // browser.
 #include "reports/page/page.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "reports/capture/capture.h"
 #include "reports/page/ci.h"
 #include "reports/page/plots.h"
@@ -145,7 +144,7 @@ TEST_CASE(
   const std::vector<Plot> plots = client_plots(diagram);
   double longest_ms = 0;
   for (const Plot::Row& row : plots.at(2).rows) longest_ms = std::max(longest_ms, row.values[0]);
-  CHECK(longest_ms == Approx(2010));
+  CHECK(longest_ms == Catch::Approx(2010));
 }
 
 TEST_CASE("ci: an annotation is one line, whatever its texts hold") {

@@ -1,7 +1,7 @@
 // Tests the data of the group, transaction and cycle panels, and which data the page of a long run
 // keeps.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "checkers/cycle.h"
 #include "reports/page/group_timeline.h"
 #include "reports/page/page.h"

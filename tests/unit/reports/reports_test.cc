@@ -1,7 +1,7 @@
 #include <array>
-#include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
+#include "catch2.h"
 #include "checkers/log/check_log.h"
 #include "reports/finding.h"
 #include "reports/json.h"

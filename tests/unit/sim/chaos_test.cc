@@ -2,11 +2,11 @@
 // same run. Bytes are read as they were written, in the same order. No connection outlives the
 // processes and machines that used it.
 #include <array>
-#include <catch2/catch.hpp>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "places.h"
 #include "runtime/sync.h"
 #include "sim/world.h"

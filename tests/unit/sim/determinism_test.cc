@@ -1,9 +1,9 @@
 // Tests determinism. Equal seeds give equal hashes on every compiler, and different seeds give
 // different hashes. The random values of one part of a run do not depend on the other parts.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "places.h"
 #include "runtime/sync.h"
 #include "sim/world.h"

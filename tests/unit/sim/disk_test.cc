@@ -1,10 +1,10 @@
 // Tests the simulated disk as a node sees it: which data is durable after each call, and what each
 // injected fault does.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "places.h"
 #include "runtime/disk.h"
 #include "runtime/sync.h"

@@ -1,9 +1,9 @@
 // Tests how connections by name behave while DNS is slow, silent or stale (runtime/name_cache.h).
-#include <catch2/catch.hpp>
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "places.h"
 #include "runtime/sync.h"
 #include "sim/world.h"

@@ -1,10 +1,10 @@
 // Tests connections between simulated nodes. Sent data must arrive, and faults must have the same
 // effects as in TCP.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "places.h"
 #include "runtime/sync.h"
 #include "sim/world.h"

@@ -6,13 +6,13 @@
 // uses whole file snapshots and subsets of changes, instead of undo records and a sequence of
 // choices.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "runtime/disk.h"
 #include "runtime/sync.h"
 #include "sim/world.h"

@@ -2,10 +2,10 @@
 // shorthands for operations.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "zookeeper/tree/snapshot.h"
 
 namespace faultline::zookeeper {

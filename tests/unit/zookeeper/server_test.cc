@@ -1,7 +1,7 @@
 // Tests the pure decisions of a server: how it handles an empty data directory, and when the leader
 // expires a session.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "zookeeper/server/founding.h"
 #include "zookeeper/server/session_timers.h"
 

@@ -2,9 +2,9 @@
 #include "broker/security/acl/authorizer.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "base/random.h"
+#include "catch2.h"
 
 namespace faultline::acl {
 namespace {

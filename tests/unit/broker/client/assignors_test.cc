@@ -1,9 +1,9 @@
 #include "broker/client/consumer/assignors.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "base/random.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::client;

@@ -1,8 +1,7 @@
 // Tests what a client asks about its cluster, and which brokers it asks.
 #include "broker/client/cluster.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "simulated.h"
 
 using namespace faultline;

@@ -1,11 +1,10 @@
 // Tests a connection's version negotiation, ordering, deadlines and failures.
 #include "broker/client/connection.h"
 
-#include <catch2/catch.hpp>
-
 #include "broker/protocol/messages/create_topics.h"
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/messages/metadata.h"
+#include "catch2.h"
 #include "simulated.h"
 
 using namespace faultline;

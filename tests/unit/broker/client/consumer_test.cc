@@ -2,12 +2,12 @@
 // No record may be lost, repeated or invented.
 #include "broker/client/consumer/consumer.h"
 
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "broker/client/producer/batch.h"
 #include "broker/protocol/record_batch.h"
+#include "catch2.h"
 #include "simulated.h"
 
 using namespace faultline;

@@ -1,6 +1,5 @@
 // Tests how the bytes of a fetch response become records, including validation, gaps and
 // transactions.
-#include <catch2/catch.hpp>
 
 #include <cstdint>
 #include <string>
@@ -9,6 +8,7 @@
 #include "broker/client/consumer/fetched.h"
 #include "broker/client/producer/batch.h"
 #include "broker/protocol/batch_builder.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::client;

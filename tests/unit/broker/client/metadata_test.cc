@@ -1,10 +1,10 @@
 // Tests a client's view of the cluster, and how the client classifies errors.
-#include <catch2/catch.hpp>
 #include <set>
 
 #include "broker/client/error.h"
 #include "broker/client/metadata.h"
 #include "broker/client/producer/partitioner.h"
+#include "catch2.h"
 #include "runtime/backoff.h"
 
 using namespace faultline;

@@ -1,11 +1,11 @@
 // Tests how an idempotent producer numbers its batches (producer_numbers.cc). The tests inspect the
 // logs of brokers that drop requests, refuse requests and forget producers.
 #include <array>
-#include <catch2/catch.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "catch2.h"
 #include "producer_fixture.h"
 
 using namespace faultline;

@@ -1,9 +1,9 @@
 // Tests the producer against brokers that drop, delay or refuse requests, or send false responses.
 // The tests check the reported results, and the order and number of the stored records.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "producer_fixture.h"
 
 using namespace faultline;

@@ -1,7 +1,6 @@
 // A simulated world with fake brokers on one node and the code under test on another.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <functional>
 #include <string>
 
@@ -9,6 +8,7 @@
 #include "broker/client/consumer/consumer_config.h"
 #include "broker/client/error.h"
 #include "broker/client/producer/producer_config.h"
+#include "catch2.h"
 #include "fake_broker.h"
 #include "sim/world.h"
 

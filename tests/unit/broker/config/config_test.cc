@@ -1,9 +1,9 @@
-#include <catch2/catch.hpp>
 #include <map>
 
 #include "base/suggest.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/listeners.h"
+#include "catch2.h"
 
 using namespace faultline;
 

@@ -1,7 +1,7 @@
 // Tests which source takes precedence when several sources define a setting.
 #include "broker/config/effective_config.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 namespace faultline {
 namespace {

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "broker/controller/controller.h"
+#include "catch2.h"
 
 namespace faultline::controller::testing {
 

@@ -4,8 +4,9 @@
 
 #include <algorithm>
 #include <array>
-#include <catch2/catch.hpp>
 #include <utility>
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::controller;

@@ -2,7 +2,6 @@
 // follow the quorum, register, send heartbeats, and send requests to the active controller.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <deque>
 #include <functional>
 #include <map>
@@ -14,6 +13,7 @@
 #include "broker/controller/service/controller_service.h"
 #include "broker/controller/service/metadata_log.h"
 #include "broker/protocol/messages.h"
+#include "catch2.h"
 #include "sim/world.h"
 
 namespace faultline::control::testing {

@@ -2,9 +2,9 @@
 #include "broker/fetch_cache/session_cache.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "base/random.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::fetch_cache;

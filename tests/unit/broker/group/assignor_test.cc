@@ -1,10 +1,10 @@
 // Tests the assignors on examples and on random problems.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 
 #include "base/random.h"
 #include "broker/coordinator/group/assignor.h"
+#include "catch2.h"
 
 namespace faultline::group {
 namespace {

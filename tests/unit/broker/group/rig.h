@@ -2,7 +2,6 @@
 #pragma once
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 #include <memory>
 #include <string>
@@ -10,6 +9,7 @@
 
 #include "broker/coordinator/group/group_machine.h"
 #include "broker/protocol/consumer_protocol.h"
+#include "catch2.h"
 
 namespace faultline::group {
 

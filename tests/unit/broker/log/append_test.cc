@@ -1,7 +1,8 @@
 // Tests appending, group commit and reading on a disk without faults.
-#include <catch2/catch.hpp>
 
 #include "log_fixture.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::testing;

@@ -1,9 +1,9 @@
 // Tests the pure rules of compaction: the key map, what a pass keeps, and when a pass is due.
-#include <catch2/catch.hpp>
 
 #include "broker/compaction/plan.h"
 #include "broker/log/segment/batch_header.h"
 #include "broker/log/segment/segment_name.h"
+#include "catch2.h"
 #include "keyed_batches.h"
 
 using namespace faultline;

@@ -2,9 +2,8 @@
 // call fails.
 #include "broker/log/compaction/compactor.h"
 
-#include <catch2/catch.hpp>
-
 #include "base/random.h"
+#include "catch2.h"
 #include "keyed_batches.h"
 #include "log_fixture.h"
 

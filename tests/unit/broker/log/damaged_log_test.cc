@@ -2,8 +2,7 @@
 // replica's batches or with empty batches.
 #include "broker/log/recovery/damaged_log.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "log_fixture.h"
 
 using namespace faultline;

@@ -1,10 +1,10 @@
 // Tests the log's small text files in isolation.
-#include <catch2/catch.hpp>
 
 #include "broker/log/checkpoint/epoch_checkpoint.h"
 #include "broker/log/checkpoint/log_checkpoint.h"
 #include "broker/log/checkpoint/producer_checkpoint.h"
 #include "broker/log/tickets.h"
+#include "catch2.h"
 
 using namespace faultline;
 

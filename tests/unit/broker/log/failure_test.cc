@@ -1,7 +1,8 @@
 // Tests disk failures: what the log refuses, what it keeps, and when it may continue.
-#include <catch2/catch.hpp>
 
 #include "log_fixture.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::testing;

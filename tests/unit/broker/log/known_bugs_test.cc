@@ -1,8 +1,8 @@
 // Tests known bugs from other systems. The same steps leave the log correct without the bug, and
 // fail with the bug.
-#include <catch2/catch.hpp>
 
 #include "broker/catalog/bugs.h"
+#include "catch2.h"
 #include "log_fixture.h"
 #include "producer_batches.h"
 

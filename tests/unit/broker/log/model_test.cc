@@ -6,10 +6,10 @@
 // stable batches must survive, unchanged and in order. Other batches may survive, but only as a
 // contiguous continuation of the stable batches. The log must never serve anything else.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 #include <string>
 
+#include "catch2.h"
 #include "log_fixture.h"
 #include "sim/world.h"
 

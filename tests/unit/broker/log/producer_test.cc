@@ -1,6 +1,6 @@
 // Tests that a log's producer state stays correct through everything that can happen to the log.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "log_fixture.h"
 #include "producer_batches.h"
 

@@ -1,7 +1,8 @@
 // Tests how opening a log recovers the bytes that a crash has left.
-#include <catch2/catch.hpp>
 
 #include "log_fixture.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::testing;

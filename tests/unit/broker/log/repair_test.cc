@@ -1,8 +1,9 @@
 // Tests in-place repair: what is written, what is refused, and what happens if the disk fails
 // again.
-#include <catch2/catch.hpp>
 
 #include "log_fixture.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::testing;
@@ -109,7 +110,7 @@ TEST_CASE_METHOD(RepairFixture, "repair: only the batches that were written here
     const Result<bool> repaired = repair(batches);
     REQUIRE(repaired.has_error());
     CHECK(repaired.error() == Errc::invalid_argument);
-    CHECK_THAT(repaired.error().detail, Catch::Matchers::Contains(why));
+    CHECK_THAT(repaired.error().detail, Catch::Matchers::ContainsSubstring(why));
     CHECK(disk.bytes_of(first_segment) == before);
   }
   CHECK_FALSE(log->fenced());

@@ -1,7 +1,7 @@
 // Tests the log operations that only a replica needs: starting over at another offset, saving the
 // high watermark, and reporting damage.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "log_fixture.h"
 #include "producer_batches.h"
 

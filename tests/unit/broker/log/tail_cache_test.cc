@@ -1,7 +1,7 @@
 // Tests how much memory the cache of the newest batches uses.
 #include "broker/log/tail_cache.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using namespace faultline;
 

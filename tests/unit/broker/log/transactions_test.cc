@@ -1,8 +1,8 @@
 // Tests that a log's transaction state stays consistent with its batches under all log operations.
-#include <catch2/catch.hpp>
 
 #include "base/random.h"
 #include "broker/protocol/batch_builder.h"
+#include "catch2.h"
 #include "log_fixture.h"
 
 namespace faultline::testing {

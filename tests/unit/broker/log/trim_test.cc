@@ -1,7 +1,8 @@
 // Tests retention, DeleteRecords, truncation, and lookups by timestamp.
-#include <catch2/catch.hpp>
 
 #include "log_fixture.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::testing;

@@ -1,9 +1,9 @@
 #include "broker/metadata/image.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "base/crc32c.h"
+#include "catch2.h"
 #include "codec/reader.h"
 
 namespace faultline::metadata {

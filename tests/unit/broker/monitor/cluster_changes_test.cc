@@ -1,8 +1,8 @@
 // Tests how metadata records are summarized in the operator's log.
-#include <catch2/catch.hpp>
 
 #include "broker/monitor/cluster_changes.h"
 #include "broker/node/meters.h"
+#include "catch2.h"
 
 using namespace faultline;
 

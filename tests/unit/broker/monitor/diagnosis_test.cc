@@ -1,8 +1,9 @@
 // Tests the rules of `faultline health`. Each rule must detect its problem and accept a similar
 // healthy state.
-#include <catch2/catch.hpp>
 
 #include "broker/health/diagnosis.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 

@@ -1,5 +1,4 @@
 // Tests the exact bytes of frames and messages, and the handling of malicious input.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "broker/protocol/error_code.h"
@@ -9,6 +8,7 @@
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/messages/metadata.h"
 #include "broker/protocol/messages/produce.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::protocol;

@@ -4,11 +4,11 @@
 
 #include <snappy.h>
 
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "base/random.h"
 #include "broker/protocol/partitioner.h"
+#include "catch2.h"
 #include "codec/varint.h"
 
 using namespace faultline;

@@ -1,7 +1,6 @@
 // Tests that frames from third-party clients (tests/testdata/frames/README.md) decode correctly and
 // encode back to the same bytes.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <functional>
@@ -14,6 +13,7 @@
 #include "broker/protocol/frame.h"
 #include "broker/protocol/messages.h"
 #include "broker/protocol/produced_batch.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::protocol;

@@ -1,7 +1,6 @@
 // Tests how record batches are built, validated, stamped, iterated and rejected.
 #include "broker/protocol/record_batch.h"
 
-#include <catch2/catch.hpp>
 #include <functional>
 #include <string>
 #include <vector>
@@ -9,6 +8,7 @@
 #include "base/crc32c.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/protocol/produced_batch.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::protocol;

@@ -1,10 +1,10 @@
 // Uses the field tables to test the properties that must hold for every message in every version.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <vector>
 
 #include "arbitrary.h"
 #include "broker/protocol/any_message.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::protocol;

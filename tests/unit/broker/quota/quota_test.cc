@@ -2,7 +2,6 @@
 // may make.
 #include <rapidcheck.h>
 
-#include <catch2/catch.hpp>
 #include <cmath>
 #include <string>
 #include <vector>
@@ -11,6 +10,7 @@
 #include "broker/quota/budgets.h"
 #include "broker/quota/entities.h"
 #include "broker/quota/limits.h"
+#include "catch2.h"
 
 namespace faultline::quota {
 namespace {

@@ -1,8 +1,8 @@
 // Tests that a log keeps working if its callers are cancelled while it saves its checkpoints. The
 // disk still executes the cancelled operations later.
-#include <catch2/catch.hpp>
 
 #include "broker/log/partition_log.h"
+#include "catch2.h"
 #include "sim/world.h"
 
 using namespace faultline;

@@ -3,7 +3,6 @@
 // broker has its own metadata image, so it knows only the decisions that have reached it.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <deque>
 #include <functional>
 #include <map>
@@ -16,6 +15,7 @@
 #include "broker/controller/controller.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/replica/replicas.h"
+#include "catch2.h"
 #include "sim/world.h"
 
 namespace faultline::testing {

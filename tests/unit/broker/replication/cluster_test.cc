@@ -1,8 +1,8 @@
 // Tests the replication cores together in the cluster of cluster_model.h. The model must pass with
 // the real rules, and fail if any one rule is broken.
-#include <catch2/catch.hpp>
 
 #include "broker/catalog/bugs.h"
+#include "catch2.h"
 #include "cluster_model.h"
 #include "tier.h"
 

@@ -1,7 +1,8 @@
 // Tests the epoch cache against KIP-101 and KIP-279.
-#include <catch2/catch.hpp>
 
 #include "broker/replica/replication/epoch_cache.h"
+
+#include "catch2.h"
 
 using namespace faultline::replication;
 

@@ -1,10 +1,10 @@
 // Tests both ends of a fetch: what the leader checks, how the follower handles the response, and
 // which replica a consumer is sent to.
-#include <catch2/catch.hpp>
 
 #include "broker/replica/replication/fetch_check.h"
 #include "broker/replica/replication/follower.h"
 #include "broker/replica/replication/read_replica.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::replication;

@@ -1,7 +1,8 @@
 // Tests each rule of a leader's decisions.
-#include <catch2/catch.hpp>
 
 #include "broker/replica/replication/leader.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::replication;

@@ -1,7 +1,7 @@
 // Tests which markers a leader appends, and how they change the producer's state.
 #include "broker/replica/replication/marker_rules.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 namespace faultline::replication {
 

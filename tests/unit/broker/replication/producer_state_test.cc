@@ -1,12 +1,12 @@
 // Tests each rule for idempotent producers. Then compares the producer state after each step with a
 // state that is rebuilt from the log.
-#include <catch2/catch.hpp>
 #include <limits>
 
 #include "base/random.h"
 #include "base/sequence.h"
 #include "broker/catalog/bugs.h"
 #include "broker/replica/replication/producer_state.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::replication;

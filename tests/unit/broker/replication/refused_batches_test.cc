@@ -1,9 +1,9 @@
 // Tests which batches wait for a refused batch, and for how long.
-#include <catch2/catch.hpp>
 
+#include "broker/replica/replication/refused_batches.h"
 #include "base/random.h"
 #include "base/sequence.h"
-#include "broker/replica/replication/refused_batches.h"
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::replication;

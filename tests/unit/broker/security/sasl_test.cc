@@ -1,10 +1,10 @@
 // Tests the SASL mechanisms with the examples from their RFCs and with modified messages.
-#include <catch2/catch.hpp>
 
 #include "broker/security/sasl/jaas.h"
 #include "broker/security/sasl/oauthbearer.h"
 #include "broker/security/sasl/scram.h"
 #include "broker/security/sasl/text.h"
+#include "catch2.h"
 
 namespace faultline::sasl {
 namespace {

@@ -174,7 +174,8 @@ TEST_CASE("acls: a node that trusts all peers does not start with an authorizer"
   world.launch();
   REQUIRE(world.has_ended());
   CHECK_THAT(world.ended().error().detail,
-             Catch::Contains("authorizer.class.name") && Catch::Contains("faultline key"));
+             Catch::Matchers::ContainsSubstring("authorizer.class.name") &&
+                 Catch::Matchers::ContainsSubstring("faultline key"));
 }
 
 }  // namespace faultline::acl_tests

@@ -6,13 +6,13 @@
 #pragma once
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "broker/server/run_broker.h"
+#include "catch2.h"
 #include "sim/world.h"
 
 namespace faultline {

@@ -2,7 +2,6 @@
 // controllers and initial voters of the quorum.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -11,6 +10,7 @@
 
 #include "broker/node/format.h"
 #include "broker/server/run_broker.h"
+#include "catch2.h"
 #include "sim/world.h"
 
 namespace faultline {

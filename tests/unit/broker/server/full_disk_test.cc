@@ -35,7 +35,7 @@ std::int64_t fill_up(RawClient& client, const std::string& topic) {
     const auto response = produce(client, topic, 0, filling());
     if (response.error_code == ErrorCode::none) continue;
     REQUIRE(response.error_code == ErrorCode::kafka_storage_error);
-    CHECK_THAT(response.error_message.value_or(""), Catch::Contains("is full"));
+    CHECK_THAT(response.error_message.value_or(""), Catch::Matchers::ContainsSubstring("is full"));
     return taken;
   }
 }

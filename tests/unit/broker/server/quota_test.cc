@@ -38,7 +38,7 @@ TEST_CASE(
     const Time begin = env.clock.now();
     const auto response = client.call(produce_bytes(13'000), newest_produce);
     CHECK(only(response).error_code == ErrorCode::none);
-    CHECK(response.throttle_time_ms == Approx(3100).margin(100));
+    CHECK(response.throttle_time_ms == Catch::Approx(3100).margin(100));
     CHECK(env.clock.now() - begin < 200ms);
     RawClient other(env);
     metadata_of(other, {});
@@ -60,7 +60,7 @@ TEST_CASE("quota: a producer with acks=0 that never waits keeps to its quota, an
     RawClient other(env);
     static_cast<void>(sleep_until(begin + 10s));
     const std::int64_t half_way = list_offset(other, "t", latest).offset;
-    CHECK(half_way == Approx(20).margin(1));
+    CHECK(half_way == Catch::Approx(20).margin(1));
     static_cast<void>(sleep_until(begin + 25s));
     const std::int64_t at_the_end = list_offset(other, "t", latest).offset;
     CHECK(at_the_end == 30);
@@ -112,7 +112,7 @@ TEST_CASE("quota: a batch that is larger than the whole budget reaches its consu
       if (offset > 0) {
         const auto empty = client.call(fetch_request("t", 0, offset), fetch_by_name);
         CHECK(empty.responses.empty());
-        CHECK(empty.throttle_time_ms == Approx(50'000).margin(500));
+        CHECK(empty.throttle_time_ms == Catch::Approx(50'000).margin(500));
       }
       const auto response = client.call(fetch_request("t", 0, offset), fetch_by_name);
       REQUIRE(values_of(response).size() == 1);
@@ -170,7 +170,7 @@ TEST_CASE("quota: consumers that share a budget keep to it together, and none of
     });
   }
   broker.run_until([&] { return running == 0; }, 200s);
-  CHECK(batches[0] + batches[1] + batches[2] == Approx(110).margin(6));
+  CHECK(batches[0] + batches[1] + batches[2] == Catch::Approx(110).margin(6));
   CHECK(std::ranges::min(batches) >= 30);
 }
 
@@ -209,7 +209,7 @@ TEST_CASE(
     const auto of_old_client = RawClient(env).call(request, 5);
     CHECK(of_old_client.topics.at(0).error_code == ErrorCode::topic_already_exists);
     CHECK(of_old_client.topics.at(1).error_code == ErrorCode::none);
-    CHECK(of_old_client.throttle_time_ms == Approx(12'500).margin(500));
+    CHECK(of_old_client.throttle_time_ms == Catch::Approx(12'500).margin(500));
   });
 }
 

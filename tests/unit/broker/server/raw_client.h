@@ -4,7 +4,6 @@
 // killed process as a failure.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +15,7 @@
 #include "broker/protocol/batch_builder.h"
 #include "broker/protocol/messages.h"
 #include "broker_world.h"
+#include "catch2.h"
 #include "runtime/env.h"
 #include "runtime/frame_reader.h"
 

@@ -63,7 +63,7 @@ TEST_CASE(
     "coordinator: with too few brokers there is no internal topic, and the client learns why") {
   const protocol::FindCoordinatorResponse found = ShardWorld(4).find(1);
   CHECK(found.error_code == ErrorCode::coordinator_not_available);
-  CHECK_THAT(*found.error_message, Catch::Contains("replication factor 4"));
+  CHECK_THAT(*found.error_message, Catch::Matchers::ContainsSubstring("replication factor 4"));
 }
 
 TEST_CASE(

@@ -1,7 +1,7 @@
-#include <catch2/catch.hpp>
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/security.h"
+#include "catch2.h"
 #include "cluster_world.h"
 #include "tls/authority.h"
 

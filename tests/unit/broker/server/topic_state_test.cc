@@ -1,8 +1,8 @@
 // Tests what `faultline topic describe` shows while brokers fail.
-#include <catch2/catch.hpp>
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/producer/producer.h"
+#include "catch2.h"
 #include "cluster_world.h"
 
 using namespace faultline;

@@ -2,11 +2,11 @@
 // manual clock.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <map>
 #include <memory>
 
 #include "broker/coordinator/transaction/transaction_machine.h"
+#include "catch2.h"
 
 namespace faultline::transaction {
 

@@ -2,8 +2,7 @@
 // violates the rule.
 #include "checkers/coordination/check.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "checkers/coordination/rules.h"
 
 namespace faultline::coordination {

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 namespace faultline::formats {
 namespace {

@@ -1,8 +1,8 @@
 // Tests the verdicts on hand-written history files in other tools' formats.
-#include <catch2/catch.hpp>
 #include <fstream>
 #include <sstream>
 
+#include "catch2.h"
 #include "checkers/formats/convert/to_operations.h"
 #include "checkers/formats/convert/to_transactions.h"
 #include "checkers/formats/workload.h"

@@ -1,9 +1,9 @@
 #include "checkers/formats/history_jsonl.h"
 
-#include <catch2/catch.hpp>
 #include <fstream>
 #include <sstream>
 
+#include "catch2.h"
 #include "checkers/log/check_log.h"
 #include "script.h"
 

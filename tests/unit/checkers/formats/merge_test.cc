@@ -1,8 +1,8 @@
 // Tests reading several files of one run as a single history.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/merged_reader.h"

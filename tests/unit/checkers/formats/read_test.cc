@@ -1,9 +1,9 @@
 // Tests how each format's reader interprets its input.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/read/event_reader.h"
 

@@ -8,12 +8,12 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <sstream>
 
+#include "catch2.h"
 #include "checkers/formats/convert/convert.h"
 #include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/convert/to_messaging.h"
@@ -475,8 +475,9 @@ TEST_CASE("writing: unsupported content is refused with its location, or omitted
       "{\"time\":3,\"process\":0,\"type\":\"invoke\",\"f\":\"commit\",\"value\":[[\"t\",1]],"
       "\"group\":\"g\"}\n";
   CHECK_THAT(error(group, Format::jsonl, Format::edn, log),
-             Catch::Contains("op 0, process 0") &&
-                 Catch::Contains("can express exact ends of polls; --lossy leaves this out"));
+             Catch::Matchers::ContainsSubstring("op 0, process 0") &&
+                 Catch::Matchers::ContainsSubstring(
+                     "can express exact ends of polls; --lossy leaves this out"));
   const Converted lossy = converted(group, Format::jsonl, Format::edn, log, true);
   CHECK(lossy.error == "");
   CHECK(lossy.left_out == LeftOut{{"exact ends of polls", 1},

@@ -2,7 +2,7 @@
 // and revoked between seconds 5 and 6.
 #include "checkers/invariants/access_rules.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 namespace faultline::checkers {
 namespace {

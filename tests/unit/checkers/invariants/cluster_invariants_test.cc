@@ -2,8 +2,7 @@
 // the closest valid state.
 #include "checkers/invariants/cluster_invariants.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "checkers/invariants/quorum_invariants.h"
 #include "has_only.h"
 

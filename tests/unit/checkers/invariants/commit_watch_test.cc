@@ -2,8 +2,7 @@
 // and the closest valid state.
 #include "checkers/invariants/commit_watch.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "has_only.h"
 
 using namespace faultline::checkers;

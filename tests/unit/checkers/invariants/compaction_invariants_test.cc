@@ -1,7 +1,7 @@
 // Replicas of a compacted partition may differ in what compaction removes, and in nothing else.
 #include "checkers/invariants/compaction_invariants.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::checkers;

@@ -2,8 +2,7 @@
 // decision is paired with the closest allowed decision.
 #include "checkers/invariants/decision_watch.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "has_only.h"
 
 using namespace faultline::checkers;

@@ -1,10 +1,10 @@
 // Shared helpers for the tests of the white-box watches.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <string_view>
 #include <vector>
 
+#include "catch2.h"
 #include "checkers/invariants/cluster_invariants.h"
 #include "checkers/verdict.h"
 

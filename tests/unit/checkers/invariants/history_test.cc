@@ -1,8 +1,7 @@
 // Tests the recorder's guarantees about the arrays of a history.
 #include "checkers/history.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "script.h"
 
 using namespace faultline;

@@ -1,9 +1,9 @@
 // Tests the sweep against a search that tries every order, and on cases that are easy to get wrong.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "script.h"
 #include "some_rules.h"
 

@@ -1,9 +1,9 @@
 // Tests the fast checker against the definitions on arbitrary histories, and against itself on
 // realistic histories.
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "checkers/formats/history_jsonl.h"
 #include "naive_log_checker.h"
 #include "random_history.h"

@@ -1,7 +1,7 @@
 // Tests each anomaly with its smallest history, and with a valid history that differs in one
 // detail.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "script.h"
 #include "some_rules.h"
 

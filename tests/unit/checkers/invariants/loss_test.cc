@@ -1,7 +1,7 @@
 // Tests the impact that is computed from a history: which records count as lost, and which losses
 // are failures.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "checkers/log/check_log.h"
 #include "script.h"
 

@@ -1,7 +1,7 @@
 // Tests each metadata invariant with one violation and the closest valid state.
 #include "checkers/invariants/metadata_watch.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using namespace faultline::checkers;
 

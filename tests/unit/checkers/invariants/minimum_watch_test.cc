@@ -1,7 +1,6 @@
 #include "checkers/invariants/minimum_watch.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "has_only.h"
 
 using namespace faultline::checkers;

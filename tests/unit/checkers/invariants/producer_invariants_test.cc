@@ -2,7 +2,7 @@
 // reported, and nothing else.
 #include "checkers/invariants/producer_invariants.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using namespace faultline::checkers;
 

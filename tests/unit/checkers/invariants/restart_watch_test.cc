@@ -1,7 +1,7 @@
 // Tests each loss that a restart must not cause, and the losses that are allowed.
 #include "checkers/invariants/restart_watch.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using namespace faultline::checkers;
 

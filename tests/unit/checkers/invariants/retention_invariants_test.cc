@@ -1,6 +1,6 @@
 #include "checkers/invariants/retention_invariants.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using namespace faultline::checkers;
 

@@ -2,8 +2,9 @@
 // for a misspelt name.
 #include "checkers/rules.h"
 
-#include <catch2/catch.hpp>
 #include <set>
+
+#include "catch2.h"
 
 using namespace faultline::checkers;
 

@@ -2,8 +2,7 @@
 // in its readers' terms.
 #include "checkers/sentence.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "script.h"
 
 using namespace faultline;

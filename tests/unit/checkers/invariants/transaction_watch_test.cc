@@ -2,7 +2,7 @@
 // are not.
 #include "checkers/invariants/transaction_watch.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 namespace faultline::checkers {
 

@@ -1,5 +1,5 @@
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "checkers/log/check_log.h"
 #include "script.h"
 

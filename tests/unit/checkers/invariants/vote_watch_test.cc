@@ -1,8 +1,7 @@
 // Tests each guarantee of a voter with one violation and the closest allowed behaviour.
 #include "checkers/invariants/vote_watch.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "has_only.h"
 
 using namespace faultline::checkers;

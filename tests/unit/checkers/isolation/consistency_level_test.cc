@@ -1,8 +1,7 @@
 // Tests what each consistency level forbids, and how the levels imply each other.
 #include "checkers/isolation/consistency_level.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "checkers/isolation/cycle_kind.h"
 
 namespace faultline::transactions {

@@ -2,11 +2,11 @@
 #include "checkers/isolation/dependency_graph.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 #include <vector>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "checkers/isolation/cycle_kind.h"
 
 namespace faultline::transactions {

@@ -2,13 +2,13 @@
 // of a store. The checker must accept every history that some execution explains, and must reject
 // almost all other histories.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "checkers/isolation/check_transactions.h"
 #include "random_transactions.h"
 #include "tier.h"

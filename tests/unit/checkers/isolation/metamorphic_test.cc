@@ -1,7 +1,7 @@
 // Tests changes to a history that must not change its verdict.
 #include <algorithm>
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "checkers/isolation/check_transactions.h"
 #include "random_transactions.h"
 

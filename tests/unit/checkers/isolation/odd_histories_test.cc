@@ -1,9 +1,9 @@
 // Tests histories that no well-behaved test produces. The checker must return a result without
 // crashing, and must claim nothing that it cannot know.
-#include <catch2/catch.hpp>
 #include <vector>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "checkers/isolation/check_transactions.h"
 #include "checkers/isolation/render_cycle.h"
 #include "planned_history.h"

@@ -1,10 +1,10 @@
 // Tests the checker against the definitions (naive_transactions.h). Both must find the same
 // anomalies with the same counts. The reported cycles must be real, simple and as short as
 // possible.
-#include <catch2/catch.hpp>
 #include <set>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "checkers/isolation/check_transactions.h"
 #include "checkers/isolation/cycle_kind.h"
 #include "naive_transactions.h"

@@ -1,9 +1,9 @@
 // Tests that an anomaly planted in a valid execution is reported under its name, and that nothing
 // worse is reported.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <functional>
 
+#include "catch2.h"
 #include "checkers/isolation/check_transactions.h"
 #include "planted_cycle.h"
 #include "random_transactions.h"

@@ -1,10 +1,10 @@
 // Tests how a cycle is rendered for people and for programs.
 #include "checkers/isolation/render_cycle.h"
 
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 
+#include "catch2.h"
 #include "planned_history.h"
 
 namespace faultline::transactions {

@@ -3,12 +3,12 @@
 // anomaly definitions and no assumptions about keys, so it also checks the choice of those
 // assumptions.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <numeric>
 #include <span>
 #include <vector>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "checkers/isolation/check_transactions.h"
 #include "planned_history.h"
 #include "tier.h"

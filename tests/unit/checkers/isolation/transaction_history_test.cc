@@ -2,8 +2,9 @@
 #include "checkers/isolation/transaction_history.h"
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <vector>
+
+#include "catch2.h"
 
 namespace faultline::transactions {
 namespace {

@@ -2,9 +2,9 @@
 // contains, and when the result is unknown.
 #include "checkers/linearizability/check.h"
 
-#include <catch2/catch.hpp>
 #include <string>
 
+#include "catch2.h"
 #include "checkers/linearizability/models.h"
 #include "reports/lanes_dot.h"
 

@@ -2,8 +2,7 @@
 // histories.
 #include "oracle.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "checkers/linearizability/check.h"
 #include "samples.h"
 #include "tier.h"

@@ -1,9 +1,9 @@
 // Tests on random histories which changes must keep a verdict, and which may change it in only one
 // direction. Also compares the fast paths with the search, on histories that are too long for the
 // brute-force definition.
-#include <catch2/catch.hpp>
 #include <string>
 
+#include "catch2.h"
 #include "checkers/linearizability/check.h"
 #include "samples.h"
 

@@ -1,9 +1,9 @@
 // Tests that shrinking a witness removes the operations that may be removed, and no others.
 #include "checkers/linearizability/witness.h"
 
-#include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
+#include "catch2.h"
 #include "checkers/linearizability/check.h"
 #include "oracle.h"
 #include "reports/linearizability_json.h"

@@ -4,7 +4,8 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
+
+#include "catch2.h"
 
 using namespace faultline::checkers;
 

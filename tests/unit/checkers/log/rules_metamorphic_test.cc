@@ -1,9 +1,9 @@
 // Tests that irrelevant changes keep the verdict, that each violation is reported under its name,
 // and that the cost grows as claimed.
-#include <catch2/catch.hpp>
 #include <functional>
 #include <map>
 
+#include "catch2.h"
 #include "random_rules_history.h"
 #include "sound_rules_history.h"
 

@@ -1,8 +1,8 @@
 // Tests the rules against their definitions, on arbitrary histories.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <initializer_list>
 
+#include "catch2.h"
 #include "naive_rules.h"
 #include "random_rules_history.h"
 #include "tier.h"

@@ -1,7 +1,8 @@
 // Tests each rule on the smallest history that violates it, and on the closest valid history.
-#include <catch2/catch.hpp>
 
 #include "some_rules.h"
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::checkers;

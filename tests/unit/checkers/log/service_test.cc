@@ -1,8 +1,8 @@
 // Tests outages, latencies and record counts on histories whose results can be computed by hand.
 // Times are in milliseconds.
 #include <algorithm>
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "checkers/log/examined_log.h"
 #include "checkers/log/measure_service.h"
 

@@ -1,13 +1,13 @@
 // Tests each checker on small random histories against the simplest possible implementation of its
 // definition.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <functional>
 #include <map>
 #include <numeric>
 #include <set>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "checkers/messaging/check.h"
 
 namespace faultline::messaging {

@@ -1,8 +1,7 @@
 // A client library is blamed only if the requests show that it has broken the protocol.
 #include "harness/programs/application/kafka/library_errors.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "harness/programs/application/findings/mistakes.h"
 
 namespace faultline::harness {

@@ -1,10 +1,10 @@
 // Tests the pure decisions about an unmodified program: when it is done, when its input arrives,
 // and which errors it can get.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <cstdlib>
 
 #include "broker/protocol/messages.h"
+#include "catch2.h"
 #include "harness/programs/application/completion.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/kafka/responses.h"

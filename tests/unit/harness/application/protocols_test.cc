@@ -1,6 +1,6 @@
 // Tests the parsers for protocols other than Kafka's, and the built-in HTTP servers.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/surroundings/http_peer.h"
 #include "harness/programs/application/surroundings/schema_registry.h"
@@ -64,7 +64,7 @@ TEST_CASE("protocols: the registry gives a schema one id under all subjects") {
         404);
   CHECK_THAT(
       registry.respond({.method = "POST", .target = "/subjects/a%2Fb/versions", .body = body}).body,
-      Catch::Contains(R"("id":1)"));
+      Catch::Matchers::ContainsSubstring(R"("id":1)"));
   CHECK(registry.respond({"GET", "/subjects"}).body == R"(["a/b","in-value"])");
   CHECK(registry.respond({"GET", "/schemas/ids/2"}).status == 404);
 }

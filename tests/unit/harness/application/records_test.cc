@@ -1,8 +1,7 @@
 // Tests how records are identified, and which records a run must contain.
-#include <rapidcheck/catch.h>
+#include <rapidcheck.h>
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "harness/programs/application/findings/expected_output.h"
 #include "harness/programs/application/records/comparison.h"
 #include "harness/programs/application/records/rows.h"
@@ -119,7 +118,7 @@ TEST_CASE("records: the id of a file's record is found as a whole word, or after
 TEST_CASE(
     "records: an input is lost if and only if it is required, is missing from an output, and is "
     "not a dead letter") {
-  rc::prop("for any fate of each input", [] {
+  CHECK(rc::check("for any fate of each input", [] {
     Observation baseline(identity_of_inputs());
     Observation seen(identity_of_inputs());
     baseline.dead_letter = {"dead"};
@@ -144,7 +143,7 @@ TEST_CASE(
     const checkers::OutputDifference difference = compare_with_baseline(Program(), seen, baseline);
     RC_ASSERT(difference.lost.size() == lost);
     RC_ASSERT(difference.unexpected.empty());
-  });
+  }));
 }
 
 }  // namespace faultline::harness

@@ -1,8 +1,7 @@
 // Tests the causal chain for a system other than Kafka: a primary and a backup that store keys.
 #include "harness/why/causal_chain.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "sim/world.h"
 
 using namespace faultline;

@@ -1,8 +1,8 @@
 // A campaign's page can report that a rule held, or was never exercised, only if runs count the
 // rule's checks.
-#include <catch2/catch.hpp>
 #include <set>
 
+#include "catch2.h"
 #include "harness/run/run.h"
 #include "scenarios.h"
 

@@ -1,12 +1,12 @@
 #include "harness/hunt/hunt.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "catch2.h"
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"

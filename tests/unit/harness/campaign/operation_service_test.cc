@@ -1,8 +1,9 @@
 // Tests the outage and latency metrics for a system that is not a log.
 #include "harness/run/operation_service.h"
 
-#include <catch2/catch.hpp>
 #include <vector>
+
+#include "catch2.h"
 
 namespace faultline::harness {
 namespace {

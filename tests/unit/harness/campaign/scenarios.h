@@ -1,9 +1,9 @@
 // The scenarios for these tests, in the scenario file format.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <string_view>
 
+#include "catch2.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

@@ -1,6 +1,6 @@
 #include "harness/script/script.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 namespace faultline::harness::script {
 namespace {

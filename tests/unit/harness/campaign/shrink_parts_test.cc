@@ -1,8 +1,8 @@
 #include "harness/shrink/parts.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "harness/scenario/sampling.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

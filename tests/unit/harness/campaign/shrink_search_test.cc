@@ -1,11 +1,11 @@
 #include "harness/shrink/search.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 
 #include "base/random.h"
+#include "catch2.h"
 #include "harness/shrink/parts.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

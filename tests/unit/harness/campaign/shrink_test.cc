@@ -1,11 +1,11 @@
 #include "harness/shrink/shrink.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <csignal>
 #include <cstdlib>
 
 #include "base/check.h"
+#include "catch2.h"
 #include "scenarios.h"
 
 using namespace faultline;

@@ -1,7 +1,6 @@
 #include "harness/shrink/times.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "scenarios.h"
 
 using namespace faultline;

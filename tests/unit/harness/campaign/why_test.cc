@@ -1,9 +1,9 @@
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <cstdlib>
 #include <map>
 #include <set>
 
+#include "catch2.h"
 #include "harness/campaign/branching.h"
 #include "harness/campaign/encoding.h"
 #include "harness/scenario/sampling.h"
@@ -123,8 +123,8 @@ checks.forbid = ["duplicate"]
   const auto lost =
       std::ranges::find(found.explanation.chain, "message.lost_response", &reports::Cause::id);
   REQUIRE(lost != found.explanation.chain.end());
-  CHECK_THAT(lost->text,
-             Catch::Matches("broker-0 sent a response to Produce .* that writer-0 never got"));
+  CHECK_THAT(lost->text, Catch::Matchers::Matches(
+                             "broker-0 sent a response to Produce .* that writer-0 never got"));
 }
 
 TEST_CASE("why: a lost write is decided by the power loss, and needs none of the other faults") {
@@ -143,8 +143,9 @@ TEST_CASE("why: a lost write is decided by the power loss, and needs none of the
   CHECK(needs == std::vector{needless, needless, necessary, necessary, needless, necessary});
   std::string chain;
   for (const reports::Cause& cause : found.chain) chain += cause.text + "; ";
-  CHECK_THAT(chain, Catch::Matches("broker-0 lost power with \\d+ records of orders-0 unsynced; "
-                                   "[^;]* may lack records; broker-0 came back without .* gone; "));
+  CHECK_THAT(chain, Catch::Matchers::Matches(
+                        "broker-0 lost power with \\d+ records of orders-0 unsynced; "
+                        "[^;]* may lack records; broker-0 came back without .* gone; "));
 }
 
 TEST_CASE("why: of two interchangeable faults, neither is necessary alone, but one is needed") {
@@ -161,8 +162,8 @@ TEST_CASE("why: of two interchangeable faults, neither is necessary alone, but o
 }
 
 TEST_CASE("why: the chance of no failure without a part is that of Fisher's exact test") {
-  CHECK(chance_of_none({4, 4}, 4) == Approx(1.0 / 70));
-  CHECK(chance_of_none({4, 16}, 16) == Approx(1820.0 / 35960));
+  CHECK(chance_of_none({4, 4}, 4) == Catch::Approx(1.0 / 70));
+  CHECK(chance_of_none({4, 16}, 16) == Catch::Approx(1820.0 / 35960));
   CHECK(chance_of_none({0, 16}, 16) == 1);
 }
 

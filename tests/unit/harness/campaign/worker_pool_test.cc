@@ -2,12 +2,13 @@
 
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <map>
 #include <set>
+
+#include "catch2.h"
 
 using namespace faultline::harness;
 

@@ -1,7 +1,7 @@
 // Tests how a user's properties become the scenario that `faultline assess` runs.
-#include <catch2/catch.hpp>
 
 #include "broker/config/kafka_keys.h"
+#include "catch2.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/assess/input/setup_reader.h"
 #include "harness/systems/kafka/assess/model.h"
@@ -55,7 +55,7 @@ TEST_CASE(
   CHECK_FALSE(idempotent("acks=1"));
   CHECK_FALSE(idempotent("retries=0"));
   CHECK_THAT(refusal_of(Scope::producer, "max.in.flight.requests.per.connection=6"),
-             Catch::Contains("Kafka 4"));
+             Catch::Matchers::ContainsSubstring("Kafka 4"));
   CHECK_FALSE(idempotent("request.required.acks=-1"));
   CHECK(idempotent("request.required.acks=-1\nenable.idempotence=true"));
 }
@@ -81,7 +81,8 @@ TEST_CASE("assess: a setting is recognised however it is written") {
       "acks: 0", "acks 0", "acks : 0 ", "password=a\\ \nacks=0", "producer.override.acks=0",
       "spring.kafka.producer.acks=0");
   CHECK(assessed(Scope::producer, text).producers.front().acks == Acks::none);
-  CHECK_THAT(refusal_of(Scope::producer, "ACKS=0"), Catch::Contains("did you mean acks?"));
+  CHECK_THAT(refusal_of(Scope::producer, "ACKS=0"),
+             Catch::Matchers::ContainsSubstring("did you mean acks?"));
 }
 
 TEST_CASE(
@@ -90,15 +91,17 @@ TEST_CASE(
   CHECK(refusal_of(Scope::producer, "# a comment\nacks=hunter2") ==
         "file:2: acks: expected one of all, 1, 0. Correct the file, or add --set "
         "producer.acks=VALUE");
-  CHECK_THAT(refusal_of(Scope::producer, "hunter2"),
-             Catch::StartsWith("file:1:") && !Catch::Contains("hunter2"));
+  CHECK_THAT(
+      refusal_of(Scope::producer, "hunter2"),
+      Catch::Matchers::StartsWith("file:1:") && !Catch::Matchers::ContainsSubstring("hunter2"));
   CHECK_THAT(refusal_of(Scope::producer, "acks=1\nenable.idempotence=true"),
-             Catch::Contains("needs acks=all"));
+             Catch::Matchers::ContainsSubstring("needs acks=all"));
   CHECK_THAT(refusal_of(Scope::producer, "delivery.timeout.ms=100"),
-             Catch::Contains("request.timeout.ms"));
+             Catch::Matchers::ContainsSubstring("request.timeout.ms"));
   CHECK_THAT(refusal_of(Scope::consumer, "session.timeout.ms=5000"),
-             Catch::Contains("group.min.session.timeout.ms"));
-  CHECK_THAT(refusal_of(Scope::topic, "replication.factor=4"), Catch::Contains("3 brokers"));
+             Catch::Matchers::ContainsSubstring("group.min.session.timeout.ms"));
+  CHECK_THAT(refusal_of(Scope::topic, "replication.factor=4"),
+             Catch::Matchers::ContainsSubstring("3 brokers"));
 }
 
 TEST_CASE(
@@ -158,7 +161,8 @@ TEST_CASE(
       "\tTopic: a\tPartition: 1\tLeader: 1\tReplicas: 1,2\tIsr: 1\n"
       "Topic: b\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2\n"
       "Topic: __consumer_offsets\tPartitionCount: 50\tReplicationFactor: 1\tConfigs: \n";
-  CHECK_THAT(refusal_of(Scope::topic, text), Catch::Contains("a and b. Choose one with --topic"));
+  CHECK_THAT(refusal_of(Scope::topic, text),
+             Catch::Matchers::ContainsSubstring("a and b. Choose one with --topic"));
   const assess::Setup setup = read_as(Scope::topic, text, {}, "a").value();
   CHECK(setup.number(Scope::topic, "replication.factor") == 2);
   CHECK(setup.text(Scope::topic, "cleanup.policy") == "compact");
@@ -225,7 +229,7 @@ TEST_CASE("assess: a setting that a file tries to state never falls back to its 
       {Scope::producer, "client.id=a\nshop.acks=1", "prefix that is not understood"},
   }));
   CAPTURE(text);
-  CHECK_THAT(refusal_of(role, text), Catch::Contains(words));
+  CHECK_THAT(refusal_of(role, text), Catch::Matchers::ContainsSubstring(words));
 }
 
 TEST_CASE("assess: one replica is found in a file of any role") {

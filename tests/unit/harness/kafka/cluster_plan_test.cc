@@ -1,8 +1,8 @@
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 
-#include <catch2/catch.hpp>
 #include <set>
 
+#include "catch2.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"

@@ -1,9 +1,9 @@
 #include "harness/systems/kafka/liveness/surviving_majority.h"
 
-#include <catch2/catch.hpp>
 #include <set>
 
 #include "bare_run.h"
+#include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"

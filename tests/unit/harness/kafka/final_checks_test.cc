@@ -3,7 +3,6 @@
 #include "harness/systems/kafka/workloads/final_checks.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <functional>
 #include <iterator>
 #include <string>
@@ -13,6 +12,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
+#include "catch2.h"
 #include "cluster_world.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

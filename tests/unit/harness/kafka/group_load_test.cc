@@ -1,5 +1,5 @@
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
@@ -44,20 +44,20 @@ TEST_CASE(
   CHECK_THAT(findings_with({"group[0].protocols=['" + protocol + "']",
                             "pipeline[0].protocols=['" + protocol + "']",
                             "pipeline[0].versions=[" + version + "]"}),
-             Catch::Equals(""));
+             Catch::Matchers::Equals(""));
 }
 
 TEST_CASE("groups: a pipeline that aborts everything has tested nothing") {
   CHECK_THAT(findings_with({"pipeline[0].abort=1"}),
-             Catch::Contains("vacuous: transactions were committed 0 times"));
+             Catch::Matchers::ContainsSubstring("vacuous: transactions were committed 0 times"));
 }
 
 TEST_CASE("groups: a group that gets no coordinator owns nothing and makes no progress") {
   const std::string found =
       findings_with({"cluster.brokers=2", "cluster.config.offsets.topic.replication.factor=3",
                      "liveness.bound=3s"});
-  CHECK_THAT(found, Catch::Contains("unowned-partition") &&
-                        Catch::Contains("group copier had not committed in-0"));
+  CHECK_THAT(found, Catch::Matchers::ContainsSubstring("unowned-partition") &&
+                        Catch::Matchers::ContainsSubstring("group copier had not committed in-0"));
 }
 
 TEST_CASE(
@@ -101,6 +101,6 @@ TEST_CASE("groups: a key without effect and a fault without a target are errors"
     const ReadScenario read =
         read_scenario(kafka_system(), with_groups, "groups", std::vector{setting});
     REQUIRE(read.problems.size() == 1);
-    CHECK_THAT(read.problems.front().message, Catch::Contains(message));
+    CHECK_THAT(read.problems.front().message, Catch::Matchers::ContainsSubstring(message));
   }
 }

@@ -1,8 +1,8 @@
 // Tests the scenarios that model Apache Kafka and its applications: profiles, racks, node lists and
 // commit modes.
 #include <algorithm>
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/system.h"
@@ -62,10 +62,12 @@ TEST_CASE("like: the conditions name the profile, and each timeout that is short
     return kafka_system().conditions(small_cluster_with(settings).scenario);
   };
   CHECK(conditions({"like=kafka-4"}).size() == 1);
-  CHECK_THAT(conditions({"like=kafka-3"}).at(0).text, Catch::Contains("Apache Kafka 3.9"));
+  CHECK_THAT(conditions({"like=kafka-3"}).at(0).text,
+             Catch::Matchers::ContainsSubstring("Apache Kafka 3.9"));
   CHECK(conditions({"like=kafka-4", "producer[0].request_timeout=2s"}).at(1).text ==
         "request.timeout.ms=2000");
-  CHECK_THAT(conditions({}).at(1).text, Catch::Contains("broker.session.timeout.ms=1500"));
+  CHECK_THAT(conditions({}).at(1).text,
+             Catch::Matchers::ContainsSubstring("broker.session.timeout.ms=1500"));
 }
 
 TEST_CASE("like: Kafka 3 has neither the new group protocol nor transactions of version 2") {

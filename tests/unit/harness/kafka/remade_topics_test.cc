@@ -1,8 +1,7 @@
 #include "harness/systems/kafka/topics/remade_topics.h"
 
-#include <catch2/catch.hpp>
-
 #include "bare_run.h"
+#include "catch2.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

@@ -3,10 +3,10 @@
 #include "harness/systems/kafka/faults/replaceable.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/producer/producer.h"
+#include "catch2.h"
 #include "cluster_world.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
 

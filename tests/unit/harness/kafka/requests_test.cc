@@ -1,6 +1,6 @@
 // Tests how a scenario holds back single requests, or sends them in old versions.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/system.h"

@@ -1,10 +1,10 @@
 #include "harness/run/run.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 #include <sstream>
 
+#include "catch2.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/spec/spec.h"

@@ -1,10 +1,10 @@
 #include "harness/scenario/sampling.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 #include <tuple>
 
+#include "catch2.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"

@@ -1,6 +1,6 @@
 #include "harness/systems/kafka/topics/setting_changes.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::harness;

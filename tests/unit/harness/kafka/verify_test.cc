@@ -1,7 +1,7 @@
 // Tests the workload of `faultline verify` on simulated brokers.
-#include <catch2/catch.hpp>
 #include <functional>
 
+#include "catch2.h"
 #include "checkers/log/check_log.h"
 #include "cluster_world.h"
 #include "harness/systems/kafka/verify/outages.h"

@@ -1,9 +1,9 @@
 #include "harness/property/check.h"
 
-#include <catch2/catch.hpp>
 #include <cstdlib>
 #include <stdexcept>
 
+#include "catch2.h"
 #include "harness/campaign/files.h"
 #include "harness/systems/kafka/property/rapidcheck.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -12,7 +12,7 @@
 
 using namespace faultline;
 using namespace faultline::property;
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 
 namespace {
 
@@ -97,7 +97,7 @@ TEST_CASE("property: a custom world is shrunk, whether its predicate is false, t
   REQUIRE_FALSE(result);
   CHECK(result.counterexample->needs == std::vector<std::string>{"kill of b at 0 s"});
   const std::vector<std::string> reasons{"is false", "b again", "signal 6"};
-  CHECK_THAT(result.text, Contains(reasons.at(static_cast<std::size_t>(way))));
+  CHECK_THAT(result.text, ContainsSubstring(reasons.at(static_cast<std::size_t>(way))));
 }
 
 TEST_CASE("property: the failure page mentions the predicate") {
@@ -106,11 +106,12 @@ TEST_CASE("property: the failure page mentions the predicate") {
   };
   const auto never = [](const harness::RunResult&) { return "too slow for us"; };
   REQUIRE_THAT(check_property(two_nodes, {1, 10}, once, {.out = "own"}).text,
-               Catch::EndsWith("# report: own/report.html\n"));
+               Catch::Matchers::EndsWith("# report: own/report.html\n"));
   CHECK_THAT(harness::load_text("own/report.txt").value(),
-             Contains("b again") && Contains("was killed"));
+             ContainsSubstring("b again") && ContainsSubstring("was killed"));
   REQUIRE_FALSE(check_property(lone_broker, {1, 1}, never, {.shrink_for = {}, .out = "cluster"}));
-  CHECK_THAT(harness::load_text("cluster/report.txt").value(), Contains("too slow for us"));
+  CHECK_THAT(harness::load_text("cluster/report.txt").value(),
+             ContainsSubstring("too slow for us"));
 }
 
 TEST_CASE("property: a test that cannot test anything does not pass") {
@@ -121,24 +122,25 @@ TEST_CASE("property: a test that cannot test anything does not pass") {
     return starts_of_b(options, faults) > 0;
   };
   CHECK(check_property(two_nodes, {1, 3}, runs));
-  CHECK_THAT(refused(check_property(two_nodes, {3, 1}, runs)), Contains("{first, last}"));
+  CHECK_THAT(refused(check_property(two_nodes, {3, 1}, runs)), ContainsSubstring("{first, last}"));
   CHECK_THAT(refused(check_property(two_nodes, {1, 3}, [](const auto&, auto&) { return true; })),
-             Contains("faults.run"));
+             ContainsSubstring("faults.run"));
   CHECK_THAT(refused(check_property("system.servers = ['c']", {1, 3}, runs)),
-             Contains("no such node"));
+             ContainsSubstring("no such node"));
   CHECK_THAT(refused(check_property("system.servers = ['a', 'a']", {1, 3}, runs)),
-             Contains("is taken"));
+             ContainsSubstring("is taken"));
   CHECK_THAT(refused(check_property("duraton = '1s'", {1, 3}, runs)),
-             Contains("did you mean 'duration'"));
-  CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)), Contains("system.servers"));
+             ContainsSubstring("did you mean 'duration'"));
+  CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)),
+             ContainsSubstring("system.servers"));
   CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)),
-             Contains("system: expected a text"));
+             ContainsSubstring("system: expected a text"));
   const auto with = [&](const std::string& line) {
     return refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs));
   };
-  CHECK_THAT(with("cluster.brokers = 3"), Contains("unknown key 'cluster'"));
-  CHECK_THAT(with("chaos.stop = {}"), Contains("needs the help of the system"));
-  CHECK_THAT(with("chaos.kill.node = 'active controller'"), Contains("unknown node"));
+  CHECK_THAT(with("cluster.brokers = 3"), ContainsSubstring("unknown key 'cluster'"));
+  CHECK_THAT(with("chaos.stop = {}"), ContainsSubstring("needs the help of the system"));
+  CHECK_THAT(with("chaos.kill.node = 'active controller'"), ContainsSubstring("unknown node"));
 }
 
 TEST_CASE("property: RapidCheck samples valid scenarios, and shrinks them by our steps") {
@@ -156,5 +158,5 @@ TEST_CASE("property: RapidCheck samples valid scenarios, and shrinks them by our
   REQUIRE(last.faults.size() == 1);
   CHECK(last.faults[0].at.low == 0s);
   CHECK(spec_of(last).cluster.brokers.high == 1);
-  CHECK_THAT(rc::toString(last), Contains("kind = \"kill\""));
+  CHECK_THAT(rc::toString(last), ContainsSubstring("kind = \"kill\""));
 }

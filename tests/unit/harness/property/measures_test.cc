@@ -1,7 +1,7 @@
 // Tests that each [[property]] measure holds in a fault-free scenario, and is violated by the fault
 // that it should detect.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "harness/property/check.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/system.h"
@@ -45,14 +45,14 @@ TEST_CASE("measures: each holds without a fault, and is broken by one") {
   INFO(property);
   CHECK(verdict_on(property).empty());
   CHECK_THAT(verdict_on(property + ", name = 'mine'", fault),
-             Catch::StartsWith("property-broken: 'mine': "));
+             Catch::Matchers::StartsWith("property-broken: 'mine': "));
 }
 
 TEST_CASE("measures: a share, a span and topics narrow what is promised") {
   const std::string quick = "measure = 'produce_latency', at_most = '100ms', ";
   CHECK(verdict_on(quick + "share = '50%'", stalled_disks).empty());
   CHECK_THAT(verdict_on(quick + "share = '95%'", stalled_disks),
-             Catch::Contains("was above 100ms in "));
+             Catch::Matchers::ContainsSubstring("was above 100ms in "));
   CHECK(verdict_on(quick + "until = '900ms'", stalled_disks).empty());
   CHECK(verdict_on(quick + "from = '2500ms'", stalled_disks).empty());
   CHECK(verdict_on(quick + "topics = ['idle']") ==
@@ -70,5 +70,5 @@ TEST_CASE("measures: a bound that cannot fail, or is of the wrong kind, is refus
       {"measure = 'replica_lag', at_most = 1, from = '3s'", "no time is left"},
       {"measure = 'replica_lag', at_most = 1, topics = ['order']", "did you mean 'orders'"},
   }));
-  CHECK_THAT(verdict_on(property), Catch::Contains(problem));
+  CHECK_THAT(verdict_on(property), Catch::Matchers::ContainsSubstring(problem));
 }

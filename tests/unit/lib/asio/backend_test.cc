@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <cerrno>
 #include <cstddef>
 #include <future>
@@ -17,6 +16,7 @@
 #include <thread>
 #include <vector>
 
+#include "catch2.h"
 #include "open_world.h"
 #include "runtime/asio/real_world.h"
 #include "runtime/sync.h"

@@ -2,11 +2,11 @@
 // event.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <memory>
 #include <string>
 #include <utility>
 
+#include "catch2.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline {

@@ -1,7 +1,7 @@
 // Tests the formatting of an event as a line of JSON. real_world_test.cc covers the text format.
 #include <array>
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "runtime/asio/trace_line.h"
 
 using namespace faultline;

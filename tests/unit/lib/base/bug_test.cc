@@ -2,8 +2,9 @@
 #include "base/bug.h"
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <thread>
+
+#include "catch2.h"
 
 using namespace faultline;
 

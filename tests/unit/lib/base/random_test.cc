@@ -1,10 +1,10 @@
 #include "base/random.h"
 
-#include <catch2/catch.hpp>
 #include <set>
 #include <vector>
 
 #include "base/crc32c.h"
+#include "catch2.h"
 
 using namespace faultline;
 

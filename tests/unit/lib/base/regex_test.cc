@@ -1,8 +1,9 @@
 // Tests regular expressions, which are untrusted because they come from clients.
 #include "base/regex.h"
 
-#include <catch2/catch.hpp>
 #include <string>
+
+#include "catch2.h"
 
 using namespace faultline;
 

@@ -1,9 +1,9 @@
 #include "base/result.h"
 
-#include <catch2/catch.hpp>
 #include <memory>
 
 #include "base/slice.h"
+#include "catch2.h"
 
 using namespace faultline;
 

@@ -1,6 +1,6 @@
 #include "base/sequence.h"
 
-#include <catch2/catch.hpp>
+#include "catch2.h"
 
 using faultline::sequence_after;
 

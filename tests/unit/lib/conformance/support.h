@@ -1,12 +1,12 @@
 // Helpers that most conformance cases use.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
 
+#include "catch2.h"
 #include "runtime/network.h"
 #include "runtime/sync.h"
 #include "runtime/tasks.h"

@@ -1,9 +1,9 @@
 // Tests the monitoring port in the simulator: its three HTTP paths during a server's lifetime, and
 // what malicious peers can and cannot do.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "monitor/endpoint.h"
 #include "sim/world.h"
 
@@ -110,8 +110,8 @@ TEST_CASE("endpoint: a server is alive from its start, and ready only while it s
     CHECK(get_path(env, "/ready") == "200 ready\n");
     CHECK_THAT(
         get_path(env, "/metrics"),
-        Catch::Contains("\nfaultline_ready 1\n") &&
-            Catch::Contains(
+        Catch::Matchers::ContainsSubstring("\nfaultline_ready 1\n") &&
+            Catch::Matchers::ContainsSubstring(
                 "\nfaultline_certificate_expiry_timestamp_seconds{listener=\"SSL\"} 1800000000\n"));
     monitored.why_not_ready = "fenced";
     CHECK(get_path(env, "/ready") == "503 fenced\n");
@@ -144,9 +144,9 @@ TEST_CASE("endpoint: requests that arrive while a page is being built share the 
     pass_time(env, 500ms);
     std::vector<std::unique_ptr<Stream>> later;
     for (int i = 0; i < 10; ++i) later.push_back(send_get(env, "/metrics"));
-    CHECK_THAT(read_to_end(*first), Catch::Contains("\npages_total 1\n"));
+    CHECK_THAT(read_to_end(*first), Catch::Matchers::ContainsSubstring("\npages_total 1\n"));
     for (const auto& stream : later)
-      CHECK_THAT(read_to_end(*stream), Catch::Contains("\npages_total 2\n"));
+      CHECK_THAT(read_to_end(*stream), Catch::Matchers::ContainsSubstring("\npages_total 2\n"));
   });
 }
 

@@ -1,8 +1,8 @@
 // Tests the pure parts of monitoring: HTTP requests, the text of a metrics page, and metrics over a
 // recent time window.
-#include <catch2/catch.hpp>
 #include <string>
 
+#include "catch2.h"
 #include "monitor/http.h"
 #include "monitor/metrics_page.h"
 #include "monitor/recent.h"

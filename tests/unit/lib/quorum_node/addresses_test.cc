@@ -1,8 +1,8 @@
 // Tests copies of a node, voters that move, and leaders that cannot be reached.
 #include <array>
-#include <catch2/catch.hpp>
 #include <set>
 
+#include "catch2.h"
 #include "cluster.h"
 
 using namespace faultline;

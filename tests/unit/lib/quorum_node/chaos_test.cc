@@ -1,7 +1,7 @@
 // Runs many seeds, each with every kind of fault. At the end, all nodes must have the same state,
 // which includes everything that was acknowledged.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "nemesis.h"
 #include "tier.h"
 

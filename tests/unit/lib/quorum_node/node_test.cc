@@ -1,7 +1,7 @@
 // Tests the behaviours of a quorum node one at a time, in a world with few faults.
-#include <catch2/catch.hpp>
 #include <span>
 
+#include "catch2.h"
 #include "cluster.h"
 
 using namespace faultline;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -12,6 +11,7 @@
 #include <vector>
 
 #include "base/endian.h"
+#include "catch2.h"
 #include "quorum/node/state_machine.h"
 
 namespace faultline::quorum::test {

@@ -2,11 +2,11 @@
 #include "quorum/store/files.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <cstddef>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "self.h"
 
 using namespace faultline;

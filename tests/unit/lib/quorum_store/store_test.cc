@@ -4,10 +4,10 @@
 #include "quorum/store/store.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <span>
 
 #include "base/crc32c.h"
+#include "catch2.h"
 #include "self.h"
 #include "sim/world.h"
 

@@ -2,13 +2,13 @@
 // input from a peer may pass the checks.
 #include "quorum/wire/frame.h"
 
-#include <catch2/catch.hpp>
 #include <limits>
 #include <string>
 #include <variant>
 
 #include "arbitrary.h"
 #include "broker/protocol/frame.h"
+#include "catch2.h"
 #include "codec/encoder.h"
 #include "codec/tables.h"
 #include "quorum/wire/convert.h"

@@ -1,8 +1,8 @@
 // Tests healthy clusters with a single fault each, following the scenarios of the Raft paper and
 // thesis. The oracle checks every step.
-#include <catch2/catch.hpp>
 #include <set>
 
+#include "catch2.h"
 #include "world.h"
 
 using namespace faultline;

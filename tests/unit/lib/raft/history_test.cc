@@ -2,8 +2,7 @@
 // The model test checks at every message that no two logs conflict within the fault model.
 #include "quorum/raft/history.h"
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "quorum/raft/core.h"
 #include "quorum/raft/other_histories.h"
 

@@ -3,8 +3,9 @@
 #include "quorum/raft/identity.h"
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <functional>
+
+#include "catch2.h"
 
 using namespace faultline;
 using namespace faultline::raft;

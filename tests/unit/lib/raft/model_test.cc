@@ -1,8 +1,8 @@
 // The model test runs hundreds of clusters of 3 to 7 cores under random faults, and checks all of
 // Raft's guarantees after every step. To show that the checks work, the same search must also find
 // each known bug in the core.
-#include <catch2/catch.hpp>
 
+#include "catch2.h"
 #include "chaos.h"
 #include "quorum/catalog/bugs.h"
 #include "tier.h"

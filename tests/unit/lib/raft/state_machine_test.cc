@@ -3,8 +3,7 @@
 #include <rapidcheck.h>
 #include <rapidcheck/state.h>
 
-#include <catch2/catch.hpp>
-
+#include "catch2.h"
 #include "world.h"
 
 using namespace faultline;

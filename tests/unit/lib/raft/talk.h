@@ -1,13 +1,13 @@
 // Helpers that send messages to one core and inspect its responses.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <deque>
 #include <initializer_list>
 #include <utility>
 #include <vector>
 
+#include "catch2.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft::testing {

@@ -1,10 +1,10 @@
 // Tests fibers, groups and synchronisation in a minimal environment, whose clock the test advances
 // manually.
-#include <catch2/catch.hpp>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "catch2.h"
 #include "runtime/channel.h"
 #include "runtime/sync.h"
 #include "runtime/tasks.h"

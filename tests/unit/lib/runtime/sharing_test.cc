@@ -1,8 +1,8 @@
 // Tests how fibers share the processor (maybe_yield) and memory (MemoryPool).
-#include <catch2/catch.hpp>
 #include <deque>
 #include <string>
 
+#include "catch2.h"
 #include "runtime/memory_pool.h"
 #include "runtime/sync.h"
 #include "runtime/tasks.h"

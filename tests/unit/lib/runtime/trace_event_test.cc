@@ -1,7 +1,8 @@
 #include "runtime/trace_event.h"
 
-#include <catch2/catch.hpp>
 #include <vector>
+
+#include "catch2.h"
 
 namespace faultline {
 namespace {

@@ -1,10 +1,10 @@
 // A simulated server and client with TLS between them.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <functional>
 #include <string>
 
+#include "catch2.h"
 #include "runtime/sync.h"
 #include "sim/world.h"
 #include "tls/authority.h"

@@ -5,7 +5,7 @@
 
 using namespace faultline;
 using namespace faultline::tls;
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 
 TEST_CASE("tls: the first principal rule that matches the whole subject gives the name") {
   const PrincipalRules rules = *PrincipalRules::parse(
@@ -39,17 +39,21 @@ TEST_CASE("tls: settings that cannot work are refused with their reason") {
   };
   CHECK(refusal_of("ssl.enabled.protocols", "TLSv1.2,TLSv1.1,TLSv1").empty());
   CHECK_THAT(refusal_of("ssl.keystore.location", "s.jks"),
-             Contains("keytool -importkeystore -srckeystore s.jks"));
-  CHECK_THAT(refusal_of("ssl.keystore.location", "mixed"), Contains("for another key"));
-  CHECK_THAT(refusal_of("ssl.keystore.location", "cut"), Contains("certificate 2 is damaged"));
-  CHECK_THAT(refusal_of("ssl.keystore.location", "keyless"), Contains("no private key"));
-  CHECK_THAT(refusal_of("ssl.keystore.location", "empty"), Contains("expected PEM or PKCS12"));
-  CHECK_THAT(refusal_of("ssl.keystore.location", "missing"), Contains("missing: cannot be read"));
-  CHECK_THAT(refusal_of("ssl.keystore.location", ""), Contains("needs a key store"));
-  CHECK_THAT(refusal_of("ssl.client.auth", "required"), Contains("needs a trust store"));
-  CHECK_THAT(refusal_of("ssl.client.auth", "yes"), Contains("none, requested or required"));
-  CHECK_THAT(refusal_of("ssl.cipher.suites", "TLS_FAST"), Contains("TLS_FAST"));
-  CHECK_THAT(refusal_of("ssl.enabled.protocols", "TLSv1.1"), Contains("neither"));
+             ContainsSubstring("keytool -importkeystore -srckeystore s.jks"));
+  CHECK_THAT(refusal_of("ssl.keystore.location", "mixed"), ContainsSubstring("for another key"));
+  CHECK_THAT(refusal_of("ssl.keystore.location", "cut"),
+             ContainsSubstring("certificate 2 is damaged"));
+  CHECK_THAT(refusal_of("ssl.keystore.location", "keyless"), ContainsSubstring("no private key"));
+  CHECK_THAT(refusal_of("ssl.keystore.location", "empty"),
+             ContainsSubstring("expected PEM or PKCS12"));
+  CHECK_THAT(refusal_of("ssl.keystore.location", "missing"),
+             ContainsSubstring("missing: cannot be read"));
+  CHECK_THAT(refusal_of("ssl.keystore.location", ""), ContainsSubstring("needs a key store"));
+  CHECK_THAT(refusal_of("ssl.client.auth", "required"), ContainsSubstring("needs a trust store"));
+  CHECK_THAT(refusal_of("ssl.client.auth", "yes"),
+             ContainsSubstring("none, requested or required"));
+  CHECK_THAT(refusal_of("ssl.cipher.suites", "TLS_FAST"), ContainsSubstring("TLS_FAST"));
+  CHECK_THAT(refusal_of("ssl.enabled.protocols", "TLSv1.1"), ContainsSubstring("neither"));
 }
 
 TEST_CASE("tls: PEM in a setting needs no line breaks") {

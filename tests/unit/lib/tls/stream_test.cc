@@ -2,7 +2,7 @@
 
 using namespace faultline;
 using namespace faultline::tls;
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 
 namespace {
 
@@ -146,7 +146,7 @@ TEST_CASE("tls: a client refuses a server that it cannot verify, and says why") 
     why = "protocol version";
   }
   rig.run();
-  REQUIRE_THAT(rig.connected.error().detail, Contains(why));
+  REQUIRE_THAT(rig.connected.error().detail, ContainsSubstring(why));
   REQUIRE(rig.accepted.error() == Errc::invalid_argument);
 }
 
@@ -180,7 +180,7 @@ TEST_CASE("tls: a client whose subject matches no rule is refused") {
   rig.server.principal_rules = "RULE:CN=b.*/b/";
   Rig::present(rig.client, rig.issue("alice", {}, rig.authority));
   rig.run();
-  REQUIRE_THAT(rig.accepted.error().detail, Contains("matches CN=alice"));
+  REQUIRE_THAT(rig.accepted.error().detail, ContainsSubstring("matches CN=alice"));
 }
 
 TEST_CASE("tls: a server serves plain text only if its settings allow that") {
