@@ -97,7 +97,7 @@ foreach(folder
     checkers/log
     checkers/formats
     reports
-    reports/page
+    reports/html
     reports/capture
     harness
     cli

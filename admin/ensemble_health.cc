@@ -79,8 +79,8 @@ void add_reported_problems(const std::string& summary, std::vector<health::Probl
   }
 }
 
-health::Problem server_problem(std::string_view id, std::string what, std::string remedy) {
-  return {id, health::Severity::warning, std::move(what), std::move(remedy), {}, {}};
+health::Problem server_problem(std::string_view id, std::string what, std::string fix) {
+  return {id, health::Severity::warning, std::move(what), std::move(fix), {}, {}};
 }
 
 }  // namespace

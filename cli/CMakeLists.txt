@@ -1,7 +1,7 @@
 # The commands of the harness are a library, so that a program which tests a system of its own has
 # them too.
 faultline_component(commands cli SUBFOLDERS common testing COLD
-  DEPS campaign reports page base
+  DEPS campaign reports html base
   PRIVATE_LIBS CLI11::CLI11)
 
 # The program. Its sources include each other's headers as cli/NAME/NAME.h, through an include root

@@ -2,7 +2,7 @@
 faultline_component(harness harness
   SUBFOLDERS . scenario faults run script
   COLD scenario/*.cc script/*.cc
-  DEPS base runtime checkers linearizability sim reports page capture
+  DEPS base runtime checkers linearizability sim reports html capture
   PRIVATE_LIBS PkgConfig::tomlplusplus)
 
 # What starts processes, reads the machine's clock or writes files.

@@ -89,8 +89,8 @@ std::string baseline_text(const Explanation& explanation) {
       in_doubt ? ": too few to tell which parts are necessary (raise --branches or --budget)" : "");
 }
 
-std::string remedy_text(const std::string& remedy) {
-  return remedy.empty() ? "" : wrapped("Remedy:", remedy);
+std::string fix_text(const std::string& fix) {
+  return fix.empty() ? "" : wrapped("Fix:", fix);
 }
 
 std::string chain_text(const Explanation& explanation) {
@@ -98,7 +98,7 @@ std::string chain_text(const Explanation& explanation) {
   for (const Cause& cause : explanation.chain)
     text += wrapped(fmt::format("  {:>9} {}", instant_text(cause.at), text.empty() ? "  " : "->"),
                     cause.text);
-  return text + remedy_text(explanation.remedy);
+  return text + fix_text(explanation.fix);
 }
 
 std::string explanation_text(const Explanation& explanation) {

@@ -11,8 +11,8 @@ namespace faultline::reports {
 
 /// Formats the causal chain: one line for each link, with its time.
 std::string chain_text(const Explanation& explanation);
-/// The lines with which chain_text() ends; empty if there is no remedy.
-std::string remedy_text(const std::string& remedy);
+/// The lines with which chain_text() ends; empty if there is no fix.
+std::string fix_text(const std::string& fix);
 /// Formats the results of the experiments, followed by the causal chain.
 std::string explanation_text(const Explanation& explanation);
 

@@ -20,7 +20,7 @@ struct AdviceRule {
   std::string_view id;
   bool (*applies)(const TopicFacts& topic);
   std::string_view what;
-  std::string_view remedy;
+  std::string_view fix;
 };
 
 constexpr auto advice_rules = std::to_array<AdviceRule>({
@@ -80,7 +80,7 @@ TopicFacts facts_of(const Observation& seen, const std::string& name,
 std::vector<Advice> advise(const Observation& seen) {
   std::vector<Advice> all;
   for (const AdviceRule& rule : advice_rules)
-    all.push_back({rule.id, std::string(rule.what), std::string(rule.remedy), {}});
+    all.push_back({rule.id, std::string(rule.what), std::string(rule.fix), {}});
 
   for (const auto& [name, topic] : seen.topics) {
     const TopicFacts facts = facts_of(seen, name, topic);

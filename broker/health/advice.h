@@ -16,7 +16,7 @@ namespace faultline::health {
 struct Advice {
   std::string_view id;  // A stable identifier for scripts, such as "one_replica".
   std::string what;
-  std::string remedy;
+  std::string fix;
   std::vector<std::string> topics;  // All affected topics, including internal topics.
 };
 

@@ -258,7 +258,7 @@ void check_directories(const Observation& seen, Problems& problems) {
   }
 }
 
-std::string remedy_for_limit(const std::string& limit) {
+std::string fix_for_limit(const std::string& limit) {
   const std::string raise = fmt::format("raise {} and restart the broker", limit);
   if (limit.starts_with("max.producers."))
     return "let applications reuse their producers (idle ones are forgotten within ten minutes), "
@@ -290,7 +290,7 @@ void check_limits(const Observation& seen, Problems& problems) {
            fmt::format(
                "broker {} has reached its limit {}: writes that need more of it are refused",
                broker, limit.name),
-           remedy_for_limit(limit.name),
+           fix_for_limit(limit.name),
            {broker},
            partitions});
     }
@@ -338,14 +338,14 @@ struct Affected {
   std::vector<TopicPartition> partitions;
   std::set<std::int32_t> brokers;
 
-  /// `remedy` contains a placeholder for the brokers.
+  /// `fix` contains a placeholder for the brokers.
   void report(std::string_view id, Severity severity, std::string_view state,
-              std::string_view remedy, Problems& problems) const {
+              std::string_view fix, Problems& problems) const {
     if (partitions.empty()) return;
     const std::vector<std::int32_t> nodes(brokers.begin(), brokers.end());
     problems.push_back(
         {id, severity, fmt::format("{} {}", counted(partitions.size(), "partition"), state),
-         fmt::format(fmt::runtime(remedy), brokers_named(nodes)), nodes, partitions});
+         fmt::format(fmt::runtime(fix), brokers_named(nodes)), nodes, partitions});
   }
 };
 
@@ -409,7 +409,7 @@ void check_transactions(const Observation& seen, Problems& problems) {
 }  // namespace
 
 Problem other_history(const std::string& what) {
-  return {"other_history", Severity::critical, what, std::string(raft::history_remedy), {}, {}};
+  return {"other_history", Severity::critical, what, std::string(raft::history_fix), {}, {}};
 }
 
 std::vector<Problem> diagnose(const Observation& seen) {

@@ -20,8 +20,8 @@ struct Problem {
   std::string_view id;  // A stable identifier for scripts, such as "offline_partitions".
   Severity severity = Severity::warning;
   std::string what;
-  std::string remedy;
-  std::vector<std::int32_t> nodes;         // The nodes to which the remedy applies.
+  std::string fix;
+  std::vector<std::int32_t> nodes;         // The nodes to which the fix applies.
   std::vector<TopicPartition> partitions;  // All affected partitions.
 };
 

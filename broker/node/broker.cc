@@ -232,7 +232,7 @@ Result<> Broker::check_cluster_key() const {
   }
   env_.trace.emit(
       unprotected,
-      {{"remedy",
+      {{"fix",
         "any peer can speak as a member until a key is required: see `faultline key --help`"}});
   return {};
 }

@@ -117,9 +117,9 @@ Result<> FurtherDirectories::attach_to(DataDirectory& first) {
                                                one->identity->cluster_id() + ", not to " +
                                                first.cluster_id());
     }
-    const auto twin = std::ranges::find(directories.all(), id, &LogDirectory::id);
-    if (!id.is_zero() && twin != directories.all().end())
-      return Error(Errc::invalid_argument, one->path + " has the directory.id of " + twin->path +
+    const auto duplicate = std::ranges::find(directories.all(), id, &LogDirectory::id);
+    if (!id.is_zero() && duplicate != directories.all().end())
+      return Error(Errc::invalid_argument, one->path + " has the directory.id of " + duplicate->path +
                                                ": one is a copy of the other");
 
     directories.all().push_back({.path = one->path,

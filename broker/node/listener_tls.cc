@@ -65,7 +65,7 @@ Result<> ListenerTls::add(const std::string& listener, tls::Role role) {
   if (settings->allows_plaintext)
     env_.trace.emit(
         plaintext_allowed,
-        {{"listener", listener}, {"remedy", "remove ssl.allow.plaintext when all peers have TLS"}});
+        {{"listener", listener}, {"fix", "remove ssl.allow.plaintext when all peers have TLS"}});
   return {};
 }
 
@@ -98,13 +98,13 @@ Result<> ListenerTls::check_quorum_port() {
   }
   if (!is_quorum_port_open_) return {};
 
-  const std::string remedy = "give that listener TLS, and set listener.name." +
+  const std::string fix = "give that listener TLS, and set listener.name." +
                              in_lower_case(name) + ".ssl.client.auth=required";
   env_.trace.emit(
       quorum_port_open,
       {{"listener", name},
        {"effect", "clients need a login, but the quorum's port describes the cluster to any peer"},
-       {"remedy", remedy}});
+       {"fix", fix}});
   return {};
 }
 

@@ -50,7 +50,7 @@ void LogDirectories::fail(LogDirectory& directory, const Error& why) {
                   {{"directory", directory.path},
                    {"why", to_string(why)},
                    {"effect", "its replicas are offline, and those in the other directories go on"},
-                   {"remedy",
+                   {"fix",
                     "stop the broker; mount the disk again, or give a new one to `faultline "
                     "format`; start the broker"}});
   if (failure_listener_) failure_listener_();

@@ -124,7 +124,7 @@ Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirecto
           {{"log", name},
            {"directory", data.path},
            {"why", "the copy in " + home->path + " is in use, but may lack records"},
-           {"remedy", "to use this copy instead, stop the broker and remove that one"}});
+           {"fix", "to use this copy instead, stop the broker and remove that one"}});
       return false;
     }
     env_.trace.emit(stale_copy_removed, {{"log", name}, {"directory", data.path}});

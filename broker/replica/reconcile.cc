@@ -80,7 +80,7 @@ void Replicas::compare() {
     for (auto& [id, slot] : slots_) {
       const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
       if (record == nullptr || !replication::contains(record->replicas, config_.broker_id))
-        aim(id, slot, std::nullopt);
+        set_target(id, slot, std::nullopt);
     }
     note_reports_done();
   }
@@ -121,7 +121,7 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
     // A partition is stuck if it has lost its role although its target is unchanged.
     const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);
     if (!same_state || slot.target->config != *config || stuck) {
-      aim({record.topic_id, record.partition}, slot,
+      set_target({record.topic_id, record.partition}, slot,
           Target{.name = {topic.name, record.partition},
                  .state = state_of(record),
                  .config = *config});
@@ -153,7 +153,7 @@ TopicConfig Replicas::take_throttle_lists(const Uuid& topic, TopicConfig config)
 
 // Sets the target, and immediately makes the changes that need no disk I/O: it ends an obsolete
 // role, and applies a new ISR within the same leader epoch.
-void Replicas::aim(const TopicIdPartition& id, Slot& slot, std::optional<Target> target) {
+void Replicas::set_target(const TopicIdPartition& id, Slot& slot, std::optional<Target> target) {
   if (!target && !slot.target && slot.job_runs) return;  // The partition is already being removed.
   Partition* const partition = slot.partition.get();
   if (partition != nullptr) {

@@ -233,7 +233,7 @@ class Replicas {
   void compare_topic(const metadata::TopicImage& topic, bool brokers_changed);
   TopicConfig settings_of(const std::string& topic) const;
   TopicConfig take_throttle_lists(const Uuid& topic, TopicConfig config);
-  void aim(const TopicIdPartition& id, Slot& slot, std::optional<Target> target);
+  void set_target(const TopicIdPartition& id, Slot& slot, std::optional<Target> target);
   static bool carried_out(const Slot& slot);
   static bool hopeless(const Slot& slot);
   void start_job(const TopicIdPartition& id, Slot& slot);

@@ -157,13 +157,13 @@ class Search {
         stepper_(stepper),
         budget_(budget),
         placed_(operations.size(), false),
-        twin_(operations.size(), no_row),
+        predecessor_(operations.size(), no_row),
         slot_(operations.size(), 0),
         used_lists_(operations.size()),
         visited_(0) {
     link();
     order_completions();
-    find_twins();
+    find_predecessors();
     assign_slots();
     visited_ = Visited(slots_.size());
   }
@@ -241,16 +241,16 @@ class Search {
     });
   }
 
-  // Finds each operation's twin, which is the previous operation of the same kind. Operations that
+  // Finds each operation's predecessor, which is the previous operation of the same kind. Operations that
   // must happen are ordered by completion, and the others by invocation.
-  void find_twins() {
+  void find_predecessors() {
     std::uint32_t kinds = 0;
     for (const SearchOperation& operation : operations_)
       kinds = std::max(kinds, operation.kind + 1);
 
     std::vector<std::uint32_t> last(kinds, no_row);
     const auto follow = [&](std::uint32_t i) {
-      twin_[i] = std::exchange(last[operations_[i].kind], i);
+      predecessor_[i] = std::exchange(last[operations_[i].kind], i);
     };
     for (const std::uint32_t i : completions_) follow(i);
     std::fill(last.begin(), last.end(), no_row);
@@ -331,18 +331,18 @@ class Search {
   }
 
   // Returns whether an equal operation that completes earlier could be ordered instead.
-  bool has_earlier_twin(std::uint32_t i, const Frame& frame) const {
+  bool has_earlier_predecessor(std::uint32_t i, const Frame& frame) const {
     const std::uint32_t end = horizon(frame.level);
-    for (std::uint32_t twin = twin_[i]; twin != no_row && operations_[twin].completion >= end;
-         twin = twin_[twin]) {
-      if (!placed_[twin] && operations_[twin].invoke < end) return true;
+    for (std::uint32_t predecessor = predecessor_[i]; predecessor != no_row && operations_[predecessor].completion >= end;
+         predecessor = predecessor_[predecessor]) {
+      if (!placed_[predecessor] && operations_[predecessor].invoke < end) return true;
     }
     return false;
   }
 
   // Returns whether an operation that must happen anyway has the same effect as this indefinite
   // operation.
-  bool has_definite_twin(std::uint32_t i, std::uint32_t to, const Frame& frame) const {
+  bool has_definite_equivalent(std::uint32_t i, std::uint32_t to, const Frame& frame) const {
     const std::uint32_t end = horizon(frame.level);
     for (std::uint32_t other = next_[head(changing)];
          other < count_ && operations_[other].invoke < end; other = next_[other]) {
@@ -376,7 +376,7 @@ class Search {
         const std::uint32_t i = frame.cursor;
         if (i == due) continue;
         const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
-        if (to != no_state && !has_earlier_twin(i, frame)) return {i, to};
+        if (to != no_state && !has_earlier_predecessor(i, frame)) return {i, to};
       }
       frame.phase = Phase::indefinite;
       frame.cursor = head(indefinite);
@@ -387,8 +387,8 @@ class Search {
         const std::uint32_t i = frame.cursor;
         const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
         if (to == no_state || to == frame.state) continue;
-        if (twin_[i] != no_row && !placed_[twin_[i]]) continue;
-        if (!has_definite_twin(i, to, frame)) return {i, to};
+        if (predecessor_[i] != no_row && !placed_[predecessor_[i]]) continue;
+        if (!has_definite_equivalent(i, to, frame)) return {i, to};
       }
       frame.phase = Phase::done;
     }
@@ -524,7 +524,7 @@ class Search {
   std::vector<std::uint32_t> next_;
   std::vector<std::uint32_t> previous_;
   std::vector<bool> placed_;
-  std::vector<std::uint32_t> twin_;
+  std::vector<std::uint32_t> predecessor_;
   std::vector<std::uint32_t> slot_;
   // A bit set of the ordered operations whose completion has not been passed yet.
   std::vector<std::uint64_t> slots_;

@@ -47,7 +47,7 @@ struct HealthReport {
 };
 
 void print_entry(std::string_view label, const std::string& what, std::vector<std::string> names,
-                 const std::string& remedy) {
+                 const std::string& fix) {
   constexpr std::size_t names_max = 5;
   if (names.size() > names_max) {
     const std::size_t more = names.size() - names_max;
@@ -57,7 +57,7 @@ void print_entry(std::string_view label, const std::string& what, std::vector<st
 
   fmt::print("\n{:<9} {}\n", label, what);
   if (!names.empty()) fmt::print("{:<9} {}\n", "", fmt::join(names, ", "));
-  fmt::print("{:<9} {}\n", "  to do:", remedy);
+  fmt::print("{:<9} {}\n", "  to do:", fix);
 }
 
 void print_health(const HealthReport& report) {
@@ -68,9 +68,9 @@ void print_health(const HealthReport& report) {
 
   for (const health::Problem& problem : report.problems)
     print_entry(severity_word(problem.severity), problem.what, partition_names(problem),
-                problem.remedy);
+                problem.fix);
   for (const health::Advice& advice : report.advice)
-    print_entry("advice", advice.what, advice.topics, advice.remedy);
+    print_entry("advice", advice.what, advice.topics, advice.fix);
   if (!report.not_checked.empty()) fmt::print("\n");
   for (const auto& [check, why] : report.not_checked)
     fmt::print("not checked: {} ({})\n", check, why);
@@ -85,7 +85,7 @@ void print_health_json(const HealthReport& report) {
     json["problems"].push_back({{"id", problem.id},
                                 {"severity", severity_word(problem.severity)},
                                 {"what", problem.what},
-                                {"remedy", problem.remedy},
+                                {"fix", problem.fix},
                                 {"nodes", problem.nodes},
                                 {"partitions", partition_names(problem)}});
   }
@@ -94,7 +94,7 @@ void print_health_json(const HealthReport& report) {
   for (const health::Advice& advice : report.advice)
     json["advice"].push_back({{"id", advice.id},
                               {"what", advice.what},
-                              {"remedy", advice.remedy},
+                              {"fix", advice.fix},
                               {"topics", advice.topics}});
   json["not_checked"] = report.not_checked;
   fmt::print("{}\n", reports::json_text(json, 2));
@@ -106,13 +106,13 @@ std::vector<reports::TestCase> health_cases(const HealthOptions& options,
   std::vector<reports::TestCase> cases;
   for (const health::Problem& problem : report.problems)
     cases.push_back({std::string(problem.id), "", Status::failure, std::string(problem.id),
-                     problem.what, problem.remedy});
+                     problem.what, problem.fix});
   if (cases.empty()) cases.push_back({.name = "problems"});
 
   const Status advice_status = options.is_strict ? Status::failure : Status::affected;
   for (const health::Advice& advice : report.advice) {
     const std::string details =
-        fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.remedy);
+        fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.fix);
     cases.push_back(
         {std::string(advice.id), "", advice_status, std::string(advice.id), advice.what, details});
   }

@@ -18,7 +18,7 @@
 #include "harness/programs/application/findings/warnings.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/comparison.h"
-#include "harness/programs/application/surroundings/addresses.h"
+#include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/service_manager.h"
 #include "harness/report/artifact.h"
@@ -33,20 +33,20 @@ constexpr Duration app_shrinking_time = 10s;
 
 /// Returns the fault kinds that --faults selects, or all kinds if `names` is empty. Combinations
 /// are left out.
-Result<std::vector<harness::Aim>> chosen_aims(const std::vector<std::string>& names) {
+Result<std::vector<harness::FaultCategory>> chosen_categories(const std::vector<std::string>& names) {
   std::vector<std::string_view> known;
-  std::vector<harness::Aim> aims;
-  for (const harness::AimedKind& kind : harness::aimed_kinds()) {
+  std::vector<harness::FaultCategory> categories;
+  for (const harness::CategoryInfo& kind : harness::fault_categories()) {
     if (kind.is_combination()) continue;
     known.push_back(kind.name);
-    if (names.empty() || std::ranges::count(names, kind.name) > 0) aims.push_back(kind.aim);
+    if (names.empty() || std::ranges::count(names, kind.name) > 0) categories.push_back(kind.category);
   }
   for (const std::string& name : names) {
     if (std::ranges::count(known, name) == 0)
       return Error(Errc::invalid_argument,
                    "--faults: " + harness::unknown_word("kind", name, known));
   }
-  return aims;
+  return categories;
 }
 
 /// Adds rows that qualify the verdict, such as how outputs were compared and what was not tested.
@@ -106,7 +106,7 @@ class AppTest {
   }
 
   Result<> search() {
-    std::vector<harness::Aim> aims = TRY(chosen_aims(options_.faults));
+    std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_.faults));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
     if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
 
@@ -114,7 +114,7 @@ class AppTest {
     for (const harness::Program* application : applications_of(fault_free))
       result_.applications.push_back(*application);
     if (!has_servers(fault_free) && options_.faults.empty())
-      std::erase(aims, harness::Aim::server_down);
+      std::erase(categories, harness::FaultCategory::server_down);
     result_.conditions = fault_free.system->conditions(fault_free);
 
     if (options_.tested.real_time)
@@ -142,10 +142,10 @@ class AppTest {
 
     const harness::Observation* irregular = TRY(baseline_of_irregular_input(fault_free));
 
-    const harness::FaultPlan plan = plan_faults(settings, irregular, aims);
+    const harness::FaultPlan plan = plan_faults(settings, irregular, categories);
     if (!options_.save.empty())
       TRY(harness::save_text(options_.save, harness::write_scenario(plan.random)));
-    result_.search = search_app(options_, plan, aims);
+    result_.search = search_app(options_, plan, categories);
     return {};
   }
 
@@ -222,8 +222,8 @@ class AppTest {
         .shrinking = to_the_end, .out = options_.out, .jobs = options_.jobs, .max_tries = 1};
     how.stop = [&] { return std::chrono::steady_clock::now() > deadline; };
     // A failure with a single fault cannot be shrunk further.
-    const bool is_aimed = failed.scenario.chaos.families.empty();
-    if (result_.search.interrupted || (is_aimed && failed.scenario.faults.size() <= 1))
+    const bool is_targeted = failed.scenario.chaos.families.empty();
+    if (result_.search.interrupted || (is_targeted && failed.scenario.faults.size() <= 1))
       how.shrinking = none;
 
     Result<harness::Failure> known = investigate_in_terminal(found, how);
@@ -231,7 +231,7 @@ class AppTest {
       known = investigate_in_terminal(found, {.out = options_.out});
     // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed
     // while recording the run.
-    if (!known && known.error() == Errc::not_found) result_.search.repeats = false;
+    if (!known && known.error() == Errc::not_found) result_.search.is_deterministic = false;
     if (!known) return fmt::print(stderr, "no page: {}\n", known.error().detail);
     result_.failure = *std::move(known);
     result_.finding.text = result_.failure->explanation.chain.back().text;

@@ -23,7 +23,7 @@ struct AppOptions {
   std::int64_t partitions = 3;
   std::vector<std::string> environment;  // NAME=VALUE
   std::vector<std::string> with;         // Each is a preset, a URL or a file.
-  std::vector<std::string> responses;    // All HTTP peers give these responses.
+  std::vector<std::string> responses;    // All mock servers give these responses.
   std::string login;                     // USER:PASSWORD
   /// Additional topics that must exist, besides the program's inputs and outputs.
   std::vector<std::string> topics;

@@ -149,7 +149,7 @@ std::string warnings_text(const KindResult& kind, const AppResult& result) {
 }
 
 std::string result_of_kind(const KindResult& kind, const AppResult& result) {
-  if (!kind.is_planned) return "no request to aim at";
+  if (!kind.is_planned) return "skipped: the application sent no request that this fault applies to";
   if (kind.runs == 0) return kind.is_chosen ? "not tried" : "left out";
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
 
@@ -181,7 +181,7 @@ std::string result_without_faults(const AppResult& result) {
     }
   }
 
-  const KindResult& repeated = result.search.without_faults;
+  const KindResult& repeated = result.search.baseline;
   return text + (repeated.example ? "; " + failure_text(repeated) : "") +
          warnings_text(repeated, result);
 }
@@ -198,9 +198,9 @@ void print_table(std::FILE* to, const AppResult& result) {
 }
 
 std::set<harness::Warning> warnings_of_all_kinds(const AppResult& result) {
-  const std::vector<harness::Warning> without_faults =
-      warnings_of(result.search.without_faults, result);
-  std::set<harness::Warning> all(without_faults.begin(), without_faults.end());
+  const std::vector<harness::Warning> baseline =
+      warnings_of(result.search.baseline, result);
+  std::set<harness::Warning> all(baseline.begin(), baseline.end());
   for (const KindResult& kind : result.search.kinds) {
     for (const harness::Warning warning : warnings_of(kind, result)) all.insert(warning);
   }
@@ -223,7 +223,7 @@ std::vector<std::string> warning_sentences(const AppResult& result) {
 
   for (const std::string& message : unmet_assertions(result))
     sentences.push_back(unmet_assertion_text(message));
-  if (result.search.repeats == false) sentences.emplace_back("a run did not repeat");
+  if (result.search.is_deterministic == false) sentences.emplace_back("a run did not repeat");
   if (!result.search.worst && result.search.required_runs_left > 0)
     sentences.emplace_back("the search was cut short");
   return sentences;
@@ -254,7 +254,7 @@ void print_warnings(std::FILE* to, const AppResult& result) {
 /// not tried.
 void print_limits(std::FILE* to, const AppResult& result) {
   const AppSearch& search = result.search;
-  if (search.repeats == false)
+  if (search.is_deterministic == false)
     fmt::print(to,
                "\nA run did not repeat: the program has an input that Faultline does not control "
                "(docs/applications/reference.md).\n");
@@ -262,7 +262,7 @@ void print_limits(std::FILE* to, const AppResult& result) {
   if (search.worst || search.interrupted) return;
 
   if (search.required_runs_missed > 0)
-    fmt::print(to, "\nIn {} the program never sent the request at which the fault was aimed.\n",
+    fmt::print(to, "\nIn {} the program never sent the request that the fault targets.\n",
                count_text(search.required_runs_missed, "run"));
   if (search.required_runs_left == 0) return;
   fmt::print(to,
@@ -271,9 +271,9 @@ void print_limits(std::FILE* to, const AppResult& result) {
              count_text(search.required_runs_left, "run"));
 }
 
-std::string page_of(const AppResult& result) { return result.failure->written_to + "/report.html"; }
+std::string report_path(const AppResult& result) { return result.failure->written_to + "/report.html"; }
 std::string command_of(const AppResult& result) {
-  return shell_quote(result.options.program) + " run " + shell_quote(page_of(result)) + " " +
+  return shell_quote(result.options.program) + " run " + shell_quote(report_path(result)) + " " +
          consent_option;
 }
 
@@ -299,7 +299,7 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
     const RunFinding finding = first_finding(*kind.example);
     const Status status =
         exit_code_of_run(*kind.example) == ExitCode::internal ? Status::error : Status::failure;
-    return {kind.name, "", status, finding.rule, finding.text, finding.remedy()};
+    return {kind.name, "", status, finding.rule, finding.text, finding.fix()};
   }
   if (kind.is_untried() && !result.search.worst)
     return {kind.name, "", Status::error, "incomplete",
@@ -313,8 +313,8 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
 
 }  // namespace
 
-std::string RunFinding::remedy() const {
-  return std::string(harness::mistakes::remedy_of(mistake));
+std::string RunFinding::fix() const {
+  return std::string(harness::mistakes::fix_of(mistake));
 }
 
 RunFinding first_finding(const harness::SeedReport& report) {
@@ -349,10 +349,10 @@ void print_result(std::FILE* to, const AppResult& result) {
     const std::string condition =
         passed.empty() ? "" : ", with " + harness::listed(passed) + " in your environment";
     fmt::print(to, "\n{}\nPage: {}\nTo repeat it{}:\n{}\n",
-               reports::chain_text(result.failure->explanation), page_of(result), condition,
+               reports::chain_text(result.failure->explanation), report_path(result), condition,
                coloured(to, Colour::plain, command_of(result)));
-  } else if (!result.finding.remedy().empty()) {
-    fmt::print(to, "\n{}", reports::remedy_text(result.finding.remedy()));
+  } else if (!result.finding.fix().empty()) {
+    fmt::print(to, "\n{}", reports::fix_text(result.finding.fix()));
   }
 }
 
@@ -364,7 +364,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                               {"warnings", warning_sentences(result)},
                               {"guarantee", result.options.guarantee},
                               {"like", result.options.like},
-                              {"without_faults",
+                              {"baseline",
                                {{"input", result.baseline->front().input.size()},
                                 {"output", records_without_faults(result)}}},
                               {"runs", search.runs},
@@ -375,8 +375,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                               {"wall_seconds", result.seconds}};
 
   for (const reports::Row& row : result.conditions) json["conditions"][row.label] = row.text;
-  if (search.repeats) json["repeats"] = *search.repeats;
-  if (search.without_faults.runs > 0) json["faults"]["none"] = row_json(search.without_faults);
+  if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
+  if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);
   if (!search.worst) return json;
 
@@ -384,19 +384,19 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   json["failure"] = {{"rule", finding.rule},
                      {"text", finding.text},
                      {"mistake", finding.mistake},
-                     {"remedy", finding.remedy()}};
+                     {"fix", finding.fix()}};
   json["failure"]["application"] = subject_of(result).name;
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
-  json["failure"]["page"] = page_of(result);
+  json["failure"]["report"] = report_path(result);
   json["failure"]["command"] = command_of(result);
   return json;
 }
 
 std::vector<reports::TestCase> test_cases_of(const AppResult& result) {
   std::vector<reports::TestCase> cases;
-  if (result.search.without_faults.runs > 0)
-    cases.push_back(test_case_of(result.search.without_faults, result));
+  if (result.search.baseline.runs > 0)
+    cases.push_back(test_case_of(result.search.baseline, result));
   for (const KindResult& kind : result.search.kinds) cases.push_back(test_case_of(kind, result));
   return cases;
 }

@@ -21,7 +21,7 @@ struct RunFinding {
   std::string mistake{};
 
   /// Returns advice on how to fix `mistake`, or an empty string if no advice applies.
-  std::string remedy() const;
+  std::string fix() const;
 };
 RunFinding first_finding(const harness::SeedReport& report);
 

@@ -10,7 +10,7 @@
 #include "broker/metadata/topic_name.h"
 #include "harness/campaign/files.h"
 #include "harness/programs/application/records/channel.h"
-#include "harness/programs/application/surroundings/gateway.h"
+#include "harness/programs/application/dependencies/gateway.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/presets.h"
 #include "harness/scenario/scenario_file.h"
@@ -110,16 +110,16 @@ Result<> add_other_programs(const AppOptions& options, std::vector<harness::Prog
     programs.insert(programs.end(), named->begin(), named->end());
   }
 
-  bool has_peer = false;
+  bool has_mock_server = false;
   for (harness::Program& program : programs) {
     if (program.built_in != harness::BuiltIn::http) continue;
-    has_peer = true;
+    has_mock_server = true;
     program.responses.insert(program.responses.begin(), options.responses.begin(),
                              options.responses.end());
   }
-  if (has_peer || options.responses.empty()) return {};
+  if (has_mock_server || options.responses.empty()) return {};
   return Error(Errc::invalid_argument,
-               "--respond: there is no HTTP peer; add --with http://HOST:PORT");
+               "--respond: there is no mock server; add --with http://HOST:PORT");
 }
 
 Result<> add_topics(const AppOptions& options, harness::KafkaSpec& spec) {

@@ -34,7 +34,7 @@ ExitCode doctor(bool as_json) {
     json["warning"] = warning;
   }
 
-  if (!is_ready) fmt::print(to, "\nTo allow all of them:\n{}", sim::process::facility_remedies());
+  if (!is_ready) fmt::print(to, "\nTo allow all of them:\n{}", sim::process::facility_fixes());
   if (as_json) fmt::print("{}\n", reports::json_text(json, 2));
   return is_ready ? ExitCode::ok : ExitCode::failed;
 }

@@ -32,7 +32,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
                "of\nhttp://localhost:8080/orders, \"postgres:insert ... '{{id}}'\", 'sh:COMMAND'");
   add_repeated("--writes", tested.writes, "OUTPUT",
                "Topics; - is the lines that it prints. Or one of\n'postgres:select ...', "
-               "'PEER:POST /charges', 'sh:cat FILE'. It can be repeated");
+               "'HOST:POST /charges', 'sh:cat FILE'. It can be repeated");
   add_repeated("--dead-letter", tested.dead_letter, "OUTPUT",
                "An input that arrives here is not expected in --writes");
 
@@ -80,12 +80,12 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   add_repeated(
       "--with", options.with, "SERVER",
       "postgres, mariadb, redis, schema-registry or zookeeper; the URL that the program\nuses, "
-      "such as postgres://shop@db/shop; an HTTP peer, such as http://payments:8080;\nor a "
+      "such as postgres://shop@db/shop; a mock server, such as http://payments:8080;\nor a "
       "FILE.toml with other servers and applications. It can be repeated");
   add_repeated("--setup", tested.setup, "STEP",
                "FILE.sql, SUBJECT.avsc, SERVER:STATEMENT or any command. It runs once");
   add_repeated("--respond", options.responses, "RULE",
-               "A response of the HTTP peer: 'POST /charges 201 BODY'; default: 200 {}");
+               "A response of the mock server: 'POST /charges 201 BODY'; default: 200 {}");
 
   add_list("--broker-address", tested.broker_addresses, "HOST:PORT",
            "The brokers also listen at this address");
@@ -118,8 +118,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->capture_default_str();
 
   std::string kinds;
-  for (const harness::AimedKind& kind : harness::aimed_kinds()) {
-    const std::string_view separator = kind.aim == harness::Aim::late_response ? ",\n" : ", ";
+  for (const harness::CategoryInfo& kind : harness::fault_categories()) {
+    const std::string_view separator = kind.category == harness::FaultCategory::late_response ? ",\n" : ", ";
     if (!kind.is_combination())
       kinds += std::string(kinds.empty() ? "" : separator) + std::string(kind.name);
   }
@@ -152,7 +152,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
                "--id", "--confirms"});
   set_heading(*sub, "Its input", {"--input", "--input-template", "--records", "--input-time"});
   set_heading(
-      *sub, "Its surroundings",
+      *sub, "Its dependencies",
       {"--with", "--setup", "--respond", "--broker-address", "--tls", "--tls-ca", "--login",
        "--name", "--partitions", "--topic", "--instances", "--env", "--like", "--real-time"});
   set_heading(*sub, "The search", {"--faults", "--fatal-faults", "--budget", "--runs", "--jobs"});

@@ -28,7 +28,7 @@ std::uint64_t faults_injected_in(const harness::SeedReport& report) {
 /// never sends the request that triggers a fault.
 bool has_missed(const harness::PlannedRun& planned, const harness::SeedReport& report) {
   const std::uint64_t injected = faults_injected_in(report);
-  const bool has_all_faults = injected >= planned.faults.size() && (injected > 0 || !planned.aim);
+  const bool has_all_faults = injected >= planned.faults.size() && (injected > 0 || !planned.category);
   return !has_all_faults && exit_code_of_run(report) == ExitCode::ok;
 }
 
@@ -75,7 +75,7 @@ bool is_worse(const harness::SeedReport& report, const harness::SeedReport& than
 std::uint64_t runs_needed_for(std::uint64_t runs_with_faults, const harness::FaultPlan& plan) {
   std::uint64_t needed = std::min<std::uint64_t>(runs_with_faults, UINT64_MAX / 2);
   for (std::uint64_t number = 0; number < needed && number < plan.runs.size(); ++number) {
-    if (!plan.runs[number].aim) ++needed;
+    if (!plan.runs[number].category) ++needed;
   }
   return needed;
 }
@@ -110,38 +110,38 @@ class Search {
         [this](std::uint64_t number) { return work(number); }, events);
   }
 
-  AppSearch sum_up(std::span<const harness::Aim> aims) const {
-    AppSearch search{.without_faults = {"none", "", false, true},
+  AppSearch sum_up(std::span<const harness::FaultCategory> categories) const {
+    AppSearch search{.baseline = {"none", "", false, true},
                      .kinds = {},
                      .worst = {},
-                     .repeats = {},
+                     .is_deterministic = {},
                      .interrupted = interruption_.requested()};
 
-    std::map<harness::Aim, KindResult> rows;
-    for (const harness::AimedKind& kind : harness::aimed_kinds()) {
-      const bool is_chosen = std::ranges::count(aims, kind.aim) > 0;
+    std::map<harness::FaultCategory, KindResult> rows;
+    for (const harness::CategoryInfo& kind : harness::fault_categories()) {
+      const bool is_chosen = std::ranges::count(categories, kind.category) > 0;
       const bool is_planned =
-          kind.aim == harness::Aim::random ||
-          std::ranges::count(plan_.runs, kind.aim, &harness::PlannedRun::aim) > 0;
+          kind.category == harness::FaultCategory::random ||
+          std::ranges::count(plan_.runs, kind.category, &harness::PlannedRun::category) > 0;
       if (is_chosen || (kind.is_combination() && is_planned))
-        rows[kind.aim] = {std::string(kind.name), std::string(kind.what), is_chosen, is_planned};
+        rows[kind.category] = {std::string(kind.name), std::string(kind.what), is_chosen, is_planned};
     }
 
     search.required_runs_left = plan_.required;
     for (const auto& [number, report] : reports_) {
       if (number >= wanted_) break;
       const harness::PlannedRun planned = plan_.run(number);
-      if (planned.aim) ++search.runs;
+      if (planned.category) ++search.runs;
       if (number < plan_.required) --search.required_runs_left;
-      if (number == 0 && !options_.tested.real_time) search.repeats = report.divergence.empty();
+      if (number == 0 && !options_.tested.real_time) search.is_deterministic = report.divergence.empty();
       add_assertions(search.assertions, report);
 
       if (has_missed(planned, report)) {
-        if (number < plan_.required && planned.aim != harness::Aim::pairs)
+        if (number < plan_.required && planned.category != harness::FaultCategory::pairs)
           ++search.required_runs_missed;
         continue;
       }
-      add_run(planned.aim ? rows.at(*planned.aim) : search.without_faults, report);
+      add_run(planned.category ? rows.at(*planned.category) : search.baseline, report);
       if (metric_of(report, harness::unavoidable_standstill_metric) > 0)
         search.has_unavoidable_standstill = true;
 
@@ -149,7 +149,7 @@ class Search {
       if (exit_code_of_run(report) != ExitCode::ok && is_worst)
         search.worst = {plan_.scenario(number), report};
     }
-    for (auto& [aim, row] : rows) search.kinds.push_back(std::move(row));
+    for (auto& [category, row] : rows) search.kinds.push_back(std::move(row));
     return search;
   }
 
@@ -240,10 +240,10 @@ ExitCode exit_code_of_run(const harness::SeedReport& report) {
 }
 
 AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan,
-                     std::span<const harness::Aim> aims) {
+                     std::span<const harness::FaultCategory> categories) {
   Search search(options, plan);
   search.run();
-  return search.sum_up(aims);
+  return search.sum_up(categories);
 }
 
 }  // namespace faultline::cli

@@ -38,14 +38,14 @@ struct FailedRun {
 
 struct AppSearch {
   /// The runs without faults. They exist only to reproduce a finding from a baseline run.
-  KindResult without_faults;
+  KindResult baseline;
   std::vector<KindResult> kinds;
   std::optional<FailedRun> worst;
   std::uint64_t runs = 0;
   std::uint64_t required_runs_left = 0;
   /// The number of required runs whose fault was never triggered by a request of the program.
   std::uint64_t required_runs_missed = 0;
-  std::optional<bool> repeats;  // True if a run that was made twice gave the same hash.
+  std::optional<bool> is_deterministic;  // True if a run that was made twice gave the same hash.
   bool interrupted = false;
   bool has_unavoidable_standstill = false;
   /// Maps the message of each assertion to whether some run has met the assertion.
@@ -53,7 +53,7 @@ struct AppSearch {
 };
 
 AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan,
-                     std::span<const harness::Aim> aims);
+                     std::span<const harness::FaultCategory> categories);
 
 ExitCode exit_code_of_run(const harness::SeedReport& report);
 std::uint64_t metric_of(const harness::SeedReport& report, std::string_view id);

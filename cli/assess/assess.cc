@@ -225,52 +225,52 @@ class AssessCommand {
                                head + harness::write_scenario(scenario)));
     }
 
-    TRY(write_page());
+    TRY(write_report());
     if (options_.table_only) return {};
 
     progress_.emplace("runs");
-    Result<> searched = find_remedies();
+    Result<> searched = find_fixes();
     progress_.reset();
     fmt::print(to_, "{}", recommendation_text(assessment_));
     std::fflush(to_);
-    TRY(write_page());
+    TRY(write_report());
 
     if (searched) shrink_cells();
     if (!searched && searched.error() != Errc::cancelled) return searched;
     if (interruption_->requested())
-      fmt::print(to_, "\nInterrupted: some remedies or shrunk runs are missing.\n");
-    return write_page();
+      fmt::print(to_, "\nInterrupted: some fixes or shrunk runs are missing.\n");
+    return write_report();
   }
 
-  Result<> write_page() const {
+  Result<> write_report() const {
     return harness::save_output(options_.out + "/index.html", assessment_html(assessment_));
   }
 
-  Result<> find_remedies() {
-    harness::assess::RemedySearch search(runs_, assessment_.setup, assessment_.standard);
-    std::vector<std::vector<harness::assess::Change>> remedies;
+  Result<> find_fixes() {
+    harness::assess::FixSearch search(runs_, assessment_.setup, assessment_.standard);
+    std::vector<std::vector<harness::assess::Change>> fixes;
     for (Assessment::BadCell& cell : assessment_.bad_cells) {
       doing_ =
-          fmt::format(", proving remedies: {}, {}", cell.row->fault->name, to_string(cell.column));
-      cell.remedy = TRY(search.find(*cell.row, cell.column));
-      remedies.push_back(*cell.remedy);
+          fmt::format(", proving fixes: {}, {}", cell.row->fault->name, to_string(cell.column));
+      cell.fix = TRY(search.find(*cell.row, cell.column));
+      fixes.push_back(*cell.fix);
     }
     for (const harness::assess::Risk& risk : assessment_.risks) {
-      if (risk.remedy) remedies.push_back({*risk.remedy});
+      if (risk.fix) fixes.push_back({*risk.fix});
     }
 
     doing_ = ", running the table with the recommended settings";
-    assessment_.recommendation = TRY(recommend(runs_, assessment_.setup, assessment_.rows, remedies,
+    assessment_.recommendation = TRY(recommend(runs_, assessment_.setup, assessment_.rows, fixes,
                                                assessment_.standard, hunts_));
     return {};
   }
 
-  // Selects one bad cell per cause. Cells in the same column with the same remedy share a cause.
+  // Selects one bad cell per cause. Cells in the same column with the same fix share a cause.
   std::vector<Assessment::BadCell*> cells_to_shrink() {
     std::vector<Assessment::BadCell*> cells;
     std::set<std::pair<AssessColumn, std::string>> causes;
     for (Assessment::BadCell& cell : assessment_.bad_cells) {
-      if (cells.size() < shrunk_cells_max && causes.emplace(cell.column, remedy_text(cell)).second)
+      if (cells.size() < shrunk_cells_max && causes.emplace(cell.column, fix_text(cell)).second)
         cells.push_back(&cell);
     }
     return cells;
@@ -306,7 +306,7 @@ class AssessCommand {
           failure.rule.empty() ? Error(Errc::not_found) : investigate(failure, how);
       if (!known && !interruption_->requested())
         known = investigate(failure, {.out = how.out, .must_fail = false});
-      if (known) cell.page = folder + "/report.html";
+      if (known) cell.report = folder + "/report.html";
       if (!known && !interruption_->requested())
         progress.say(fmt::format("no page for {}: {}", folder, known.error().detail));
     }
@@ -334,7 +334,7 @@ class AssessCommand {
         if (cell.row != &row) continue;
         one.message += fmt::format("{}{} {}", one.message.empty() ? "" : ", ",
                                    to_string(cell.column), median_and_worst(row, cell.column));
-        if (cell.remedy) one.details += remedy_text(cell) + "\n";
+        if (cell.fix) one.details += fix_text(cell) + "\n";
         if (one.status == Status::passed) one.status = Status::affected;
         for (const Assessment::Requirement& requirement : assessment_.requirements) {
           if (std::ranges::count(requirement.columns, cell.column) == 0) continue;

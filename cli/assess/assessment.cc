@@ -155,9 +155,9 @@ std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column
                      static_cast<double>(worst) / 1000);
 }
 
-std::string remedy_text(const Assessment::BadCell& cell) {
+std::string fix_text(const Assessment::BadCell& cell) {
   std::vector<std::string> changes;
-  for (const harness::assess::Change& change : *cell.remedy) changes.push_back(to_string(change));
+  for (const harness::assess::Change& change : *cell.fix) changes.push_back(to_string(change));
   return changes.empty() ? "no setting helps" : harness::listed(changes);
 }
 
@@ -188,8 +188,8 @@ std::vector<reports::Row> source_rows(const Assessment& assessment) {
 std::vector<reports::Row> warning_rows(const Assessment& assessment) {
   std::vector<reports::Row> rows;
   for (const harness::assess::Risk& risk : assessment.risks)
-    rows.push_back({"warning", risk.remedy
-                                   ? fmt::format("{}. Set {}", risk.what, to_string(*risk.remedy))
+    rows.push_back({"warning", risk.fix
+                                   ? fmt::format("{}. Set {}", risk.what, to_string(*risk.fix))
                                    : risk.what});
   return rows;
 }

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/systems/kafka/assess/input/setup_reader.h"
-#include "harness/systems/kafka/assess/remedies.h"
+#include "harness/systems/kafka/assess/fixes.h"
 #include "harness/systems/kafka/assess/risks.h"
 #include "reports/row.h"
 
@@ -22,11 +22,11 @@ struct Assessment {
     const FaultRow* row;
     Column column;
     /// Unset if the search has not reached this cell yet. An empty list means that there is no
-    /// remedy.
-    std::optional<std::vector<harness::assess::Change>> remedy{};
+    /// fix.
+    std::optional<std::vector<harness::assess::Change>> fix{};
     /// The page of the shrunk run, relative to the folder of the assessment. Empty if there is no
     /// page.
-    std::string page{};
+    std::string report{};
   };
   struct Requirement {
     std::string name;  // The name as the user wrote it.
@@ -62,9 +62,9 @@ struct Assessment {
 
 /// Returns "0", or the median and the worst value, such as "9.1 / 10.4".
 std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column column);
-/// Describes the changes of the cell's remedy, or says that there is no remedy. Requires: the
+/// Describes the changes of the cell's fix, or says that there is no fix. Requires: the
 /// search has reached this cell.
-std::string remedy_text(const Assessment::BadCell& cell);
+std::string fix_text(const Assessment::BadCell& cell);
 /// Returns rows that say where the settings were read from, which settings were ignored, and what
 /// was assumed.
 std::vector<reports::Row> source_rows(const Assessment& assessment);

@@ -1,4 +1,4 @@
-// Renders an assessment as a page, from the template reports/page/web/assessment.html.
+// Renders an assessment as a page, from the template reports/html/web/assessment.html.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,8 +6,8 @@
 #include "cli/assess/assessment.h"
 #include "cli/assess/recommendation_text.h"
 #include "harness/faults/words.h"
-#include "reports/page/assets.h"
-#include "reports/page/markup.h"
+#include "reports/html/assets.h"
+#include "reports/html/markup.h"
 
 namespace faultline::cli {
 namespace {
@@ -16,14 +16,14 @@ using reports::element;
 using reports::markup;
 
 // A cell has space for the settings, but not for their scopes and costs. Those are under the table.
-std::string remedy_link(const Assessment::BadCell& cell) {
+std::string fix_link(const Assessment::BadCell& cell) {
   std::string text;
-  for (const harness::assess::Change& change : *cell.remedy)
+  for (const harness::assess::Change& change : *cell.fix)
     text +=
         element("span", change.key.name.starts_with("--") ? std::string(change.needs)
                                                           : change.key.name + "=" + change.value);
-  return fmt::format(R"(<a class="remedy" href="#recommended">{}</a>)",
-                     text.empty() ? remedy_text(cell) : text);
+  return fmt::format(R"(<a class="fix" href="#recommended">{}</a>)",
+                     text.empty() ? fix_text(cell) : text);
 }
 
 std::string terms_html(const std::vector<reports::Row>& rows) {
@@ -39,10 +39,10 @@ std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& 
   if (cell == nullptr)
     return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
   const std::string metric =
-      cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
+      cell->report.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->report), text);
   return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)",
                      column == Assessment::Column::lost ? "loss" : "impact", metric,
-                     cell->remedy ? remedy_link(*cell) : "");
+                     cell->fix ? fix_link(*cell) : "");
 }
 
 std::string table_html(const Assessment& assessment) {
@@ -94,7 +94,7 @@ std::string assessment_html(const Assessment& assessment) {
                               {"fault_time", harness::in_seconds(harness::assess::fault_time)},
                               {"comparison", markup(assessment.comparison_note())},
                               {"requirements", requirements},
-                              {"remedies", recommendation_html(assessment)},
+                              {"fixes", recommendation_html(assessment)},
                               {"model", terms_html(assessment.model)},
                               {"build", markup(reports::assets::build)}});
 }

@@ -38,7 +38,7 @@ ordered_json warnings_json(const Assessment& assessment) {
   for (const harness::assess::Risk& risk : assessment.risks)
     json.push_back(
         {{"what", risk.what},
-         {"changes", risk.remedy ? changes_json({&*risk.remedy, 1}) : ordered_json::array()}});
+         {"changes", risk.fix ? changes_json({&*risk.fix, 1}) : ordered_json::array()}});
   return json;
 }
 
@@ -53,9 +53,9 @@ ordered_json cell_json(const Assessment& assessment, const Assessment::FaultRow&
                     {"worst_seed", row.worst(column).seed},
                     {"bad", assessment.standard.is_bad(row, column)}};
   const Assessment::BadCell* cell = assessment.bad_cell(row, column);
-  if (cell != nullptr && cell->remedy)
-    json["remedy"] = {{"mends", !cell->remedy->empty()}, {"changes", changes_json(*cell->remedy)}};
-  if (cell != nullptr && !cell->page.empty()) json["page"] = cell->page;
+  if (cell != nullptr && cell->fix)
+    json["fix"] = {{"found", !cell->fix->empty()}, {"changes", changes_json(*cell->fix)}};
+  if (cell != nullptr && !cell->report.empty()) json["report"] = cell->report;
   return json;
 }
 

@@ -79,7 +79,7 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
       *sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "10 for each fault");
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--table-only", options.table_only,
-                "Do not search for remedies, and shrink no run");
+                "Do not search for fixes, and shrink no run");
   set_heading(*sub, "The test",
               {"--faults", "--guarantee", "--seeds", "--seed", "--jobs", "--table-only"});
 

@@ -59,11 +59,11 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
       const Assessment::BadCell* cell =
           before == assessment.rows.end() ? nullptr : assessment.bad_cell(*before, column);
 
-      // The table was recomputed with fewer seeds, so a cell without a remedy may look good by
+      // The table was recomputed with fewer seeds, so a cell without a fix may look good by
       // chance.
-      const bool has_no_remedy = cell != nullptr && cell->remedy && cell->remedy->empty();
+      const bool has_no_fix = cell != nullptr && cell->fix && cell->fix->empty();
       const bool is_inconclusive = cell != nullptr && row.first_aborted() != nullptr;
-      if (assessment.standard.is_bad(row, column) || has_no_remedy || is_inconclusive) {
+      if (assessment.standard.is_bad(row, column) || has_no_fix || is_inconclusive) {
         left.push_back(row.fault->title);
       } else if (cell != nullptr) {
         gone.push_back(row.fault->title);

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "reports/exit_code.h"
-#include "reports/page/ci.h"
+#include "reports/html/ci.h"
 
 namespace faultline::cli {
 

@@ -348,7 +348,7 @@ bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
 
 // The page of a single history goes directly into the output folder. Several histories get one
 // subfolder each, and an index.
-Result<> assign_page_folders(const CheckOptions& options, std::vector<Job>& jobs) {
+Result<> assign_report_folders(const CheckOptions& options, std::vector<Job>& jobs) {
   if (jobs.size() > 1) TRY(harness::check_output(options.out + "/index.html"));
   std::map<std::string, int> taken;
   for (Job& job : jobs) {
@@ -363,7 +363,7 @@ Result<> assign_page_folders(const CheckOptions& options, std::vector<Job>& jobs
   return {};
 }
 
-bool announce_pages(const std::string& folder, bool several) {
+bool announce_reports(const std::string& folder, bool several) {
   const Result<> indexed = several ? harness::write_index(folder) : Result<>();
   const std::string page = folder + (several ? "/index.html" : "/report.html");
   std::error_code ignored;
@@ -409,7 +409,7 @@ ExitCode check(const CheckOptions& options) {
 
   if (!prepare_ci(options.ci)) return ExitCode::usage;
   if (const Result<> placed =
-          options.out.empty() ? Result<>() : assign_page_folders(options, *jobs);
+          options.out.empty() ? Result<>() : assign_report_folders(options, *jobs);
       !placed) {
     std::fprintf(stderr, "--out %s\n", placed.error().detail.c_str());
     return ExitCode::usage;
@@ -431,7 +431,7 @@ ExitCode check(const CheckOptions& options) {
     std::fprintf(stderr, "%s: cannot be written\n", options.dot.c_str());
     return ExitCode::usage;
   }
-  if (!options.out.empty() && !announce_pages(options.out, jobs->size() > 1))
+  if (!options.out.empty() && !announce_reports(options.out, jobs->size() > 1))
     return ExitCode::usage;
 
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;

@@ -20,7 +20,7 @@
 #include "checkers/log/check_log.h"
 #include "cli/common/progress.h"
 #include "cli/histories/check_fit.h"
-#include "cli/histories/check_page.h"
+#include "cli/histories/check_html.h"
 #include "cli/histories/check_report.h"
 #include "cli/histories/history_input.h"
 #include "reports/lanes_dot.h"
@@ -81,7 +81,7 @@ class FileChecker {
     }
 
     FileReport report = report_of(name_, outcome_, seconds());
-    if (!task_.out.empty()) TRY(write_check_page(task_, outcome_, report, std::move(transcript_)));
+    if (!task_.out.empty()) TRY(write_check_html(task_, outcome_, report, std::move(transcript_)));
     return report;
   }
 

@@ -110,7 +110,7 @@ void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome)
                                              fmt::join(quantiles, ", ")));
   }
 
-  check_outcome.extra["harm"] = report.verdict.impact;
+  check_outcome.extra["impact"] = report.verdict.impact;
   check_outcome.details = reports::findings_text(report.verdict, nullptr);
   check_outcome.verdict = std::move(report.verdict);
 }
@@ -131,7 +131,7 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
   json.update(reports::verdict_json(check_outcome.verdict,
                                     check_outcome.history ? &*check_outcome.history : nullptr));
   json["verdict"] = to_string(report.outcome);
-  if (check_outcome.history) json["harm"] = report.impact;
+  if (check_outcome.history) json["impact"] = report.impact;
   if (!check_outcome.unmet.empty()) json["unmet"] = check_outcome.unmet;
   json.update(check_outcome.extra);
   report.json = reports::json_text(json);
@@ -161,7 +161,7 @@ std::string to_message(const FileReport& report) {
                                          {"failures", report.failures},
                                          {"text", report.text},
                                          {"json", report.json},
-                                         {"harm", report.impact},
+                                         {"impact", report.impact},
                                          {"dot", report.dot}});
 }
 
@@ -172,7 +172,7 @@ FileReport file_report_from(const std::string& message) {
   json.at("failures").get_to(report.failures);
   json.at("text").get_to(report.text);
   json.at("json").get_to(report.json);
-  json.at("harm").get_to(report.impact);
+  json.at("impact").get_to(report.impact);
   json.at("dot").get_to(report.dot);
   return report;
 }

@@ -24,7 +24,7 @@ Result<FileReport::Outcome> parse_outcome(const std::string& name) {
 
 Result<> check_keys(const ordered_json& json) {
   constexpr std::string_view known[] = {"file",     "format",  "check",   "consistency",
-                                        "tolerate", "promise", "verdict", "anomalies",
+                                        "tolerate", "guarantee", "verdict", "anomalies",
                                         "about",    "initial"};
   for (const auto& [key, value] : json.items()) {
     if (std::ranges::find(known, key) == std::end(known))
@@ -65,12 +65,12 @@ Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::
     }
   }
 
-  if (json.contains("promise")) {
-    for (const std::string& text : json.at("promise").get<std::vector<std::string>>()) {
+  if (json.contains("guarantee")) {
+    for (const std::string& text : json.at("guarantee").get<std::vector<std::string>>()) {
       const Result<> added = add_promise(text, entry.task.promises);
       if (!added)
         return Error(Errc::malformed,
-                     fmt::format("promise \"{}\": {}", text, added.error().detail));
+                     fmt::format("guarantee \"{}\": {}", text, added.error().detail));
     }
   }
 

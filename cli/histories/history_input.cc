@@ -128,7 +128,7 @@ Result<> HistoryInput::check_supported() const {
 }
 
 // One of several files may contain only reads, so the first file that reveals the workload decides.
-Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) const {
+Result<formats::Guess> HistoryInput::guess_workload(std::string_view fix) const {
   formats::Guess last;
   for (const Part& part : parts_) {
     const formats::Guess guess = guess_of(part);
@@ -141,7 +141,7 @@ Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) con
   if (!last.unsupported.empty()) return unsupported(*parts_.front().input, last);
   return parts_.front().input->error(
       0, fmt::format("the kind of history cannot be detected from the file ({}); {}", last.reason,
-                     remedy));
+                     fix));
 }
 
 }  // namespace faultline::cli

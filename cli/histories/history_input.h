@@ -32,8 +32,8 @@ class HistoryInput {
   std::uint64_t bytes_read() const;
 
   /// Guesses the history's workload, and gives the reason. If the workload cannot be detected, the
-  /// error message ends with `remedy`.
-  Result<formats::Guess> guess_workload(std::string_view remedy) const;
+  /// error message ends with `fix`.
+  Result<formats::Guess> guess_workload(std::string_view fix) const;
   /// Errors: the history clearly has a workload that no checker here supports.
   Result<> check_supported() const;
 

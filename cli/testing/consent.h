@@ -21,7 +21,7 @@ bool is_part_of_report(const std::string& file);
 
 /// Prints the external programs of a report's scenario, if any, and asks on the terminal whether to
 /// run them. `is_given` means that the user has already consented, so the question is skipped.
-/// Errors: invalid_argument, with the remedy, if the programs must not run.
+/// Errors: invalid_argument, with the fix, if the programs must not run.
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given);
 
 /// Returns the option to append to a suggested command so that it runs `file` without a prompt, or

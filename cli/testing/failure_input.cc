@@ -7,7 +7,7 @@
 #include "cli/testing/consent.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/scenario/aliases.h"
-#include "reports/page/page.h"
+#include "reports/html/report.h"
 
 namespace faultline::cli {
 namespace {
@@ -18,7 +18,7 @@ bool keeps_run(const FailureArgument& argument, const reports::Summary& summary)
          (!argument.seed || argument.seed == summary.seed);
 }
 
-Result<harness::Failure> failure_in_page(const FailureArgument& argument, const std::string& file,
+Result<harness::Failure> failure_in_report(const FailureArgument& argument, const std::string& file,
                                          const std::string& page) {
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
@@ -82,10 +82,10 @@ struct FailureAndSource {
 Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
   const InputFile input = TRY(read_input(argument.program, file));
-  const bool is_page = reports::is_html(input.text) || file.ends_with(".html");
+  const bool is_report = reports::is_html(input.text) || file.ends_with(".html");
   harness::Failure failure;
-  if (is_page) {
-    failure = TRY(failure_in_page(argument, file, input.text));
+  if (is_report) {
+    failure = TRY(failure_in_report(argument, file, input.text));
   } else {
     failure.scenario =
         TRY(parse_scenario(argument.program, input.text, input.path, argument.settings));
@@ -103,7 +103,7 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
     failure.command += " --set " + shell_quote(setting);
   for (const std::string& name : argument.bugs) failure.command += " --bug " + shell_quote(name);
   return FailureAndSource{std::move(failure),
-                          is_page || argument.is_from_folder || is_part_of_report(file)};
+                          is_report || argument.is_from_folder || is_part_of_report(file)};
 }
 
 }  // namespace

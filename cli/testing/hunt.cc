@@ -82,7 +82,7 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
 // whose programs are installed, and warns about the rest.
 Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& system,
                                                        const std::vector<std::string>& focus) {
-  constexpr std::string_view remedy =
+  constexpr std::string_view fix =
       "`./dev hunt --focus clients` installs the client libraries (docs/testing/hunting.md)";
   std::vector<harness::Scenario> chosen;
   std::set<std::string> missing;
@@ -98,14 +98,14 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
     }
     if (!focus.empty())
       return Error(Errc::not_found, fmt::format("{} runs {}, which is not in PATH; {}",
-                                                profile.name, program, remedy));
+                                                profile.name, program, fix));
     missing.insert(program);
     ++left_out;
   }
 
   if (left_out > 0)
     fmt::print(stderr, "The hunt leaves out {} profiles, because PATH lacks {}.\n{}.\n", left_out,
-               fmt::join(missing, ", "), remedy);
+               fmt::join(missing, ", "), fix);
   return chosen;
 }
 

@@ -13,7 +13,7 @@
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/index.h"
-#include "reports/page/ci.h"
+#include "reports/html/ci.h"
 
 namespace faultline::cli {
 namespace {
@@ -32,7 +32,7 @@ bool overrides_run(const FailureArgument& argument) {
 
 /// Returns the existing report page if the argument does not change its run. Otherwise runs the
 /// scenario to generate a page.
-Result<std::string> page_of(const FailureArgument& argument) {
+Result<std::string> html_of(const FailureArgument& argument) {
   InputFile input = TRY(read_input(argument.program, failure_file(argument.path)));
   if (reports::is_html(input.text) && !overrides_run(argument)) return std::move(input.text);
 
@@ -55,7 +55,7 @@ std::string for_ci(const std::string& format, const std::vector<reports::TestCas
 
 Result<std::string> single_report(const ReportOptions& options) {
   const std::string format = report_format(options, "text");
-  std::string page = TRY(page_of(options.failure));
+  std::string page = TRY(html_of(options.failure));
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::malformed, options.failure.path + ": " + summary.error().detail);
   if (format == "html") return page;

@@ -174,7 +174,7 @@ bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
 
 // Reports whether the run matches the one on the report page. It may differ, because a seed
 // reproduces a run only with the same build.
-std::vector<reports::Row> comparison_with_page(const harness::Failure& page,
+std::vector<reports::Row> comparison_with_report(const harness::Failure& page,
                                                const harness::SeedReport& report) {
   if (page.hash == fmt::format("0x{:016x}", report.hash))
     return {
@@ -280,10 +280,10 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   RunOutput output{.metrics = campaign.rows(totals.seconds)};
   output.conditions = input.failure.scenario.system->conditions(input.failure.scenario);
   if (!input.failure.hash.empty() && !totals.interrupted)
-    output.notes = comparison_with_page(input.failure, campaign.report(input.failure.seed));
+    output.notes = comparison_with_report(input.failure, campaign.report(input.failure.seed));
 
-  if (const std::string remedy = campaign.remedy(); !remedy.empty())
-    output.cause = reports::remedy_text(remedy);
+  if (const std::string fix = campaign.fix(); !fix.empty())
+    output.cause = reports::fix_text(fix);
 
   const harness::SeedReport* shown = campaign.seed_to_show();
   // A seed that behaved as expected is shown only if the user asked for that single seed, for an
@@ -297,7 +297,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   output.command = command_for_terminal(options, input, shown->seed);
   if (!failure.shrunk && failure.recorded_hash && shown->crash.empty()) {
     const bool is_repeated = *failure.recorded_hash == shown->hash;
-    json["repeated"] = is_repeated;
+    json["reproduced"] = is_repeated;
     if (!is_repeated)
       output.notes.push_back(
           {"not repeated", "a second run of this seed differed; --twice shows where"});
@@ -308,7 +308,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   if (!failure.written_to.empty()) {
     const std::string page = failure.written_to + "/report.html";
     output.notes.push_back({"report", page});
-    json["failure"]["page"] = page;
+    json["failure"]["report"] = page;
   }
   if (!options.shrink || !failure.shrunk) return output;
 
@@ -328,7 +328,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   return output;
 }
 
-bool has_campaign_page(const RunOptions& options, const RunInput& input) {
+bool has_campaign_report(const RunOptions& options, const RunInput& input) {
   return !options.out.empty() && input.seeds.size() > 1;
 }
 
@@ -343,7 +343,7 @@ Result<> save_campaign(const RunOptions& options, const RunInput& input, const R
 
 // Writes index.html and returns a row with its path or the error. Call this after the reports are
 // written, because the page links to them. `saved` is the result of save_campaign().
-reports::Row write_campaign_page(const RunOptions& options, const Result<>& saved) {
+reports::Row write_campaign_report(const RunOptions& options, const Result<>& saved) {
   const Result<> written = saved ? harness::write_index(options.out) : saved;
   return {written ? "campaign" : "no page",
           written ? options.out + "/index.html" : written.error().detail};
@@ -368,9 +368,9 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
   nlohmann::ordered_json json =
       options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
   RunOutput output = output_of(options, input, *totals, json);
-  if (has_campaign_page(options, input))
+  if (has_campaign_report(options, input))
     output.notes.push_back(
-        write_campaign_page(options, save_campaign(options, input, *totals, false)));
+        write_campaign_report(options, save_campaign(options, input, *totals, false)));
   if (options.verbose && !options.live && input.seeds.size() == 1)
     output.details.insert(0, "\n" + sampled_text(scenario, input.seeds.first));
 
@@ -448,7 +448,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
       print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));
     }
 
-    if (has_campaign_page(options, input) && saved)
+    if (has_campaign_report(options, input) && saved)
       saved = save_campaign(options, input, *totals, true);
     for (reports::TestCase& test : cases_of(options, input, campaign)) {
       test.name = input.file + ": " + test.name;
@@ -471,8 +471,8 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
     }
   }
 
-  if (has_campaign_page(options, inputs.front()))
-    print_at_once(options, reports::rows_text(std::vector{write_campaign_page(options, saved)}));
+  if (has_campaign_report(options, inputs.front()))
+    print_at_once(options, reports::rows_text(std::vector{write_campaign_report(options, saved)}));
   Colour colour = worst == ExitCode::ok && with_loss == 0 ? Colour::green : Colour::yellow;
   if (is_failure(worst)) colour = Colour::red;
   fmt::print(to, "\n{}{}{}; {:.1f} s\n",

@@ -112,8 +112,8 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
   const harness::Shrunk& shrunk = result.shrunk;
   nlohmann::ordered_json json{{"scenario", shrunk.scenario.name}, {"rule", shrunk.rule}};
   if (!shrunk.crash.empty()) json["crash"] = shrunk.crash;
-  json["harm_as_found"] = shrunk.impact_before;
-  json["harm"] = shrunk.impact;
+  json["impact_as_found"] = shrunk.impact_before;
+  json["impact"] = shrunk.impact;
   json["minimal"] = shrunk.minimal;
   json["needs"] = shrunk.needs;
   json["faults_before"] = shrunk.faults_before;

@@ -14,7 +14,7 @@
 #include "reports/explanation_text.h"
 #include "reports/impact_json.h"
 #include "reports/json_text.h"
-#include "reports/page/summary.h"
+#include "reports/html/summary.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
@@ -57,7 +57,7 @@ std::string explained_json(const harness::Failure& failure) {
                               {"scenario", harness::write_scenario(failure.scenario)},
                               {"seed", failure.seed},
                               {"explanation", summary.at("explanation")}};
-  if (failure.impact_as_found) json["harm_as_found"] = *failure.impact_as_found;
+  if (failure.impact_as_found) json["impact_as_found"] = *failure.impact_as_found;
   return reports::json_text(json, 2);
 }
 
@@ -70,7 +70,7 @@ ExitCode why(const WhyOptions& options) {
     return give_up_why("--out " + ready.error().detail, ExitCode::usage);
   if (!prepare_runs(asked->scenario)) return ExitCode::usage;
 
-  const std::string page_folder = asked->folder;
+  const std::string report_folder = asked->folder;
   if (!options.rule.empty()) {
     asked->rule = harness::current_rule_name(options.rule);
     asked->folder.clear();  // The existing page keeps its own rule.
@@ -110,10 +110,10 @@ ExitCode why(const WhyOptions& options) {
 
   if (!failure->written_to.empty()) {
     fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", failure->written_to);
-  } else if (!page_folder.empty()) {
+  } else if (!report_folder.empty()) {
     fmt::print(stderr,
                "\nThe page in {} is unchanged; --out DIR writes a page with this explanation.\n",
-               page_folder);
+               report_folder);
   }
   return ExitCode::ok;
 }

@@ -93,7 +93,7 @@ class DrillRunner {
   // The files are kept if the new drill fails to start.
   void remove_earlier_results() const {
     for (const std::string& file :
-         {options_.page_file(), options_.history_file(), options_.fault_log()})
+         {options_.report_file(), options_.history_file(), options_.fault_log()})
       harness::remove_output(file);
   }
 

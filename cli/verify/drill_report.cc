@@ -7,13 +7,13 @@
 #include "base/shell_quote.h"
 #include "base/text.h"
 #include "checkers/log/measure_service.h"
-#include "cli/histories/check_page.h"
+#include "cli/histories/check_html.h"
 #include "cli/histories/check_report.h"
 #include "harness/campaign/files.h"
 #include "harness/systems/kafka/verify/outages.h"
 #include "reports/finding.h"
 #include "reports/json_text.h"
-#include "reports/page/page.h"
+#include "reports/html/report.h"
 #include "reports/service_json.h"
 #include "reports/statistics.h"
 #include "reports/text.h"
@@ -31,7 +31,7 @@ class DrillChecker {
     service_ = checkers::measure_service(history(), drill_.load_end);
     outages_ = harness::verify::write_outages(history(), drill_.load_end, outage_length_min);
     report_ = report_of(options_.history_file(), outcome_, 0);
-    return DrillReport{exit_code(), text(), json(), page()};
+    return DrillReport{exit_code(), text(), json(), html()};
   }
 
  private:
@@ -253,7 +253,7 @@ class DrillChecker {
       text += "\n" + reports::findings_text(first, &history());
     }
 
-    text += fmt::format("\nThe page: {}\n", options_.page_file());
+    text += fmt::format("\nThe page: {}\n", options_.report_file());
     // Omit the check command for an unknown verdict, because the history lacks the reason for it.
     return outcome_.verdict.outcome == Outcome::unknown
                ? text
@@ -263,7 +263,7 @@ class DrillChecker {
   std::string json() const {
     using Json = nlohmann::ordered_json;
     Json json = Json::parse(report_.json);
-    json["page"] = options_.page_file();
+    json["report"] = options_.report_file();
     json["check_command"] = check_command();
     json["topic"] = {{"name", plan_.name},
                      {"partitions", plan_.partitions},
@@ -343,7 +343,7 @@ class DrillChecker {
     return links;
   }
 
-  std::string page() const {
+  std::string html() const {
     const checkers::Verdict& verdict = outcome_.verdict;
     // A loss is shown even if it violates no guarantee.
     const bool explains =
@@ -372,7 +372,7 @@ class DrillChecker {
     if (explains) set_finding(summary, finding, &history());
     set_impact(summary, verdict.impact);
     summary.explanation.chain = chain(sampled, finding);
-    return page_html(summary, sampled);
+    return render_report(summary, sampled);
   }
 
   // These members never change.

@@ -16,7 +16,7 @@ struct DrillReport {
   ExitCode code = ExitCode::ok;
   std::string text;  // The report for a terminal.
   std::string json;  // The report as one JSON object.
-  std::string page;
+  std::string html;
 };
 
 /// Requires: the load had started. Errors: invalid_argument: a --guarantee names something that is

@@ -117,7 +117,7 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
   Result<> saved = save_history(options.history_file(), drill.history);
   const Result<DrillReport> report = check_drill(options, std::move(drill));
   if (!report) return session.usage(report.error().detail);
-  if (saved) saved = harness::save_output(options.page_file(), report->page);
+  if (saved) saved = harness::save_output(options.report_file(), report->html);
 
   std::fputs((options.json ? report->json : report->text).c_str(), stdout);
   if (!saved) static_cast<void>(session.fail(saved.error().detail));

@@ -38,7 +38,7 @@ struct VerifyOptions {
   std::string program;  // The name by which the program was invoked.
   std::string command;  // The command line, including its arguments.
 
-  std::string page_file() const { return out + "/report.html"; }
+  std::string report_file() const { return out + "/report.html"; }
   std::string history_file() const { return out + "/history.jsonl"; }
   std::string fault_log() const { return out + "/fault.log"; }
 };

@@ -13,7 +13,7 @@ namespace faultline::harness {
 namespace {
 
 constexpr const char* missed_faults_text = "no fault of the scenario was injected";
-constexpr const char* missed_faults_remedy =
+constexpr const char* missed_faults_fix =
     "Let each fault's 'when' name an event that happens between its 'at' and the scenario's "
     "'duration', and let its 'node' name one that runs then.";
 
@@ -290,7 +290,7 @@ std::string Campaign::complaint(const SeedReport& report) const {
                                               : complaint_about(report, scenario_.expect).second;
 }
 
-std::string Campaign::remedy() const { return has_missed_all_faults() ? missed_faults_remedy : ""; }
+std::string Campaign::fix() const { return has_missed_all_faults() ? missed_faults_fix : ""; }
 
 std::string Campaign::interruption_text() const {
   constexpr std::size_t shown = 20;
@@ -379,7 +379,7 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
                               {"warnings", warnings()},
                               {"expectation", expectation_text()},
                               {"headline", headline()},
-                              {"harm", impact()},
+                              {"impact", impact()},
                               {"seeds_not_run", seeds_left_},
                               {"wall_seconds", wall_seconds},
                               {"seeds", nlohmann::ordered_json::array()}};
@@ -451,7 +451,7 @@ std::vector<reports::TestCase> Campaign::test_cases(
   if (has_missed_all_faults())
     cases.push_back({"injects a fault", file, Status::failure,
                      std::string(checkers::anomaly::vacuous), missed_faults_text,
-                     missed_faults_remedy});
+                     missed_faults_fix});
   if (seeds_left_ > 0)
     cases.push_back({"the remaining seeds", file, Status::skipped, "",
                      "interrupted with " + seeds_text(seeds_left_) + " not run"});

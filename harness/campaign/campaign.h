@@ -11,8 +11,8 @@
 #include "harness/campaign/seed_report.h"
 #include "harness/scenario/scenario.h"
 #include "reports/exit_code.h"
-#include "reports/page/ci.h"
-#include "reports/page/overview.h"
+#include "reports/html/ci.h"
+#include "reports/html/overview.h"
 #include "reports/text.h"
 
 namespace faultline::harness {
@@ -46,7 +46,7 @@ class Campaign {
   /// expected.
   std::string complaint(const SeedReport& report) const;
   /// Says how to change a scenario that injected none of its faults. The text is otherwise empty.
-  std::string remedy() const;
+  std::string fix() const;
   /// Lists what was found, tested and injected. `wall_seconds` is the duration of the whole
   /// campaign.
   std::vector<reports::Row> rows(double wall_seconds) const;

@@ -43,7 +43,7 @@ void list_fields(const JsonFields& field, Violation& it) {
                                                                                        it.at);
   field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
       "witness", it.witness)("spans", it.spans);
-  field("interests", it.interests)("remedy", it.remedy);
+  field("interests", it.interests)("fix", it.fix);
 }
 
 void list_fields(const JsonFields& field, RunRecord& it) {

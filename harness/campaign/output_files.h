@@ -18,7 +18,7 @@
 namespace faultline::harness {
 
 /// Fails with `already_exists` if the file at `path` belongs to the user. The message suggests a
-/// remedy.
+/// fix.
 Result<> check_output(const std::filesystem::path& path);
 
 /// Creates the folder, checks that it is writable, and calls check_output() for each of `names`.

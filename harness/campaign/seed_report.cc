@@ -148,7 +148,7 @@ ordered_json public_json(const SeedReport& report) {
   }
 
   json["verdict"] = to_string(report.outcome);
-  json["harm"] = report.impact;
+  json["impact"] = report.impact;
   if (std::optional<checkers::Service> service = report.service)
     reports::JsonFields{json, false}("service", service);
   json["hash"] = fmt::format("0x{:016x}", report.hash);
@@ -208,7 +208,7 @@ SeedReport seed_report_from_json(const std::string& text) {
   report.findings = reports::json_text(json.at("findings"));
   report.is_log = json.contains("tested");
   if (report.is_log) report.vacuity = reports::vacuity_from(json.at("tested"));
-  json.at("harm").get_to(report.impact);
+  json.at("impact").get_to(report.impact);
   json.at("hash").get_to(report.hash);
   json.at("events").get_to(report.events);
   json.at("simulated_ns").get_to(report.simulated_ns);

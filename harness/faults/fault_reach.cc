@@ -153,9 +153,9 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
   if (!info.takes_node) return std::nullopt;
 
   const Probe* probe = fault.node == actor ? system.catalog().find_probe(fault.when) : nullptr;
-  FaultParameters aimed = fault;
-  if (probe != nullptr && probe->on_client) aimed.node = "clients";
-  if (std::optional<Miss> found = miss_of_node(topology, kind, aimed.node)) return found;
+  FaultParameters targeted = fault;
+  if (probe != nullptr && probe->on_client) targeted.node = "clients";
+  if (std::optional<Miss> found = miss_of_node(topology, kind, targeted.node)) return found;
 
   if (kind == FaultKind::copy_directory) {
     const NodeSpan sources = nodes_meant_by(topology, fault.peer);
@@ -163,7 +163,7 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
       return Miss{"peer", "only servers have a directory"};
     if (topology.servers.size() == 1) return Miss{"peer", "there is no other server"};
   }
-  if (info.takes_peer) return miss_of_peer(topology, aimed);
+  if (info.takes_peer) return miss_of_peer(topology, targeted);
   return info.takes_path ? miss_of_path(topology, fault.path) : std::nullopt;
 }
 

@@ -34,9 +34,9 @@ class Mutation {
     if (profile_.system->promises_timing(profile_)) return;
     switch (random_.below(5)) {
       case 0: return add(donor);
-      case 1: return add(aimed(donor, probes));
+      case 1: return add(targeted(donor, probes));
       case 2: return add(own_or(donor));
-      case 3: return add(aimed(own_or(donor), probes));
+      case 3: return add(targeted(own_or(donor), probes));
       default: return thin_out();
     }
   }
@@ -76,7 +76,7 @@ class Mutation {
   }
 
   // Makes the fault wait for a random probe, unless it already waits for a probe or a role.
-  harness::FaultSpec aimed(harness::FaultSpec fault, std::span<const std::string> probes) {
+  harness::FaultSpec targeted(harness::FaultSpec fault, std::span<const std::string> probes) {
     if (probes.empty() || waits_for_target(topology_of(child_), fault)) return fault;
     fault.when = random_.pick(probes);
     const Duration delay = up_to(50ms);

@@ -103,8 +103,8 @@ std::string tally_json(const Tally& tally) {
   // These JSON keys differ from the field names, because existing scripts and saved hunts depend on
   // them.
   move_member(json, "affected", "harmed");
-  move_member(json, "impact", "harm");
-  for (nlohmann::json& cause : json.at("causes")) move_member(cause, "impact", "harm");
+  move_member(json, "impact", "impact");
+  for (nlohmann::json& cause : json.at("causes")) move_member(cause, "impact", "impact");
 
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
@@ -113,8 +113,8 @@ Result<Tally> tally_from_json(std::string_view text) {
   try {
     nlohmann::json json = nlohmann::json::parse(text);
     move_member(json, "harmed", "affected");
-    move_member(json, "harm", "impact");
-    for (nlohmann::json& cause : json.at("causes")) move_member(cause, "harm", "impact");
+    move_member(json, "impact", "impact");
+    for (nlohmann::json& cause : json.at("causes")) move_member(cause, "impact", "impact");
 
     Tally tally = json.get<Tally>();
     for (const Cause& cause : tally.causes) {

@@ -14,7 +14,7 @@ namespace faultline::harness {
 class PassedEnvironment {
  public:
   PassedEnvironment() = default;
-  /// Errors: not_found, with the remedy, if one of the variables is not set.
+  /// Errors: not_found, with the fix, if one of the variables is not set.
   static Result<PassedEnvironment> of(const std::vector<std::string>& names);
 
   /// Each element has the form NAME=VALUE.

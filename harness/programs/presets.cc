@@ -26,9 +26,9 @@ Result<Program> preset_named(std::string_view name) {
   return Error(Errc::invalid_argument, unknown_word("server", name, known));
 }
 
-/// For example, the peer at "api.payments.example" is named "api-payments-example", and the peer at
+/// For example, the mock server at "api.payments.example" is named "api-payments-example", and the mock server at
 /// "localhost:8080" is named "localhost-8080".
-std::string name_of_peer(const Endpoint& address) {
+std::string name_of_mock_server(const Endpoint& address) {
   std::string name = in_lower_case(address.host == "localhost" ? to_string(address) : address.host);
   std::ranges::replace_if(
       name, [](char letter) { return letter == '.' || letter == ':' || letter == '_'; }, '-');
@@ -40,15 +40,15 @@ std::string name_of_peer(const Endpoint& address) {
 Result<Program> preset_for(std::string_view word) {
   std::optional<Url> url = parse_url(std::string(word));
   Program program = TRY(preset_named(url ? url->scheme : word));
-  const bool is_peer = program.built_in == BuiltIn::http;
-  if (!url && is_peer)
+  const bool is_mock_server = program.built_in == BuiltIn::http;
+  if (!url && is_mock_server)
     return Error(Errc::invalid_argument,
-                 "name the HTTP peer by its URL, such as http://payments:8080");
+                 "name the mock server by its URL, such as http://payments:8080");
   if (!url) return program;
 
   if (url->address.port == 0) url->address.port = static_cast<std::uint16_t>(program.ready.port);
   program.addresses.insert(program.addresses.begin(), to_string(url->address));
-  if (is_peer) program.name = name_of_peer(url->address);
+  if (is_mock_server) program.name = name_of_mock_server(url->address);
 
   const std::string database = url->target.substr(1, url->target.find('?') - 1);
   for (const auto& [name, value] :

@@ -58,7 +58,7 @@ struct ServiceKeys {
   /// The query's first output line holds the column names, separated by tabs.
   bool query_header = false;
   std::string script;  // This shell script runs the SQL file "$1".
-  /// The responses of the built-in HTTP peer, such as "POST /charges 201 {}".
+  /// The responses of the built-in mock server, such as "POST /charges 201 {}".
   std::vector<std::string> responses;
 
   bool operator==(const ServiceKeys&) const = default;
@@ -69,7 +69,7 @@ struct ApplicationKeys {
   std::vector<std::string> pass_environment;  // See passed_environment.h.
   std::vector<std::string> setup;  // These steps run once, and each run starts from their result.
   std::vector<std::string> broker_addresses;  // The brokers are also reachable at each HOST:PORT.
-  bool tls = false;                           // The brokers and the HTTP peers also speak TLS.
+  bool tls = false;                           // The brokers and the mock servers also speak TLS.
   std::string tls_ca;  // The path at which the program finds the certificate of the TLS authority.
   bool login = false;  // The brokers accept the login in $FAULTLINE_LOGIN.
 

@@ -59,7 +59,7 @@ void describe(Fields& fields, Readiness& ready);
 void describe(Fields& fields, Package& package);
 void describe(Fields& fields, ProgramSpec& program);
 
-/// Returns: "PATH=..." for the programs of the package. Errors: not_found, with the remedy.
+/// Returns: "PATH=..." for the programs of the package. Errors: not_found, with the fix.
 Result<std::string> path_with(const Package& package);
 
 /// Describes the program's command, environment and files as text.

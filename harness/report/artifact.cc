@@ -12,7 +12,7 @@
 #include "harness/report/history_files.h"
 #include "harness/report/run_diagram.h"
 #include "harness/report/run_summary.h"
-#include "reports/page/page.h"
+#include "reports/html/report.h"
 #include "reports/timeline.h"
 
 namespace faultline::harness {
@@ -51,7 +51,7 @@ Result<> write_reports(const std::filesystem::path& folder, const reports::Summa
   TRY(save_output(folder / "timeline.txt", head + timeline));
   TRY(save_output(folder / "report.txt", summary_text(summary)));
   TRY(save_output(folder / "report.json", summary_json(summary)));
-  return save_output(folder / "report.html", page_html(summary, diagram));
+  return save_output(folder / "report.html", render_report(summary, diagram));
 }
 
 Result<> run_and_write(const std::filesystem::path& folder, const Failure& failure,

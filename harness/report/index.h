@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "reports/page/page.h"
+#include "reports/html/report.h"
 
 namespace faultline::harness {
 

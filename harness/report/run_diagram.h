@@ -8,7 +8,7 @@
 #include "harness/run/run.h"
 #include "harness/why/investigate.h"
 #include "harness/why/run_record.h"
-#include "reports/page/diagram.h"
+#include "reports/html/diagram.h"
 
 namespace faultline::harness {
 

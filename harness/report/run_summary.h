@@ -5,7 +5,7 @@
 
 #include "harness/run/run.h"
 #include "harness/why/investigate.h"
-#include "reports/page/summary.h"
+#include "reports/html/summary.h"
 
 namespace faultline::harness {
 

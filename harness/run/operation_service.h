@@ -6,7 +6,7 @@
 #include <span>
 
 #include "checkers/service.h"
-#include "reports/page/diagram.h"
+#include "reports/html/diagram.h"
 
 namespace faultline::harness {
 

@@ -14,7 +14,7 @@
 #include "checkers/service.h"
 #include "checkers/verdict.h"
 #include "harness/scenario/scenario.h"
-#include "reports/page/diagram.h"
+#include "reports/html/diagram.h"
 #include "sim/trace_log.h"
 
 namespace faultline::harness {

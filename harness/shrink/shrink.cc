@@ -109,7 +109,7 @@ harness::Scenario tidied(harness::Scenario scenario) {
   return scenario;
 }
 
-using Remedy = harness::Scenario (*)(harness::Scenario scenario);
+using Fix = harness::Scenario (*)(harness::Scenario scenario);
 
 harness::Scenario without_known_bugs(harness::Scenario scenario) {
   scenario.bugs.clear();
@@ -125,15 +125,15 @@ harness::Scenario with_no_fault(harness::Scenario scenario) {
 // also make each smaller run pass, or that run fails for another reason. For example, a run with
 // too few producers misses a throughput bound even without faults. Safety rules need no check
 // without faults, because doing less cannot violate them.
-std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed,
+std::vector<Fix> fixes_of(const harness::Scenario& scenario, std::uint64_t seed,
                                 ShrinkRuns& runs) {
-  std::vector<Remedy> remedies{without_known_bugs};
+  std::vector<Fix> fixes{without_known_bugs};
   if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate)
-    remedies.push_back(with_no_fault);
-  std::erase_if(remedies, [&](Remedy remedy) {
-    return remedy(scenario) == scenario || runs.fails(remedy(scenario), seed);
+    fixes.push_back(with_no_fault);
+  std::erase_if(fixes, [&](Fix fix) {
+    return fix(scenario) == scenario || runs.fails(fix(scenario), seed);
   });
-  return remedies;
+  return fixes;
 }
 
 harness::Expect expectation_of(const RunOutcome& failures, const std::string& rule) {
@@ -168,12 +168,12 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
 
   const harness::Scenario tidy = tidied(sampled);
   const bool still_fails = runs.fails(tidy, seed);
-  const std::vector<Remedy> remedies = remedies_of(sampled, seed, runs);
+  const std::vector<Fix> fixes = fixes_of(sampled, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
-    const auto helps = [&](Remedy remedy) {
-      return !runs.fails(remedy(*smaller.scenario), smaller.seed);
+    const auto helps = [&](Fix fix) {
+      return !runs.fails(fix(*smaller.scenario), smaller.seed);
     };
-    return std::ranges::all_of(remedies, helps) && !options.stop();
+    return std::ranges::all_of(fixes, helps) && !options.stop();
   };
 
   Smallest smallest = find_smallest(

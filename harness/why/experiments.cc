@@ -133,7 +133,7 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
   const Violation& violation = *record.violation_of(signature.rule);
   reports::Explanation explanation;
   explanation.rule = signature.rule;
-  explanation.remedy = violation.remedy;
+  explanation.fix = violation.fix;
   explanation.chain = causal_chain(record.events, violation);
   if (budget <= Duration{}) return explanation;
 

@@ -9,7 +9,7 @@
 #include "harness/scenario/sampling.h"
 #include "harness/why/experiments.h"
 #include "harness/why/explainer.h"
-#include "reports/page/assets.h"
+#include "reports/html/assets.h"
 
 namespace faultline::harness {
 namespace {
@@ -116,8 +116,8 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
     failure.rule = explanation.rule;
   }
 
-  const bool improves_page = explanation.complete && failure.build == reports::assets::build;
-  failure.written_to = options.out.empty() && improves_page ? failure.folder : options.out;
+  const bool improves_report = explanation.complete && failure.build == reports::assets::build;
+  failure.written_to = options.out.empty() && improves_report ? failure.folder : options.out;
   if (!failure.written_to.empty())
     TRY(write_artifact(failure.written_to, failure, recorded.record));
   return failure;

@@ -40,7 +40,7 @@ struct Violation {
   std::vector<Time> witness_times{};  // The times at which the witness's operations ended.
   std::optional<RunEvent> root{};     // The first earlier violation that has the same subject.
   // The system under test may set the following fields.
-  std::string remedy{};  // The usual fix, if the finding looks like a known mistake.
+  std::string fix{};  // The usual fix, if the finding looks like a known mistake.
   /// The offset of the affected item. The chain follows the steps of that item.
   std::optional<std::int64_t> offset{};
   std::vector<RunEvent> witness{};  // The client operations that the chain always includes.

@@ -169,7 +169,7 @@ void DiskReserve::check() {
                    {"effect",
                     "writes of clients are refused, because the space that is left is kept by "
                     "disk.reserve.bytes"},
-                   {"remedy", "delete data or other files; writes resume by themselves"}});
+                   {"fix", "delete data or other files; writes resume by themselves"}});
 }
 
 // --- the file ---
@@ -260,7 +260,7 @@ Result<bool> DiskReserve::release_space(Need& need) {
     env_.trace.emit(
         disk_exhausted,
         {{"effect", "the disk is full and no reserve is left: the node waits for space"},
-         {"remedy", "remove other files from the disk, or make it larger"}});
+         {"fix", "remove other files from the disk, or make it larger"}});
   }
   TRY(sleep_until(after(env_.clock.now(), full_disk_pause)));
   deadline_after_wait_ = deadline();

@@ -1,7 +1,7 @@
 # A GitHub Action around `faultline app` and `faultline run` (docs/testing/ci.md). The work is in
 # run.py, which can be tested without GitHub.
 name: Faultline
-description: Test a Kafka application under faults, show the result, and keep the page of a failure
+description: Test a Kafka application under faults, show the result, and keep the report of a failure
 inputs:
   arguments:
     description: The arguments of faultline, from `app` or `run` on, without --json and --out
@@ -13,7 +13,7 @@ inputs:
     description: The directory in which the test runs
     default: .
   artifact:
-    description: The name of the artifact with the pages. Each use in a workflow needs its own
+    description: The name of the artifact with the reports. Each use in a workflow needs its own
     default: faultline-report
   prepare:
     description: Whether to lift Ubuntu's restriction of user namespaces, with sudo
@@ -23,7 +23,7 @@ outputs:
     description: The exit status of the test
     value: ${{ steps.test.outputs.exit-status }}
   report:
-    description: The folder with result.json and the pages
+    description: The folder with result.json and the reports
     value: ${{ steps.test.outputs.report }}
 runs:
   using: composite

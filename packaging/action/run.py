@@ -43,7 +43,7 @@ def find_program(name):
 
 
 def prepare_runner():
-    """Allows user namespaces on Ubuntu 24.04. If that fails, the test itself names the remedy."""
+    """Allows user namespaces on Ubuntu 24.04. If that fails, the test itself names the fix."""
     if not shutil.which("sysctl") or not shutil.which("sudo"):
         return
     if subprocess.run(["sysctl", "-n", RESTRICTION], capture_output=True).stdout.strip() == b"1":
@@ -58,15 +58,15 @@ def is_json(text):
     return True
 
 
-def summarize(status, text, pages=()):
+def summarize(status, text, reports=()):
     verdict = "passed" if status == 0 else f"failed with exit status {status}"
     # Lines that begin with two colons are annotations, which are meant for the runner.
     lines = text.splitlines()
     table = "\n".join(line for line in lines if not line.startswith(("::", "progress: ")))
     escaped = html.escape(table[:SUMMARY_CHARACTERS_MAX], quote=False)
     summary = f"### Faultline: {verdict}\n\n<pre>\n{escaped}\n</pre>\n"
-    for page in pages:
-        summary += f"\nThe artifact `{os.environ['INPUT_ARTIFACT']}` has the page `{page}`.\n"
+    for path in reports:
+        summary += f"\nThe artifact `{os.environ['INPUT_ARTIFACT']}` has the report `{path}`.\n"
     append("GITHUB_STEP_SUMMARY", summary)
     append("GITHUB_OUTPUT", f"exit-status={status}")
 
@@ -109,7 +109,7 @@ def run_test():
 
     report = pathlib.Path(tempfile.mkdtemp(prefix="faultline-", dir=os.environ["RUNNER_TEMP"]))
     append("GITHUB_OUTPUT", f"report={report}")
-    command = [program, words[0], "--json", "--out", report / "pages", *words[1:]]
+    command = [program, words[0], "--json", "--out", report / "reports", *words[1:]]
     with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
         status, text = run_program(command, output)
         output.seek(0)
@@ -120,7 +120,7 @@ def run_test():
     elif status == 0:
         status, text = NO_VERDICT, f"These arguments have run no test.\n{text}{result}"
         print(text)
-    summarize(status, text, sorted(page.relative_to(report) for page in report.rglob("*.html")))
+    summarize(status, text, sorted(path.relative_to(report) for path in report.rglob("*.html")))
     return status
 
 

@@ -92,7 +92,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have damaged records that could not be repaired"
-          description: "Readers cannot pass them there. `faultline health` names the partitions and the remedy."
+          description: "Readers cannot pass them there. `faultline health` names the partitions and the fix."
 
       - alert: ZooKeeperTreeFull
         expr: faultline_zookeeper_tree_full > 0

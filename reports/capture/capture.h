@@ -3,7 +3,7 @@
 //
 //   reports::Capture capture(world, {.decoder = decode});      // before the world runs
 //   world.run_for(10s);
-//   std::string html = reports::page_html(
+//   std::string html = reports::render_report(
 //       {.name = "my log", .verdict = "failed", .headline = "7 is lost"}, capture.take());
 //
 // The simulator carries streams of bytes. A decoder tells where a message ends and what it says.
@@ -15,7 +15,7 @@
 #include <memory>
 #include <optional>
 
-#include "reports/page/diagram.h"
+#include "reports/html/diagram.h"
 #include "sim/world.h"
 
 namespace faultline::reports {

@@ -122,14 +122,14 @@ std::optional<std::string> directory_with(const std::string& executable,
 
 Error cannot_start(const Command& command, int status) {
   const std::string& name = command.arguments.front();
-  std::string remedy = "check the name, and that it is in PATH";
+  std::string fix = "check the name, and that it is in PATH";
   if (name.find('/') != std::string::npos)
-    remedy = "check the path, and the interpreter that a script names in its first line";
+    fix = "check the path, and the interpreter that a script names in its first line";
   if (name.find(' ') != std::string::npos)
-    remedy = "give each argument as a separate word, or use sh -c '...'";
-  if (status == EACCES) remedy = "make it executable, or name its interpreter first";
+    fix = "give each argument as a separate word, or use sh -c '...'";
+  if (status == EACCES) fix = "make it executable, or name its interpreter first";
   return {Errc::not_found,
-          "'" + name + "' cannot be started: " + std::strerror(status) + "; " + remedy};
+          "'" + name + "' cannot be started: " + std::strerror(status) + "; " + fix};
 }
 
 }  // namespace faultline::sim::process

@@ -85,7 +85,7 @@ class Machine {
  public:
   /// Creates a machine whose program runs in virtual time, one thread at a time. The same seed
   /// gives the same run.
-  /// Errors: unsupported, with the remedy, if the host refuses a facility; not_found if the
+  /// Errors: unsupported, with the fix, if the host refuses a facility; not_found if the
   /// directory or user does not exist.
   static Result<std::unique_ptr<Machine>> supervised(MachineOptions options);
   /// A machine whose program is an ordinary child of this process. It isolates neither the network

@@ -78,7 +78,7 @@ class InFolder(unittest.TestCase):
 
 
 class Mistakes(InFolder):
-    def test_each_known_mistake_is_found_and_named_and_its_twin_holds(self):
+    def test_each_known_mistake_is_found_and_named_and_its_fix_holds(self):
         for mistake in MISTAKES:
             # These take minutes, and are the ecosystem test app-outages.
             if mistake.kind == "outage":
@@ -117,7 +117,7 @@ class Verdicts(InFolder):
                     0, *IN_AND_OUT, "--faults", kind, "--runs", 1, "--", PYTHON, SYMPTOMS, name
                 )
                 self.assertEqual(
-                    result["without_faults"],
+                    result["baseline"],
                     {"input": 120, "output": 30 if name == "filter" else 120},
                 )
 
@@ -185,7 +185,7 @@ class Verdicts(InFolder):
             SYMPTOMS,
             "stall",
         )
-        self.assertEqual((result["verdict"], result["failure"]["remedy"]), ("stalled", ""))
+        self.assertEqual((result["verdict"], result["failure"]["fix"]), ("stalled", ""))
 
     def test_the_client_notices_each_fault_of_its_requests(self):
         faults = {
@@ -257,21 +257,21 @@ class App(InFolder):
             r"it committed offset \d+ of orders-\d, and was killed before it had written",
         )
         self.assertIn("<failure", (self.folder / "junit.xml").read_text())
-        page = (self.folder / found["failure"]["page"]).read_text()
+        page = (self.folder / found["failure"]["report"]).read_text()
         for part in ("printed: billed record-", '"OffsetCommit"', "flush()"):
             self.assertIn(part, page)
         text = re.sub(r"(?s)<script.*?</script>", "", page)
         self.assertRegex(text, r"<samp>billed record-\d+</samp>")
         self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
-        self.assertNotIn("auto.commit", found["failure"]["remedy"])
+        self.assertNotIn("auto.commit", found["failure"]["fix"])
         self.assertIn(
-            "event for event", self.call(1, "run", found["failure"]["page"], "--allow-commands")
+            "event for event", self.call(1, "run", found["failure"]["report"], "--allow-commands")
         )
         (self.folder / "fixed.py").write_text(
             EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()")
         )
         held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "fixed.py")
-        self.assertTrue(held["repeats"])
+        self.assertTrue(held["deterministic"])
         self.assertEqual(
             ([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]),
             (["random"], []),
@@ -321,7 +321,7 @@ class App(InFolder):
         )
         self.assertEqual((self.folder / "small.toml").read_text().count("[[fault]]"), 1)
         said = self.call(0, "why", "small.toml", "--no-shrink", "--branches", 1, "--budget", "5s")
-        self.assertRegex(said, r"(?s)was killed.*Remedy")
+        self.assertRegex(said, r"(?s)was killed.*Fix")
 
     def test_a_producer_must_deliver_what_it_confirms(self):
         options = (
@@ -401,11 +401,11 @@ class App(InFolder):
             "sh",
             "-c",
         )
-        self.assertEqual(self.app(0, *options, check)["without_faults"], {"input": 2, "output": 1})
+        self.assertEqual(self.app(0, *options, check)["baseline"], {"input": 2, "output": 1})
         (self.folder / "input.txt").write_text('plain\n{"value": 1, "partition": 9}\n')
         self.assertIn("input.txt:2", self.app(2, *options, check)["reason"])
 
-    def test_what_cannot_be_tested_gets_its_remedy(self):
+    def test_what_cannot_be_tested_gets_its_fix(self):
         self.assertIn("PATH", self.app(2, "--writes", "out", "--", "no-such-program")["reason"])
         self.assertIn(
             "No module named",

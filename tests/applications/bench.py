@@ -1,4 +1,4 @@
-"""./dev bench app: how soon each known mistake is found, whether its twin holds, and what a minute
+"""./dev bench app: how soon each known mistake is found, whether its fixed version holds, and what a minute
 of each runtime costs."""
 
 import argparse
@@ -22,17 +22,17 @@ RUNTIMES = (
 )
 
 
-def measure_mistakes(program, folder, twin_runs):
-    print(f"{'mistake':<30}{'found after':>12}{'faults':>8}  {'named':<8}its twin")
+def measure_mistakes(program, folder, fixed_runs):
+    print(f"{'mistake':<30}{'found after':>12}{'faults':>8}  {'named':<8}its fixed version")
     for mistake in MISTAKES:
         found = test_copier(program, folder, sys.executable, mistake)
-        twin = test_copier(
+        correct = test_copier(
             program,
             folder,
             sys.executable,
             mistake,
             "--runs",
-            twin_runs,
+            fixed_runs,
             "--budget",
             "10m",
             fixed=True,
@@ -41,8 +41,8 @@ def measure_mistakes(program, folder, twin_runs):
         seconds = f"{found['wall_seconds']:.1f} s" if failure else "NOT FOUND"
         print(
             f"{mistake.name:<30}{seconds:>12}{failure.get('faults', ''):>8}  "
-            f"{'yes' if failure.get('mistake') == mistake.name else 'NO':<8}{twin['verdict']}, "
-            f"{twin['runs']} runs",
+            f"{'yes' if failure.get('mistake') == mistake.name else 'NO':<8}{correct['verdict']}, "
+            f"{correct['runs']} runs",
             flush=True,
         )
 
@@ -84,12 +84,12 @@ def main():
     parser.add_argument("part", nargs="?", choices=("mistakes", "runtimes"), help="default: both")
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument(
-        "--twin-runs", type=int, default=200, help="runs that each correct twin must hold for"
+        "--fixed-runs", type=int, default=200, help="runs that each fixed version must hold for"
     )
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch:
         if options.part != "runtimes":
-            measure_mistakes(options.program, scratch, options.twin_runs)
+            measure_mistakes(options.program, scratch, options.fixed_runs)
         if options.part == "mistakes":
             return
         print(f"\n{'runtime':<10}one minute of its life, with its start and the brokers")

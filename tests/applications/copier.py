@@ -1,7 +1,7 @@
 """Copies topic `in` to topic `out`, or to its standard output. usage: copier.py MISTAKE [fixed]
 
 Each function has one of the known mistakes of Kafka applications (docs/applications/mistakes.md).
-With `fixed` it is its correct twin. Any error that is not handled ends the process, which is then
+With `fixed` it is its fixed version. Any error that is not handled ends the process, which is then
 started again.
 """
 

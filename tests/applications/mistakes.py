@@ -29,7 +29,7 @@ MISTAKES = [
     Mistake("read-uncommitted", EXACTLY_ONCE, "kill", 1),
     Mistake("delivery-error-ignored", TO_TOPIC, "outage"),
     Mistake("acks-not-all", TO_TOPIC, "cut-off"),
-    # A kill duplicates records of both twins, which have no transaction.
+    # A kill duplicates records of both versions, which have no transaction.
     Mistake(
         "retry-without-idempotence", (*EXACTLY_ONCE, "--faults", "lost-response"), "lost-response"
     ),
@@ -56,7 +56,7 @@ def app(program, folder, *arguments):
 
 
 def test_copier(program, folder, python, mistake, *options, fixed=False):
-    twin = ["fixed"] if fixed else []
+    version = ["fixed"] if fixed else []
     return app(
         program,
         folder,
@@ -68,16 +68,16 @@ def test_copier(program, folder, python, mistake, *options, fixed=False):
         python,
         COPIER,
         mistake.name,
-        *twin,
+        *version,
     )
 
 
 def check_mistake(program, folder, python, mistake):
-    """Returns the output of `app` if it does not name the mistake, or if the twin does not hold.
+    """Returns the output of `app` if it does not name the mistake, or if the fixed version does not hold.
     Otherwise it is empty."""
     options = ("--budget", "10m", "--faults", mistake.kind, "--runs")
     found = test_copier(program, folder, python, mistake, *options, mistake.runs)
     if found.get("failure", {}).get("mistake") != mistake.name:
         return found["text"]
-    twin = test_copier(program, folder, python, mistake, *options, 1, fixed=True)
-    return "" if twin["status"] == 0 else twin["text"]
+    correct = test_copier(program, folder, python, mistake, *options, 1, fixed=True)
+    return "" if correct["status"] == 0 else correct["text"]

@@ -1,4 +1,4 @@
-"""Lists the examples of examples/services, with what `faultline app` must find in the faulty twin
+"""Lists the examples of examples/services, with what `faultline app` must find in the faulty version
 of each."""
 
 import dataclasses

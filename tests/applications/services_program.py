@@ -70,9 +70,9 @@ class Servers(InFolder):
             r"committed offset \d+ of in-\d, and was killed before COMMIT",
         )
         self.assertIn("without /at and /id", result["conditions"]["compared"])
-        self.assertTrue(result["repeats"])
-        self.assertIn("insert into seen", (self.folder / result["failure"]["page"]).read_text())
-        self.assertIn(TABLE, self.call(2, "run", result["failure"]["page"]))
+        self.assertTrue(result["deterministic"])
+        self.assertIn("insert into seen", (self.folder / result["failure"]["report"]).read_text())
+        self.assertIn(TABLE, self.call(2, "run", result["failure"]["report"]))
 
         faults = (
             'fault=[{at="0s", kind="kill", node="actor", when="before COMMIT"}, '
@@ -168,7 +168,7 @@ class Servers(InFolder):
         result = self.app(1, *POSTGRES, "--writes", "postgres:select 1", *SERVICE, "postgres")
         self.assertEqual(result["verdict"], "tested nothing")
 
-    def test_the_twins_of_the_examples(self):
+    def test_both_versions_of_the_examples(self):
         for name in "outbox", "payments", "chain":
             with self.subTest(name):
                 service = services.copy_to(self.folder, name)
@@ -276,7 +276,7 @@ class Records(InFolder):
         result = self.app(
             0, *options, "--broker-address", "events.example.com:9096", *SERVICE, "copy", *settings
         )
-        self.assertTrue(result["repeats"])
+        self.assertTrue(result["deterministic"])
 
     def test_the_gateway_passes_responses_on_after_a_half_close(self):
         start = ("sh", "-c", '"$1" -c "$0" && exec "$@"', HALF_CLOSING, *SERVICE[3:], "copy")

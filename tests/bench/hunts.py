@@ -42,7 +42,7 @@ class Bench:
         libraries = sorted(
             file
             for file in options.build.rglob("libfaultline_*.a")
-            if file.stem != "libfaultline_page"
+            if file.stem != "libfaultline_html"
         )
         version = hashlib.sha256(b"".join(file.read_bytes() for file in libraries)).hexdigest()[:16]
         self.folder = options.build / f"{options.kind}-hunts" / version

@@ -18,12 +18,12 @@ endfunction()
 foreach(name run_program shrink_program why_program loss_program safety_program)
   program_test(${name} cli/${name}.py)
 endforeach()
-foreach(name reference_program hunt_program report_program report_page wrappers_program)
+foreach(name reference_program hunt_program report_program report_html wrappers_program)
   program_test(${name} cli/${name}.py ${PROJECT_SOURCE_DIR})
 endforeach()
 # This test times the browser, so no other test runs beside it.
-slow_test(large_page cli/report_page.py ${PROJECT_SOURCE_DIR} --large)
-set_tests_properties(large_page PROPERTIES RUN_SERIAL ON)
+slow_test(large_report cli/report_html.py ${PROJECT_SOURCE_DIR} --large)
+set_tests_properties(large_report PROPERTIES RUN_SERIAL ON)
 
 set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
 program_test(exit_codes cli/exit_codes.py ${scenarios})
@@ -44,7 +44,7 @@ program_test(servers_sample applications/servers_program.py
 slow_test(servers_program applications/servers_program.py)
 
 program_test(app_sample applications/app_program.py
-  -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_remedy)
+  -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_fix)
 slow_test(app_program applications/app_program.py App)
 slow_test(app_mistakes applications/app_program.py Mistakes)
 slow_test(app_verdicts applications/app_program.py Verdicts)

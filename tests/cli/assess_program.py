@@ -1,4 +1,4 @@
-"""assess_program.py PROGRAM: `faultline assess` gives Kafka's known answers, proves its remedies,
+"""assess_program.py PROGRAM: `faultline assess` gives Kafka's known answers, proves its fixes,
 and keeps secrets."""
 
 import json
@@ -76,7 +76,7 @@ class Assess(unittest.TestCase):
             ).stdout
         )
 
-    def test_acks_1_loses_and_the_remedy_holds_when_the_user_applies_it(self):
+    def test_acks_1_loses_and_the_fix_holds_when_the_user_applies_it(self):
         producer = self.file("producer", "acks=1\n")
         told = self.assess(
             1,
@@ -91,7 +91,7 @@ class Assess(unittest.TestCase):
         lost = told["faults"]["short-pause-leader"]["lost"]
         self.assertGreater(lost["median"], 0)
         self.assertEqual(
-            lost["remedy"]["changes"], [{"of": "producer", "key": "acks", "value": "all"}]
+            lost["fix"]["changes"], [{"of": "producer", "key": "acks", "value": "all"}]
         )
         self.assertEqual(
             ElementTree.parse(self.folder / "junit.xml").find(".//failure").get("type"), "no-loss"
@@ -128,7 +128,7 @@ class Assess(unittest.TestCase):
             self.assess(0, "kill-leader", "--like", "kafka-3")["faults"]["kill-leader"]["compared"]
         )
 
-    def test_each_risky_setting_gives_a_bad_cell_whose_remedy_names_it(self):
+    def test_each_risky_setting_gives_a_bad_cell_whose_fix_names_it(self):
         for setting, fault, column, others in RISKY_CELLS:
             with self.subTest(setting):
                 cell = self.assess(0, fault, *others, "--set", setting, "--table-only")["faults"][
@@ -149,7 +149,7 @@ class Assess(unittest.TestCase):
                         setting,
                     ).stdout
                 )
-                changes = told["faults"][fault][column]["remedy"]["changes"]
+                changes = told["faults"][fault][column]["fix"]["changes"]
                 self.assertIn(
                     setting.partition("=")[0],
                     [f"{change['of']}.{change['key']}" for change in changes],

@@ -83,7 +83,7 @@ expect(
     "a witness shows the start", "", file("rw-initial.edn"), INVALID, "read 50 from x", never="nil"
 )
 
-expect("sessions that only read", "", file("sessions-no-writes-twin.txt"), VALID)
+expect("sessions that only read", "", file("sessions-no-writes-valid.txt"), VALID)
 expect("transactions that only read", "", op("txn", "[[:r 1 nil]]"), VALID)
 expect("a set that is only read", "", op("read", "nil", "#{}"), VALID, "model set")
 adds = op("add", "1") + op("add", "2")
@@ -199,8 +199,8 @@ expect(
     INVALID,
     "on key 7",
 )
-expect("a counter that lags", "", file("g-counter-final-twin.edn"), VALID, "checked as g-counter")
-expect("it is out of Jepsen's bounds", "--model counter", file("g-counter-final-twin.edn"), INVALID)
+expect("a counter that lags", "", file("g-counter-final-valid.edn"), VALID, "checked as g-counter")
+expect("it is out of Jepsen's bounds", "--model counter", file("g-counter-final-valid.edn"), INVALID)
 expect(
     "a bank that is not read",
     "",
@@ -353,11 +353,11 @@ expect("a bank without accounts", "--model bank", op("read", "nil", "nil") * 2, 
 huge = op("read", "nil", f"[{2**63 - 1} {2**63 - 1} 2]")
 expect("a sum that wraps around", "--model bank --initial 0", huge, INVALID, "wrong-total")
 for options in ("", "--model set", "--model set-full", "--model g-set"):
-    expect(f"a stale read of a set {options}", options, file("set-final-lost-twin.edn"), VALID)
+    expect(f"a stale read of a set {options}", options, file("set-final-lost-valid.edn"), VALID)
 expect(
     "its latency",
     "",
-    file("set-final-lost-twin.edn"),
+    file("set-final-lost-valid.edn"),
     VALID,
     "stale-element 1 (allowed)",
     "p100 1 ms",
@@ -365,14 +365,14 @@ expect(
 expect(
     "it is not linearizable",
     "--model linearizable-set",
-    file("set-final-lost-twin.edn"),
+    file("set-final-lost-valid.edn"),
     INVALID,
     "not-linearizable",
 )
 expect(
     "a set with removals",
     "--model set",
-    file("set-vanished-twin.edn"),
+    file("set-vanished-valid.edn"),
     VALID,
     "model set, linearizable",
 )
@@ -438,7 +438,7 @@ def options_of(entry):
     )
     options += [f"--{name}={entry[name]}" for name in ("consistency", "initial") if name in entry]
     return options + [
-        f"--{name}={word}" for name in ("tolerate", "promise") for word in entry.get(name, [])
+        f"--{name}={word}" for name in ("tolerate", "guarantee") for word in entry.get(name, [])
     ]
 
 
@@ -446,7 +446,7 @@ def options_of(entry):
 stride = 23 if "--sample" in sys.argv else 1
 converted = 0
 for entry in json.loads(file("manifest.json"))["histories"][::stride]:
-    timed = any(re.search(r"=\d+m?s|\.ms=", promise) for promise in entry.get("promise", []))
+    timed = any(re.search(r"=\d+m?s|\.ms=", promise) for promise in entry.get("guarantee", []))
     for form in ("jsonl", "json", "edn", "jepsen-log", "porcupine", "sessions"):
         written = run("convert", "--to", form, "--about", entry["check"], text=file(entry["file"]))
         if written.returncode == REFUSED:

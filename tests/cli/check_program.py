@@ -1,5 +1,5 @@
 """Tests what `faultline check` promises to scripts: exit status, JSON, pictures, requirements,
-limits, and errors with a remedy."""
+limits, and errors with a fix."""
 
 import json
 import pathlib
@@ -27,7 +27,7 @@ def expect(what, ran, status, *said):
     print(f"{what}: {status}")
 
 
-valid, invalid = corpus / "register-cas-twin.edn", corpus / "register-cas.edn"
+valid, invalid = corpus / "register-cas-valid.edn", corpus / "register-cas.edn"
 expect(
     "valid",
     check(valid),
@@ -73,7 +73,7 @@ expect(
 )
 expect(
     "one that is kept",
-    check("--promise", "key-order", "--promise", "retention=t-0,log-start=1,retention.ms=2", young),
+    check("--guarantee", "key-order", "--guarantee", "retention=t-0,log-start=1,retention.ms=2", young),
     0,
 )
 for promise, said in {
@@ -171,15 +171,15 @@ with tempfile.TemporaryDirectory() as name:
     manifest["histories"][0].update(verdict="invalid", anomalies=["not-linearizable"])
     (scratch / "manifest.json").write_text(json.dumps(manifest))
     expect("as the manifest says", check(scratch), 0, "1 of 1 are as the manifest says")
-    manifest["histories"][0]["promise"] = ["order"]
+    manifest["histories"][0]["guarantee"] = ["order"]
     (scratch / "manifest.json").write_text(json.dumps(manifest))
     expect(
         "a manifest with an unknown promise",
         check(scratch),
         2,
-        'history 1: promise "order": expected key-order',
+        'history 1: guarantee "order": expected key-order',
     )
-    del manifest["histories"][0]["promise"]
+    del manifest["histories"][0]["guarantee"]
     manifest["histories"][0]["kind"] = "odd"
     (scratch / "manifest.json").write_text(json.dumps(manifest))
     expect("a manifest with an unknown key", check(scratch), 2, 'history 1: unknown key "kind"')

@@ -66,12 +66,12 @@ class Loss(unittest.TestCase):
             self.call(0, "check", history).stdout.splitlines()[0],
             f"{history}: valid, with loss: {headline}",
         )
-        self.call(1, "check", history, "--promise", "no-loss")
+        self.call(1, "check", history, "--guarantee", "no-loss")
         self.assertIn(headline, self.call(0, "why", "isolated.toml", "--budget", "0s").stdout)
 
     def test_many_seeds_add_up(self):
         told = json.loads(self.call(0, "run", "isolated.toml", "--seeds", "1..2", "--json").stdout)
-        gone = sum(seed["harm"]["acks_1"]["gone"] for seed in told["seeds"])
+        gone = sum(seed["impact"]["acks_1"]["gone"] for seed in told["seeds"])
         acknowledged = sum(seed["tested"]["acknowledged"] for seed in told["seeds"])
         self.assertEqual(
             told["headline"],

@@ -128,7 +128,7 @@ def ci_gets_what_the_exit_status_says():
     assert verdicts("run", UNCLEAN, "--no-shrink", status=0) == [[], []]
     assert verdicts("run", UNCLEAN, "--no-shrink", "--set", "expect={}", status=1) == [["failure"]]
     assert verdicts("run", UNCLEAN, "--set", "fault=[]", status=1) == [[], ["failure"]]
-    histories = [CORPUS / "list-G1c.edn", CORPUS / "list-G1c-twin.edn", "nowhere"]
+    histories = [CORPUS / "list-G1c.edn", CORPUS / "list-G1c-valid.edn", "nowhere"]
     assert verdicts("check", *histories, status=2) == [["failure"], [], ["error"]]
     assert (
         "::error" not in call("check", histories[0], "--no-github", status=1, github="true").stderr

@@ -52,7 +52,7 @@ class Run(unittest.TestCase):
         (self.folder / "missing.toml").write_text(FAULT_FREE + missing)
         lines = self.screen(1, "missing.toml", "--seeds", "1..2", "--junit", "junit.xml")
         self.assertEqual(lines[0], "tested nothing: no fault of the scenario was injected")
-        self.assertRegex(lines[1], "^Remedy: ")
+        self.assertRegex(lines[1], "^Fix: ")
         self.assertIn('<failure type="vacuous"', (self.folder / "junit.xml").read_text())
 
         pause = '[[fault]]\nat = "0s"\nkind = "pause"\nfor = "10ms"\n'
@@ -76,7 +76,7 @@ class Run(unittest.TestCase):
         self.assertFalse(json.loads(self.call(0, "mine/good.toml", "--json").stdout)["violated"])
         result = json.loads(self.call(1, "mine", "--json", "--out", "out").stdout)
         self.assertTrue(result["violated"])
-        self.assertEqual(result["failure"]["page"], "out/losing-seed-1/report.html")
+        self.assertEqual(result["failure"]["report"], "out/losing-seed-1/report.html")
 
     def test_the_verdict_is_first_and_the_command_last(self):
         self.assertEqual(

@@ -147,7 +147,7 @@ with tempfile.TemporaryDirectory() as name:
         r"(?s)necessary +0/\d+ +disk full.*necessary +0/\d+ +bug.*<- decided here.*Why ", said
     ), said
     assert (
-        json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["calm"]["runs"]
+        json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["fault_free"]["runs"]
         == 5
     )
     call(1, "why", *failure, "--set", "bug=[]")

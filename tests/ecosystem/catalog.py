@@ -292,7 +292,7 @@ TESTS = {
     ),
     "app-outages": EcosystemTest(
         applications.outages,
-        "`faultline app` names the known mistakes that need an outage, and their twins hold",
+        "`faultline app` names the known mistakes that need an outage, and their fixed versions hold",
         nodes=(),
     ),
     "app-streams": EcosystemTest(
@@ -303,9 +303,9 @@ TESTS = {
     ),
     **{
         f"service-{name}": EcosystemTest(
-            partial(real_services.twins, name),
+            partial(real_services.both_versions, name),
             f"`faultline app` finds `{service.mistake}` in `examples/services/{name}`, and its "
-            "twin holds",
+            "fixed version holds",
             nodes=(),
         )
         for name, service in services.SERVICES.items()

@@ -1,4 +1,4 @@
-"""Tests services with databases and peers under `faultline app`: our examples, Debezium and the
+"""Tests services with databases and mock servers under `faultline app`: our examples, Debezium and the
 OpenTelemetry Collector."""
 
 import os
@@ -39,7 +39,7 @@ def python_for(name, folder):
     return python
 
 
-def twins(name, program, folder):
+def both_versions(name, program, folder):
     """Both have the default options of the search."""
     service = services.copy_to(folder, name)
     with mock.patch.dict(
@@ -51,9 +51,9 @@ def twins(name, program, folder):
         correct = app(program, folder, *service.options, "--", *service.command)
 
     (folder / "correct.txt").write_text(correct["text"])
-    expect(correct["status"] == 0 and correct["repeats"], correct["text"])
+    expect(correct["status"] == 0 and correct["deterministic"], correct["text"])
     return (
-        f"found in {faulty['wall_seconds']:.0f} s; the twin held in {correct['runs']} runs, "
+        f"found in {faulty['wall_seconds']:.0f} s; the fixed version held in {correct['runs']} runs, "
         f"{correct['wall_seconds']:.0f} s"
     )
 

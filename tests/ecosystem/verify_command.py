@@ -54,12 +54,12 @@ def holds(fixture):
     expect(report["leader_changes"], "verify has seen no new leader")
     outage = report["service"]["write_outage_ns"] / 1e9
     return (
-        f"{report['harm']['acks_all']['records']:,} records, at most {outage:.1f} s without writes"
+        f"{report['impact']['acks_all']['records']:,} records, at most {outage:.1f} s without writes"
     )
 
 
 def loses(fixture):
-    process = start(fixture, "--acks", "1", "--promise", "no-loss")
+    process = start(fixture, "--acks", "1", "--guarantee", "no-loss")
     killed, *paused = fixture.cluster.nodes
     send(fixture, signal.SIGSTOP, *paused)
     time.sleep(1.5)
@@ -68,6 +68,6 @@ def loses(fixture):
     until("a new leader", lambda: " leads partition " in process.err.read_text(), process)
     fixture.cluster.start_again(killed)
     fixture.cluster.wait_until_all_respond()
-    loss = finish(fixture, process, 1)["harm"]["acks_1"]
+    loss = finish(fixture, process, 1)["impact"]["acks_1"]
     expect(loss["gone"] > 0, "verify has failed, but not for lost records")
     return f"{loss['gone']} of {loss['records']:,} records are gone"

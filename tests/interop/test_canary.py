@@ -225,7 +225,7 @@ add_tests(attacks.ON_A_BROKER, Canary.on_a_broker)
 add_tests(attacks.ON_A_CLUSTER, Canary.on_a_cluster)
 
 
-class Surroundings(unittest.TestCase):
+class Dependencies(unittest.TestCase):
     def test_nothing_is_acknowledged_into_a_directory_that_is_gone(self):
         ways = {
             "removed": shutil.rmtree,

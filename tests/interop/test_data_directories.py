@@ -178,7 +178,7 @@ class SingleBroker(WithDirectories):
     def test_directories_in_another_order_or_without_the_first_are_refused(self):
         self.start_with_topics("ab", ["u", "v"])
         self.broker.kill()
-        for names, remedy in (
+        for names, fix in (
             ("ba", "name it first"),
             ("b", "has only logs"),
             ("cb", "mount or restore the first"),
@@ -190,7 +190,7 @@ class SingleBroker(WithDirectories):
                 *(["--data", self.root / names[1]] if names[1:] else []),
             )
             self.assertNotEqual(done.returncode, 0)
-            self.assertIn(remedy, done.stderr)
+            self.assertIn(fix, done.stderr)
         self.assertTrue((self.root / "b/v-0").exists())
 
     def test_the_broker_ends_with_the_last_directory_for_logs(self):

@@ -358,14 +358,14 @@ class FromProperties(unittest.TestCase):
         self.assertNotIn("log.retention.hours", line)
 
     def test_misspelt_keys_and_missing_protections_are_refused(self):
-        for line, remedy in (
+        for line, fix in (
             ("socket.send.bufer.bytes=1", "did you mean 'socket.send.buffer.bytes'"),
             ("authorizer.class.name=Acls", "StandardAuthorizer"),
             ("create.topic.policy.class.name=Strict", "no such protection"),
             ("metadata.log.dir=a,b", "one directory"),
         ):
             self.assertEqual(self.launch([*STOCK_PROPERTIES, line]).wait(30), 2)
-            self.assertIn(remedy, self.output())
+            self.assertIn(fix, self.output())
 
     def test_clients_learn_the_addresses_of_the_listener_that_they_came_through(self):
         with socket.create_server(("127.0.0.1", 0)) as probe:

@@ -130,12 +130,12 @@ class MemberCommands(unittest.TestCase):
         )
 
     def test_a_second_producer_fences_the_first(self):
-        zombie = self.open_transaction("twins")
-        self.command("produce twins -p 0 --transactional-id twins", "new\n")
+        zombie = self.open_transaction("shared")
+        self.command("produce shared -p 0 --transactional-id shared", "new\n")
         self.assertIn(
             "cannot commit the transaction: PRODUCER_FENCED", self.finish(zombie, status=FAILED)
         )
-        self.assertEqual(self.command("consume twins --from earliest -c 1"), ["new"])
+        self.assertEqual(self.command("consume shared --from earliest -c 1"), ["new"])
 
     def test_options_that_contradict_each_other_are_refused(self):
         for line in (

@@ -38,14 +38,14 @@ def sample_mutants(count, seed):
         mutant for path in sources() for mutant in mutants_of(path, (ROOT / path).read_text())
     ]
     everything.sort(key=lambda mutant: random.Random(f"{seed} {mutant.name}").random())
-    twins = collections.Counter(mutant.name for mutant in everything)
+    name_counts = collections.Counter(mutant.name for mutant in everything)
     sample = []
     for mutant in everything:
         overlaps = any(
             one.path == mutant.path and one.begin <= mutant.end and mutant.begin <= one.end
             for one in sample
         )
-        if len(sample) < count and twins[mutant.name] == 1 and not overlaps:
+        if len(sample) < count and name_counts[mutant.name] == 1 and not overlaps:
             sample.append(mutant)
     return sample, len(everything)
 
@@ -94,7 +94,7 @@ class Measurement:
         libraries = sorted(
             file
             for file in PROGRAM.parents[1].rglob("libfaultline_*.a")
-            if file.stem != "libfaultline_page"
+            if file.stem != "libfaultline_html"
         )
         version = hashlib.sha256(b"".join(file.read_bytes() for file in libraries)).hexdigest()[:16]
         self.folder = ROOT / "build/generated-mutants" / f"{version}-{options.each}s"

@@ -118,7 +118,7 @@ PURE = [
     "checkers/coordination",
     "checkers/messaging",
     "reports",
-    "reports/page",
+    "reports/html",
     "zookeeper/catalog",
     "zookeeper/protocol",
     "zookeeper/tree",

@@ -51,7 +51,7 @@ bool ConsumerGroup::restore(GroupContext& context, const Key& key, Value value) 
   } else if (ConsumerMember* member = members_.find(key.name); member == nullptr) {
     return false;
   } else if (const auto* target = std::get_if<TargetValue>(&value)) {
-    aim(*member, partitions_in(target->topics));
+    set_target(*member, partitions_in(target->topics));
   } else {
     hold(*member, Holding::of(std::get<CurrentValue>(value)));
     if (!member->holding.revoking.empty())
@@ -133,7 +133,7 @@ Outcome<> ConsumerGroup::check_records(GroupContext& context, const ConsumerMemb
 
 void ConsumerGroup::remove(GroupContext& context, ConsumerMember& member) {
   erase_records(context, member);
-  aim(member, {});
+  set_target(member, {});
   hold(member, {});
   subscriptions_.remove(context, take(context, member).subscription);
   raise_epoch(context);

@@ -144,7 +144,7 @@ class ConsumerGroup {
                         const TopicVisibility& sees = {});
   Outcome<> update_target(GroupContext& context);
   void assign(GroupContext& context, NumberedTopics topics);
-  void aim(ConsumerMember& member, Partitions target);
+  void set_target(ConsumerMember& member, Partitions target);
   std::string_view assignor(const BrokerConfig& config) const;
 
   // migration.cc

@@ -101,7 +101,7 @@ void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
     std::sort(target.begin(), target.end());
     if (target == order[i]->target) continue;
     context.write(RecordType::target, order[i]->id, TargetValue{by_topic<TopicShare>(target)});
-    aim(*order[i], target);
+    set_target(*order[i], target);
   }
 
   target_epoch_ = group_.epoch;
@@ -109,7 +109,7 @@ void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
 }
 
 /// Sets the member's target assignment and updates the group's count of target partitions.
-void ConsumerGroup::aim(ConsumerMember& member, Partitions target) {
+void ConsumerGroup::set_target(ConsumerMember& member, Partitions target) {
   target_count_ = target_count_ - member.target.size() + target.size();
   member.target = std::move(target);
 }

@@ -201,7 +201,7 @@ Outcome<> ConsumerGroup::adopt(GroupContext& context, const ClassicGroup& classi
                                  Subscription::of(std::move(wish->topics), {}));
     hold(member, {target_epoch_, target_epoch_, MemberState::stable,
                   unowned_among(assignment->assigned_partitions)});
-    aim(member, partitions_in(member.holding.assigned));
+    set_target(member, partitions_in(member.holding.assigned));
     renew(context, member);
 
     if (names > topic_names_max || bytes() > classic.bytes() + context.budget_bytes)

@@ -117,7 +117,7 @@ void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   env_.trace.emit(repair_failed, {{"partition", partition_.name()},
                                   {"offset", *offset},
                                   {"why", why},
-                                  {"remedy", salvage_remedy}});
+                                  {"fix", salvage_fix}});
   partition_.repairs().failed_at(damage.begin, damage.end);
 }
 

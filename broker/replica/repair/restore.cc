@@ -151,7 +151,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     env_.trace.emit(log_waits,
                     {{"partition", to_string(target.name)},
                      {"why", "the log is damaged, and no other replica has what it lacks"},
-                     {"remedy", salvage_remedy}});
+                     {"fix", salvage_fix}});
   }
   return wait_for_other_target(slot, pause);
 }

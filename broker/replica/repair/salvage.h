@@ -16,7 +16,7 @@
 namespace faultline {
 
 /// The advice that is logged for damage that the broker cannot repair.
-inline constexpr std::string_view salvage_remedy =
+inline constexpr std::string_view salvage_fix =
     "start the other replicas; if none has the records, see `faultline salvage --help`";
 
 /// Describes the damage in one log.

@@ -1,7 +1,7 @@
 """Turns orders in Avro into invoices in Avro. An order that it cannot process goes to a dead-letter
 topic.
 
-The faulty twin does not wait until the brokers have a dead letter. Both need
+The faulty version does not wait until the brokers have a dead letter. Both need
 `pip install 'confluent-kafka[avro]'`.
 """
 

@@ -1,4 +1,4 @@
-"""Books each priced order once. The faulty twin identifies a record by its offset, so it treats a
+"""Books each priced order once. The faulty version identifies a record by its offset, so it treats a
 duplicate as a new order."""
 
 import json

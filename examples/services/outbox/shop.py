@@ -1,4 +1,4 @@
-"""Takes orders over HTTP, stores each as a row, and publishes an event for it. The faulty twin has
+"""Takes orders over HTTP, stores each as a row, and publishes an event for it. The faulty version has
 no outbox."""
 
 import http.server

@@ -1,4 +1,4 @@
-"""Charges each order through a payment API. The faulty twin makes a fresh idempotency key when it
+"""Charges each order through a payment API. The faulty version makes a fresh idempotency key when it
 gets an order again."""
 
 import json

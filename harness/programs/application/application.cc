@@ -87,7 +87,7 @@ std::optional<Error> Application::failure() const {
 void Application::add_instance(const std::string& name) {
   using sim::process::Machine;
   const Result<sim::process::MachineOptions> options =
-      context_.surroundings.machine_for(program_, name);
+      context_.dependencies.machine_for(program_, name);
   if (!options) {
     run_.add_node(name, [](Env&) {});
     return check(options.error());
@@ -123,9 +123,9 @@ Result<sim::process::Exit> Application::run_process(Env& env, const std::string&
 
   Interceptor interceptor(env, run_, seen_, context_.network.last_reached);
   RequestProxy brokers(interceptor, context_.network.lasting_faults);
-  Gateway gateway(env, program_.tls ? context_.surroundings.certificates() : nullptr);
+  Gateway gateway(env, program_.tls ? context_.dependencies.certificates() : nullptr);
   const auto network = std::make_shared<ApplicationNetwork>(interceptor, brokers, gateway,
-                                                            context_.surroundings, program_);
+                                                            context_.dependencies, program_);
   networks_[node] = network;
 
   Env intercepted = with_network(env, *network);
@@ -193,7 +193,7 @@ bool Application::is_fault_under_way() const {
 // --- input and output ---
 
 void Application::feed(Env& env) {
-  RequestSender sender(env, run_, context_.surroundings, instances_, seen_);
+  RequestSender sender(env, run_, context_.dependencies, instances_, seen_);
   FeederHooks hooks;
   hooks.send_request = [&](const InputRecord& input) -> Result<> {
     const bool may_be_refused =
@@ -250,12 +250,12 @@ bool Application::read_all_rows(Env& env) {
 
   for (const std::string& output : row_outputs_) {
     Result<std::vector<WrittenRecord>> rows =
-        read_rows(env, run_, context_.surroundings, instances_.front(), output);
+        read_rows(env, run_, context_.dependencies, instances_.front(), output);
     if (!rows) seen_.unreadable_output = rows.error();
     if (!rows) continue;
 
     const bool has_keys = program_.guarantee == checkers::Guarantee::last_value &&
-                          context_.surroundings.peer_named(IoChannel(output).prefix) == nullptr;
+                          context_.dependencies.mock_server_named(IoChannel(output).prefix) == nullptr;
     if (has_keys && baseline_ != nullptr) adopt_serial_numbers(*rows, baseline_->written, output);
     const std::optional<std::string> repeated =
         has_keys ? join_rows_of_one_key(*rows) : std::nullopt;

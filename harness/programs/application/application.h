@@ -11,7 +11,7 @@
 #include "harness/programs/application/kafka/cluster_health.h"
 #include "harness/programs/application/progress.h"
 #include "harness/programs/application/records/input.h"
-#include "harness/programs/application/surroundings/application_network.h"
+#include "harness/programs/application/dependencies/application_network.h"
 
 namespace faultline::harness {
 
@@ -20,7 +20,7 @@ class Application;
 /// The state that all applications of a run share.
 struct ApplicationContext {
   Run& run;
-  Surroundings& surroundings;
+  Dependencies& dependencies;
   ClusterHealth& health;
   std::list<Application>& all;
   bool is_baseline = false;

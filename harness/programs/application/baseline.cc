@@ -13,7 +13,7 @@
 #include "harness/programs/application/kafka/hints.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/comparison.h"
-#include "harness/programs/application/surroundings/addresses.h"
+#include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/service_manager.h"
 

@@ -8,7 +8,7 @@
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/identity.h"
-#include "harness/programs/application/surroundings/setup.h"
+#include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/template.h"
 #include "harness/programs/url.h"
@@ -17,8 +17,8 @@ namespace faultline::harness {
 namespace {
 
 void check_error_code(const std::string& path, const FaultParameters& fault, Problems& problems) {
-  const RequestProbes* aim = probes_named(fault.when);
-  if (const RequestKind* kind = kind_with_probe(fault.when); kind != nullptr && aim == nullptr) {
+  const RequestProbes* target = probes_named(fault.when);
+  if (const RequestKind* kind = kind_with_probe(fault.when); kind != nullptr && target == nullptr) {
     const int status = fault.error.empty() ? 503 : integer_value<int>(fault.error).value_or(0);
     if (!is_http(*kind))
       problems.add(path + ".when",
@@ -30,14 +30,14 @@ void check_error_code(const std::string& path, const FaultParameters& fault, Pro
 
   std::vector<std::string_view> known;
   for (const InjectedError& error : injected_errors()) {
-    const bool is_of_request = aim == nullptr || aim->api == error.api;
+    const bool is_of_request = target == nullptr || target->api == error.api;
     if (is_of_request && std::ranges::count(known, to_string(error.code)) == 0)
       known.push_back(to_string(error.code));
   }
 
   if (!fault.error.empty() && std::ranges::count(known, fault.error) == 0)
     problems.add(path + ".error",
-                 unknown_word(aim == nullptr ? "error code" : "error code of this request",
+                 unknown_word(target == nullptr ? "error code" : "error code of this request",
                               fault.error, known));
 }
 
@@ -117,7 +117,7 @@ class ProgramChecker {
     check_template("query", program_.query);
     check_template("script", program_.script);
     require(program_.responses.empty() || program_.built_in == BuiltIn::http, "responses",
-            "only an HTTP peer has responses");
+            "only a mock server has responses");
     for (const std::string& rule : program_.responses)
       require(parse_response_rule(rule).has_value(), "responses",
               "expected METHOD /PATH STATUS [BODY], got '" + rule + "'");
@@ -176,7 +176,7 @@ class ProgramChecker {
     };
     if (channel.kind == IoChannel::Kind::http) {
       require(is_input, key,
-              "name the calls of a peer as NAME:METHOD /PATH, after --with http://NAME:PORT");
+              "name the calls of a mock server as NAME:METHOD /PATH, after --with http://NAME:PORT");
       require(parse_url(channel.text) && channel.text.starts_with("http:"), key,
               "expected http://HOST:PORT/PATH");
       require(program_.input_time != Duration{}, "input_time",
@@ -186,10 +186,10 @@ class ProgramChecker {
     }
 
     const Program* server = program_named(scenario_, channel.prefix);
-    const bool is_peer = server != nullptr && server->built_in == BuiltIn::http && !is_input;
-    require(is_peer || !channel.text.empty() || (is_input && !program_.input.empty()), key,
+    const bool is_mock_server = server != nullptr && server->built_in == BuiltIn::http && !is_input;
+    require(is_mock_server || !channel.text.empty() || (is_input && !program_.input.empty()), key,
             "expected a statement after the colon");
-    if (channel.kind == IoChannel::Kind::command || is_peer) return;
+    if (channel.kind == IoChannel::Kind::command || is_mock_server) return;
 
     std::vector<std::string_view> known{"sh"};
     for (const Program& other : all_) {

@@ -4,7 +4,7 @@
 #include "harness/programs/application/application.h"
 #include "harness/programs/application/findings/diagnosis.h"
 #include "harness/programs/application/findings/expected_output.h"
-#include "harness/programs/application/surroundings/setup.h"
+#include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/system.h"
 
 namespace faultline::harness {
@@ -84,7 +84,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
   NodeNames resolve(std::string_view role) const override { return cluster_->resolve(role); }
 
   std::string server_with_id(std::int32_t id) const override {
-    const std::string name = surroundings_->server_with_id(id);
+    const std::string name = dependencies_->server_with_id(id);
     return name.empty() ? cluster_->server_with_id(id) : name;
   }
 
@@ -93,7 +93,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
       if (application.on_fault(fault, node)) return;
     }
 
-    ProgramNode* server = surroundings_->server_on(node);
+    ProgramNode* server = dependencies_->server_on(node);
     if (server == nullptr) return cluster_->on_fault(fault, node);
     if (fault.kind == FaultKind::stop) server->stop(fault.restart_after->low);
   }
@@ -104,7 +104,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
 
     const bool has_fault = !run_.faults_in_force().empty() ||
                            std::ranges::any_of(applications_, &Application::delays_message);
-    const bool can_serve = !has_fault && surroundings_->are_ready() && health_.can_serve();
+    const bool can_serve = !has_fault && dependencies_->are_ready() && health_.can_serve();
     for (Application& application : applications_) application.tick(can_serve);
   }
 
@@ -142,9 +142,9 @@ class ApplicationsDeployment final : public KafkaDeployment {
     const Result<ServerData>& data = data_after_setup(run_.scenario);
     if (!data) return data.error();
 
-    surroundings_.emplace(run_, *data);
+    dependencies_.emplace(run_, *data);
     context_.emplace(ApplicationContext{.run = run_,
-                                        .surroundings = *surroundings_,
+                                        .dependencies = *dependencies_,
                                         .health = health_,
                                         .all = applications_,
                                         .is_baseline = as_baseline_ != nullptr,
@@ -168,7 +168,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
   }
 
   bool await_servers() {
-    const Result<> ready = surroundings_->await_ready();
+    const Result<> ready = dependencies_->await_ready();
     return ready || fail(ready.error());
   }
 
@@ -221,7 +221,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
   // These members change, and exist only in memory.
   ClusterHealth health_;
   std::optional<Error> failure_;
-  std::optional<Surroundings> surroundings_;
+  std::optional<Dependencies> dependencies_;
   std::optional<ApplicationContext> context_;
   Baseline seen_;
   std::list<Application> applications_;

@@ -87,7 +87,7 @@ class ApplicationExplainer final : public KafkaExplainer {
     Violation violation = Explainer().violation_of(finding, result);
     // The output is checked at the end.
     violation.at = Time(result.simulated - result.set_up_time);
-    violation.remedy = mistakes::remedy_of(finding.variant);
+    violation.fix = mistakes::fix_of(finding.variant);
     return violation;
   }
 

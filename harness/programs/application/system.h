@@ -4,10 +4,10 @@
 // - application.h: one application, with its instances, input and output.
 // - baseline.h: the fault-free runs.
 // - progress.h and completion.h: how far an application has got, and when it is done.
-// - surroundings/: the supporting servers, their addresses and their set-up.
+// - dependencies/: the supporting servers, their addresses and their set-up.
 // - protocols/: requests to the supporting servers, and faults on individual requests.
 // - records/: input, output and record identity.
-// - findings/: the verdict, warnings and remedies.
+// - findings/: the verdict, warnings and fixes.
 // - plan/: the runs of `faultline app`.
 // - kafka/: requests to the brokers, faults on those requests, and the related explanations.
 #pragma once

@@ -5,7 +5,7 @@ faultline_component(kafka harness/systems/kafka
     spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
     spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node
-    server capture page reports formats checkers process programs
+    server capture html reports formats checkers process programs
   PRIVATE_LIBS fmt::fmt PkgConfig::re2)
 
 faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT "(procedures|zookeeper)/")

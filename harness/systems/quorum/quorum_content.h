@@ -3,7 +3,7 @@
 
 #include "base/result.h"
 #include "base/slice.h"
-#include "reports/page/diagram.h"
+#include "reports/html/diagram.h"
 
 namespace faultline::harness {
 

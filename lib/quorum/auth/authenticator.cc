@@ -185,7 +185,7 @@ Result<> Authenticator::verify(Bytes proof, const Digest& expected, std::int32_t
         wrong_key,
         {{"node", node},
          {"host", address.host},
-         {"remedy",
+         {"fix",
           "that node and this one have different cluster keys: see `faultline key --help`"}});
   }
   return Error(Errc::invalid_argument, "the peer has another cluster key");

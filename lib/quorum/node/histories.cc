@@ -92,7 +92,7 @@ void Node::met_other_history(const ClusterMessage& message, const Origin& origin
     reachable(probes::other_history_met);
     env_.trace.emit(other_history, {{"node", node.value()},
                                     {"cause", raft::cause_of(divergence)},
-                                    {"remedy", raft::history_remedy}});
+                                    {"fix", raft::history_fix}});
   }
   if (is_left_out() || !is_locked_out_by(node)) return;
 

@@ -75,7 +75,7 @@ void Reporter::check_majority(const raft::Core& core, Time now) {
       quorum_lost,
       {{"no_leader_for_ms", (now - since_) / 1ms},
        {"voters", voters.empty() ? "unknown" : voters},
-       {"remedy",
+       {"fix",
         "a majority of the voters must run and admit this node, and this node must reach them"}});
 }
 

@@ -20,7 +20,7 @@
 namespace faultline::raft {
 
 /// The advice for an operator whose nodes have two different histories.
-inline constexpr std::string_view history_remedy =
+inline constexpr std::string_view history_fix =
     "decide which history stays; stop the servers of the other one, move their data directories "
     "away, and start them empty. If the history that stays has no majority, first run `faultline "
     "recover` on one of its servers";

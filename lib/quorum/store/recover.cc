@@ -101,7 +101,7 @@ Result<std::optional<Promises>> Store::read_promises() {
   if (promises.error() != Errc::not_found)
     env_.trace.emit(file_damaged, {{"file", "promises"},
                                    {"detail", to_string(promises.error())},
-                                   {"remedy", "written again"}});
+                                   {"fix", "written again"}});
   return std::optional<Promises>();
 }
 
@@ -112,7 +112,7 @@ Result<raft::HardState> Store::recover_vote(const std::optional<Promises>& promi
   if (promises && content_is_lost(vote.error())) {
     env_.trace.emit(file_damaged, {{"file", "vote"},
                                    {"detail", to_string(vote.error())},
-                                   {"remedy", "restored from its copy"}});
+                                   {"fix", "restored from its copy"}});
     return promises->hard_state;
   }
 
@@ -184,7 +184,7 @@ Result<raft::Recovered> Store::recover() {
     if (!promises || !options_.has_peers || !content_is_lost(read.error())) return read.error();
     env_.trace.emit(file_damaged, {{"file", "log or snapshot"},
                                    {"detail", to_string(read.error())},
-                                   {"remedy", "set aside"}});
+                                   {"fix", "set aside"}});
     TRY(set_entries_aside());
     recovered.snapshot = {};
     snapshot_file = {};
@@ -197,7 +197,7 @@ Result<raft::Recovered> Store::recover() {
     if (!options_.has_peers)
       return Error(Errc::corrupt, loss + "; to go on without them, remove " + path("promises"));
     env_.trace.emit(file_damaged,
-                    {{"file", "log"}, {"detail", loss}, {"remedy", "the leader sends them again"}});
+                    {{"file", "log"}, {"detail", loss}, {"fix", "the leader sends them again"}});
     recovered.lost_end = lost_end_ = promises->log_end;
   }
 

@@ -17,7 +17,7 @@ def pytest_addoption(parser):
         "--faultline-out",
         default=DEFAULT_FOLDER,
         metavar="DIR",
-        help="Folder for the pages of failures, relative to rootdir (default: %(default)s)",
+        help="Folder for the reports of failures, relative to rootdir (default: %(default)s)",
     )
 
 

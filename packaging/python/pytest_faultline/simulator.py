@@ -13,12 +13,12 @@ from . import context, program, saved
 
 
 class GuaranteeBroken(AssertionError):
-    """A run has failed. `result` is the program's JSON; `page` is the report's path, or None."""
+    """A run has failed. `result` is the program's JSON; `report` is the report's path, or None."""
 
-    def __init__(self, message, result=None, page=None):
+    def __init__(self, message, result=None, report=None):
         super().__init__(message)
         self.result = result
-        self.page = page
+        self.report = report
 
 
 class Simulator:
@@ -47,10 +47,10 @@ class Simulator:
         if not result.get("violated"):
             return require_held(ran, result)
 
-        message, page = ran.stderr.rstrip(), self._page_in(result)
-        if page:
-            message += "\n" + saved.keep(page.parent, self._root, self._plain_environment)
-        raise GuaranteeBroken(message, result, page)
+        message, report = ran.stderr.rstrip(), self._report_in(result)
+        if report:
+            message += "\n" + saved.keep(report.parent, self._root, self._plain_environment)
+        raise GuaranteeBroken(message, result, report)
 
     def run(self, scenario, **options):
         """Runs a scenario. The keyword arguments are options of `faultline run`."""
@@ -58,14 +58,14 @@ class Simulator:
         ran, result = self._call(self._root, "run", *program.flags(options), "--", scenario)
         if not result.get("violated"):
             return require_held(ran, result)
-        raise GuaranteeBroken(ran.stderr.rstrip(), result, self._page_in(result))
+        raise GuaranteeBroken(ran.stderr.rstrip(), result, self._report_in(result))
 
-    def _page_in(self, result):
-        page = result.get("failure", {}).get("page")
-        return self._root / page if page else None
+    def _report_in(self, result):
+        report = result.get("failure", {}).get("report")
+        return self._root / report if report else None
 
     def _next_folder(self):
-        """Each call has its own folder, so that a later call does not replace a page."""
+        """Each call has its own folder, so that a later call does not replace a report."""
         self._call_count += 1
         suffix = f"-{self._call_count}" if self._call_count > 1 else ""
         return self._out.with_name(self._out.name + suffix)

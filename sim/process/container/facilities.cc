@@ -143,7 +143,7 @@ Result<> check_facilities() {
 
 bool has_private_proc() { return try_in_child(mounts_proc, container_namespaces) == 0; }
 
-std::string_view facility_remedies() {
+std::string_view facility_fixes() {
   return "  Docker: docker run --security-opt seccomp=unconfined --security-opt "
          "apparmor=unconfined\n"
          "  Kubernetes: give seccompProfile and appArmorProfile the type Unconfined, in the pod's "
@@ -158,7 +158,7 @@ Error refused_by_machine(std::string_view action, int error) {
   return {Errc::unsupported,
           fmt::format(
               "this machine does not let Faultline {}: {}.\n{}`faultline doctor` shows all checks",
-              action, std::strerror(error), facility_remedies())};
+              action, std::strerror(error), facility_fixes())};
 }
 
 }  // namespace faultline::sim::process

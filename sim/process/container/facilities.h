@@ -25,8 +25,8 @@ bool has_private_proc();
 
 /// Returns instructions for allowing all facilities in Docker, Kubernetes, Ubuntu and GitHub's
 /// runners.
-std::string_view facility_remedies();
-/// Returns an `unsupported` error that names the action and lists the remedies.
+std::string_view facility_fixes();
+/// Returns an `unsupported` error that names the action and lists the fixes.
 Error refused_by_machine(std::string_view action, int error);
 
 }  // namespace faultline::sim::process

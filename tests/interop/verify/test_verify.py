@@ -73,7 +73,7 @@ class ThreeBrokers(VerifyCase):
                 (report["verdict"], report["left_behind"], report["fault"]["failure"]),
                 ("valid", [], None),
             )
-            self.assertGreater(report["harm"]["by_groups"]["records"], 0)
+            self.assertGreater(report["impact"]["by_groups"]["records"], 0)
             self.assertIn(report["topic"]["name"], (self.out / "fault.log").read_text())
             self.assertIn('"name":"fault_command"', (self.out / "report.html").read_text())
             self.assertIn(
@@ -96,7 +96,7 @@ class ThreeBrokers(VerifyCase):
         )
         again = shlex.split(told[-1])[1:]
         self.assertIn(told[0], self.call(0, *again).stdout)
-        self.call(INVALID, *again, "--promise", "no-loss")
+        self.call(INVALID, *again, "--guarantee", "no-loss")
         self.assertIn("acknowledged records are gone", (self.out / "report.html").read_text())
 
 
@@ -143,7 +143,7 @@ class OneBroker(VerifyCase):
         self.assertTrue((self.out / "report.html").exists())
         self.assertIn("empty", self.verify(USAGE, address, "--fault", "").stderr)
         self.assertIn(
-            "--acks 0", self.verify(USAGE, address, "--acks", "0", "--promise", "writes=1s").stderr
+            "--acks 0", self.verify(USAGE, address, "--acks", "0", "--guarantee", "writes=1s").stderr
         )
         self.assertIn("--guarantee", self.verify(USAGE, address, "--guarantee", "no-los").stderr)
 

@@ -39,7 +39,7 @@ class PrimaryBackup(unittest.TestCase):
         self.assertIn("valid", self.call(0, "run", SCENARIO, "--seeds", "1..100", "--twice"))
         self.assertIn("0 findings", self.call(0, "hunt", "--runs", "60"))
 
-    def test_a_fault_aims_at_the_primary(self):
+    def test_a_fault_targets_the_primary(self):
         self.assertRegex(self.call(0, "run", SCENARIO, "--live"), r"view +replica-1 leads")
         self.assertIn(
             "did you mean 'primary'",

@@ -210,7 +210,7 @@ TEST_CASE("supervisor: the output is a terminal, and its lines are plain text") 
         "red\nlast\n");
 }
 
-TEST_CASE("supervisor: what cannot be simulated is an error with a remedy, and never a hang") {
+TEST_CASE("supervisor: what cannot be simulated is an error with a fix, and never a hang") {
   CHECK_THAT(Supervised({"no-such-program"}).run(),
              ContainsSubstring("cannot be started") && ContainsSubstring("PATH"));
   CHECK_THAT(Supervised(shell("while :; do :; done")).run(),

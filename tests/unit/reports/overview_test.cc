@@ -1,8 +1,8 @@
 // The statistics of many runs, and the page that shows them.
-#include "reports/page/overview.h"
+#include "reports/html/overview.h"
 
 #include "catch2.h"
-#include "reports/page/page.h"
+#include "reports/html/report.h"
 
 namespace faultline::reports {
 namespace {

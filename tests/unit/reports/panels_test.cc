@@ -3,10 +3,10 @@
 
 #include "catch2.h"
 #include "checkers/cycle.h"
-#include "reports/page/group_timeline.h"
-#include "reports/page/page.h"
-#include "reports/page/plots.h"
-#include "reports/page/transaction_timeline.h"
+#include "reports/html/group_timeline.h"
+#include "reports/html/report.h"
+#include "reports/html/plots.h"
+#include "reports/html/transaction_timeline.h"
 
 namespace faultline::reports {
 namespace {
@@ -129,7 +129,7 @@ TEST_CASE(
          Time(1ms * i),
          {},
          {.gist = "at " + std::to_string(i), .text = std::string(1000, 'x')}});
-  const std::string page = page_html({}, diagram);
+  const std::string page = render_report({}, diagram);
   CHECK(page.find("at 3100") != std::string::npos);
   CHECK(page.find("at 9900") != std::string::npos);
   CHECK(page.find("at 6000") == std::string::npos);

@@ -1,4 +1,4 @@
-// Pure functions that explain a finding from a program's calls to databases and peers, and from the
+// Pure functions that explain a finding from a program's calls to databases and mock servers, and from the
 // requests that it received.
 #pragma once
 

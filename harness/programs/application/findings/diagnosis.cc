@@ -96,7 +96,7 @@ class GuaranteeChecker {
     check_assertions();
 
     const Metric metrics[] = {
-        {"records_owed", "records expected", required_.size()},
+        {"records_expected", "records expected", required_.size()},
         {"records_lost", "lost", difference_.lost.size()},
         {"records_duplicated", "duplicated", difference_.duplicated.size()},
         {"records_wrong", "wrong",
@@ -135,7 +135,7 @@ class GuaranteeChecker {
   Explanation explained(const OutputRecord& record,
                         const Explanation& as_mistake_of_program) const {
     return is_broker_suspected() ? responses_to(seen_, record)
-                                 : with_remedy_for(record, as_mistake_of_program);
+                                 : with_fix_for(record, as_mistake_of_program);
   }
 
   std::string share_of(const std::vector<std::size_t>& indexes) const {
@@ -318,9 +318,9 @@ class GuaranteeChecker {
     return channels_text({outputs.begin(), outputs.end()});
   }
 
-  /// If the record was written to a database or a peer, recommends idempotent writes instead of a
+  /// If the record was written to a database or a mock server, recommends idempotent writes instead of a
   /// Kafka transaction, which would not cover that write.
-  static Explanation with_remedy_for(const OutputRecord& record, Explanation explanation) {
+  static Explanation with_fix_for(const OutputRecord& record, Explanation explanation) {
     const bool is_of_server = !record.topic.empty() && !is_topic(record.topic);
     if (is_of_server && explanation.mistake == mistakes::no_transaction.id)
       explanation.mistake = mistakes::write_not_idempotent.id;

@@ -1,8 +1,8 @@
-// The known mistakes of Kafka applications, each with its usual remedy.
+// The known mistakes of Kafka applications, each with its usual fix.
 // docs/applications/mistakes.md explains them.
 //
 // A mistake is named only if the run shows evidence for it. The network traffic does not show a
-// client's settings, so a remedy that depends on a setting begins with "If".
+// client's settings, so a fix that depends on a setting begins with "If".
 #pragma once
 
 #include <string_view>
@@ -12,10 +12,10 @@ namespace faultline::harness::mistakes {
 /// `id` is the variant of a finding.
 struct Mistake {
   std::string_view id;
-  std::string_view remedy;
+  std::string_view fix;
 };
 
-inline constexpr std::string_view library_remedy =
+inline constexpr std::string_view library_fix =
     "The mistake is in the client library, and not in the program. Try its newest release, or "
     "report it with the page.";
 
@@ -62,13 +62,13 @@ inline constexpr Mistake commit_on_revoke{
 inline constexpr Mistake no_rewind{"abort-without-rewind",
                                    "After a transaction is aborted, seek back to the committed "
                                    "offsets before the next poll, or end the program."};
-inline constexpr Mistake reused_sequence{"sequence-reused", library_remedy};
-inline constexpr Mistake skipped_sequence{"sequence-skipped", library_remedy};
+inline constexpr Mistake reused_sequence{"sequence-reused", library_fix};
+inline constexpr Mistake skipped_sequence{"sequence-skipped", library_fix};
 inline constexpr Mistake commit_after_failure{
     "failed-send-committed",
     "The mistake is in the client library, which must refuse such a commit. Until it does, wait "
     "for the result of each send before you commit, and abort if one has failed."};
-inline constexpr Mistake commit_after_abort{"new-epoch-in-transaction", library_remedy};
+inline constexpr Mistake commit_after_abort{"new-epoch-in-transaction", library_fix};
 
 // These mistakes duplicate or reorder records.
 inline constexpr Mistake no_idempotence{"retry-without-idempotence",
@@ -108,8 +108,8 @@ inline constexpr Mistake no_transaction{
     "Work that was not committed is done again. For exactly once, write the output and the offsets "
     "in one transaction (in Kafka Streams: processing.guarantee=exactly_once_v2). Otherwise make "
     "the processing idempotent."};
-inline constexpr Mistake aborted_delivered{"aborted-records-delivered", library_remedy};
-inline constexpr Mistake abort_after_commit{"abort-after-commit", library_remedy};
+inline constexpr Mistake aborted_delivered{"aborted-records-delivered", library_fix};
+inline constexpr Mistake abort_after_commit{"abort-after-commit", library_fix};
 
 // Mistakes at the boundary between Kafka and another system.
 inline constexpr Mistake ignored_failure{
@@ -155,7 +155,7 @@ inline constexpr Mistake lost_offset_fetch{
 inline constexpr Mistake no_recovery{"no-recovery",
                                      "After an error that the client cannot retry, create a new "
                                      "client, or end the program so that it is started again."};
-inline constexpr Mistake forgotten_retry{"retry-beyond-window", library_remedy};
+inline constexpr Mistake forgotten_retry{"retry-beyond-window", library_fix};
 
 // With suspect = "broker", this mistake replaces all others.
 inline constexpr Mistake of_broker{
@@ -163,8 +163,8 @@ inline constexpr Mistake of_broker{
     "The program is known to use its client library correctly. Look for the mistake in what the "
     "brokers responded, and then in the library."};
 
-/// Returns the remedy for a mistake, or an empty string for an unknown id.
-inline std::string_view remedy_of(std::string_view id) {
+/// Returns the fix for a mistake, or an empty string for an unknown id.
+inline std::string_view fix_of(std::string_view id) {
   for (const Mistake& known : {early_commit,
                                no_flush,
                                ignored_error,
@@ -202,7 +202,7 @@ inline std::string_view remedy_of(std::string_view id) {
                                write_not_idempotent,
                                no_idempotency_key,
                                duplicate_input}) {
-    if (known.id == id) return known.remedy;
+    if (known.id == id) return known.fix;
   }
   return {};
 }

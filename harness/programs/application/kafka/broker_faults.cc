@@ -30,16 +30,16 @@ class BrokerFormMaker : private FaultMaker {
         setting_(setting),
         program_(setting.program) {}
 
-  std::vector<FaultForm> forms_of(Aim aim) const {
-    switch (aim) {
-      case Aim::error_response: return errors();
-      case Aim::move: return {{fault(FaultKind::stop, subject)}};
-      case Aim::cut_off: return cut_offs();
-      case Aim::outage: return outages();
-      case Aim::broker_down: return crashes();
-      case Aim::disk_full: return {{lasting(FaultKind::disk_full, subject, short_fault_time)}};
-      case Aim::metadata: return missing_metadata();
-      case Aim::network: return network_faults();
+  std::vector<FaultForm> forms_of(FaultCategory category) const {
+    switch (category) {
+      case FaultCategory::error_response: return errors();
+      case FaultCategory::move: return {{fault(FaultKind::stop, subject)}};
+      case FaultCategory::cut_off: return cut_offs();
+      case FaultCategory::outage: return outages();
+      case FaultCategory::broker_down: return crashes();
+      case FaultCategory::disk_full: return {{lasting(FaultKind::disk_full, subject, short_fault_time)}};
+      case FaultCategory::metadata: return missing_metadata();
+      case FaultCategory::network: return network_faults();
       default: return {};
     }
   }
@@ -162,8 +162,8 @@ class BrokerFormMaker : private FaultMaker {
 
 }  // namespace
 
-std::vector<FaultForm> broker_forms_of(Aim aim, const Moment& moment, const FaultSetting& setting) {
-  return BrokerFormMaker(moment, setting).forms_of(aim);
+std::vector<FaultForm> broker_forms_of(FaultCategory category, const Moment& moment, const FaultSetting& setting) {
+  return BrokerFormMaker(moment, setting).forms_of(category);
 }
 
 }  // namespace faultline::harness

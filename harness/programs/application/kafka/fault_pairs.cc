@@ -24,14 +24,14 @@ constexpr Duration long_holding_time = 130s;
 constexpr Duration recovery_delay = 20us;
 constexpr Duration recovery_margin = 15s;
 
-/// Returns the requests that a program sends to recover after a fault of kind `aim` has hit the
+/// Returns the requests that a program sends to recover after a fault of kind `category` has hit the
 /// request `hit`.
-std::vector<ApiKey> recovery_requests(Aim aim, ApiKey hit) {
+std::vector<ApiKey> recovery_requests(FaultCategory category, ApiKey hit) {
   using enum ApiKey;
-  if (aim == Aim::kill)
+  if (category == FaultCategory::kill)
     return {offset_fetch,     join_group,      sync_group, consumer_group_heartbeat,
             init_producer_id, find_coordinator};
-  if (aim == Aim::sigterm) return {leave_group, join_group, offset_fetch};
+  if (category == FaultCategory::sigterm) return {leave_group, join_group, offset_fetch};
   if (hit == fetch) return {offset_for_leader_epoch, metadata, fetch};
   return {hit, hit == produce ? metadata : find_coordinator, init_producer_id};
 }
@@ -39,16 +39,16 @@ std::vector<ApiKey> recovery_requests(Aim aim, ApiKey hit) {
 class PairPlanner {
  public:
   PairPlanner(const FaultSetting& setting, std::span<const Moment> moments,
-              std::span<const Aim> aims)
-      : setting_(setting), baseline_(setting.baseline), moments_(moments), aims_(aims) {}
+              std::span<const FaultCategory> categories)
+      : setting_(setting), baseline_(setting.baseline), moments_(moments), categories_(categories) {}
 
   FaultPairs make() && {
     add_held_back();
     add_long_holds();
     add_absent_servers();
     const auto held_back = std::ssize(pairs_.further);
-    for (const Aim aim : {Aim::kill, Aim::sigterm, Aim::move, Aim::lost_response})
-      add_recoveries(aim);
+    for (const FaultCategory category : {FaultCategory::kill, FaultCategory::sigterm, FaultCategory::move, FaultCategory::lost_response})
+      add_recoveries(category);
 
     // A short search should still try some pairs of each sort.
     RandomStream random = RandomSource(baseline_seed).stream("pairs");
@@ -59,11 +59,11 @@ class PairPlanner {
   }
 
  private:
-  /// Returns the first form of the fault kind `aim`, or nullopt if that kind is not selected or has
+  /// Returns the first form of the fault kind `category`, or nullopt if that kind is not selected or has
   /// no form at `moment`.
-  std::optional<FaultSpec> fault_at(Aim aim, const Moment& moment, Duration armed) const {
-    const std::vector<FaultForm> forms = forms_of(aim, moment, setting_);
-    if (forms.empty() || std::ranges::count(aims_, aim) == 0) return std::nullopt;
+  std::optional<FaultSpec> fault_at(FaultCategory category, const Moment& moment, Duration armed) const {
+    const std::vector<FaultForm> forms = forms_of(category, moment, setting_);
+    if (forms.empty() || std::ranges::count(categories_, category) == 0) return std::nullopt;
     FaultSpec fault = forms.front().front();
     fault.at = {armed, armed};
     return fault;
@@ -79,16 +79,16 @@ class PairPlanner {
   // Adds pairs whose first fault holds back the program's output, and whose second fault ends the
   // program.
   void add_held_back() {
-    for (const Aim holder : {Aim::cut_off, Aim::outage, Aim::late_response, Aim::metadata,
-                             Aim::disk_full, Aim::network}) {
-      const Moment* send = find_moment(ApiKey::produce, holder == Aim::late_response);
+    for (const FaultCategory holder : {FaultCategory::cut_off, FaultCategory::outage, FaultCategory::late_response, FaultCategory::metadata,
+                             FaultCategory::disk_full, FaultCategory::network}) {
+      const Moment* send = find_moment(ApiKey::produce, holder == FaultCategory::late_response);
       if (send == nullptr) continue;
-      const AimedTime time = time_of(Occurrence::busiest, *send, baseline_);
+      const InjectionTime time = time_of(Occurrence::busiest, *send, baseline_);
       std::optional<FaultSpec> first = fault_at(holder, *send, time.armed);
       if (!first) continue;
       if (first->lasts) first->lasts = {{holding_time, holding_time}};
 
-      for (const Aim ender : {Aim::kill, Aim::sigterm}) add_ends(*first, ender, *send, time);
+      for (const FaultCategory ender : {FaultCategory::kill, FaultCategory::sigterm}) add_ends(*first, ender, *send, time);
     }
   }
 
@@ -100,19 +100,19 @@ class PairPlanner {
     const Moment* commit = find_moment(ApiKey::offset_commit, true);
     if (send == nullptr || commit == nullptr) return;
 
-    const AimedTime time = time_of(Occurrence::busiest, *send, baseline_);
-    std::optional<FaultSpec> hold = fault_at(Aim::metadata, *send, time.armed);
-    const std::optional<FaultSpec> kill = fault_at(Aim::kill, *commit, time.reached + commit_delay);
+    const InjectionTime time = time_of(Occurrence::busiest, *send, baseline_);
+    std::optional<FaultSpec> hold = fault_at(FaultCategory::metadata, *send, time.armed);
+    const std::optional<FaultSpec> kill = fault_at(FaultCategory::kill, *commit, time.reached + commit_delay);
     if (!hold || !kill) return;
 
     hold->lasts = {{long_holding_time, long_holding_time}};
     for (const std::string& topic : setting_.program.writes) {
       hold->topic = topic;
-      if (is_topic(topic)) pairs_.required.push_back({Aim::pairs, {*hold, *kill}, holding_time});
+      if (is_topic(topic)) pairs_.required.push_back({FaultCategory::pairs, {*hold, *kill}, holding_time});
     }
   }
 
-  /// Adds pairs that take a database or peer down, and kill the program after its next commit. A
+  /// Adds pairs that take a database or mock server down, and kill the program after its next commit. A
   /// program that commits on a timer may do so while it is still retrying the write.
   void add_absent_servers() {
     const Moment* commit = find_moment(ApiKey::offset_commit, true);
@@ -122,20 +122,20 @@ class PairPlanner {
           !servers.insert(write.server).second)
         continue;
 
-      const AimedTime time = time_of(Occurrence::busiest, write, baseline_);
-      std::optional<FaultSpec> away = fault_at(Aim::server_down, write, time.armed);
+      const InjectionTime time = time_of(Occurrence::busiest, write, baseline_);
+      std::optional<FaultSpec> away = fault_at(FaultCategory::server_down, write, time.armed);
       const std::optional<FaultSpec> kill =
-          fault_at(Aim::kill, *commit, time.reached + commit_delay);
+          fault_at(FaultCategory::kill, *commit, time.reached + commit_delay);
       if (!away || !kill) continue;
 
       away->restart_after = {{holding_time, holding_time}};
-      pairs_.required.push_back({Aim::pairs, {*away, *kill}, holding_time});
+      pairs_.required.push_back({FaultCategory::pairs, {*away, *kill}, holding_time});
     }
   }
 
   // Pairs `first` with the fault `ender`, which ends the program either after its next commit or
   // after a delay.
-  void add_ends(const FaultSpec& first, Aim ender, const Moment& send, const AimedTime& time) {
+  void add_ends(const FaultSpec& first, FaultCategory ender, const Moment& send, const InjectionTime& time) {
     std::vector<std::optional<FaultSpec>> seconds;
     if (const Moment* commit = find_moment(ApiKey::offset_commit, true))
       seconds.push_back(fault_at(ender, *commit, time.reached + commit_delay));
@@ -144,30 +144,30 @@ class PairPlanner {
 
     for (const std::optional<FaultSpec>& second : seconds) {
       if (!second) continue;
-      const bool is_required = pairs_.required.empty() && ender == Aim::kill;
+      const bool is_required = pairs_.required.empty() && ender == FaultCategory::kill;
       (is_required ? pairs_.required : pairs_.further)
-          .push_back({Aim::pairs, {first, *second}, holding_time});
+          .push_back({FaultCategory::pairs, {first, *second}, holding_time});
     }
   }
 
-  void add_recoveries(Aim aim) {
-    const bool restarts = aim == Aim::kill || aim == Aim::sigterm;
+  void add_recoveries(FaultCategory category) {
+    const bool restarts = category == FaultCategory::kill || category == FaultCategory::sigterm;
     for (const Moment& moment : moments_) {
       if (!moment.server.empty()) continue;
       const ApiKey hit = probes_named(moment.probe().name)->api;
 
-      // A restart is the same at every moment, so one moment is enough. An `Aim::move` fault should
+      // A restart is the same at every moment, so one moment is enough. An `FaultCategory::move` fault should
       // come before a request, so that the request reaches the affected broker.
       const bool has_before = find_moment(hit, false) != nullptr;
       if (restarts && &moment != &*std::ranges::find(moments_, "", &Moment::server)) continue;
-      if (aim == Aim::move && moment.is_after && has_before) continue;
+      if (category == FaultCategory::move && moment.is_after && has_before) continue;
 
-      const AimedTime time = time_of(Occurrence::busiest, moment, baseline_);
-      const std::optional<FaultSpec> first = fault_at(aim, moment, time.armed);
+      const InjectionTime time = time_of(Occurrence::busiest, moment, baseline_);
+      const std::optional<FaultSpec> first = fault_at(category, moment, time.armed);
       if (!first) continue;
       const Duration slack = time.reached - time.armed + recovery_margin +
                              (restarts ? baseline_.wire.timeouts.session_or_default() : 0s);
-      for (const ApiKey api : recovery_requests(aim, hit))
+      for (const ApiKey api : recovery_requests(category, hit))
         add_second_faults(*first, api, time.reached + recovery_delay, slack);
     }
   }
@@ -182,33 +182,33 @@ class PairPlanner {
                           (api == ApiKey::leave_group && is_member);
     if (!may_come) return;
 
-    for (const Aim aim :
-         {Aim::move, Aim::kill, Aim::lost_response, Aim::late_response, Aim::error_response}) {
-      std::optional<FaultSpec> second = fault_at(aim, {probes_of(api), aim != Aim::move}, armed);
-      if (!second) second = fault_at(aim, {probes_of(api), false}, armed);
-      if (second) pairs_.further.push_back({Aim::pairs, {first, *second}, slack});
+    for (const FaultCategory category :
+         {FaultCategory::move, FaultCategory::kill, FaultCategory::lost_response, FaultCategory::late_response, FaultCategory::error_response}) {
+      std::optional<FaultSpec> second = fault_at(category, {probes_of(api), category != FaultCategory::move}, armed);
+      if (!second) second = fault_at(category, {probes_of(api), false}, armed);
+      if (second) pairs_.further.push_back({FaultCategory::pairs, {first, *second}, slack});
     }
 
     // Use a crash, because a broker that shuts down cleanly still responds to the request in
     // flight.
-    std::optional<FaultSpec> crash = fault_at(Aim::broker_down, {probes_of(api), false}, armed);
+    std::optional<FaultSpec> crash = fault_at(FaultCategory::broker_down, {probes_of(api), false}, armed);
     if (!crash) return;
     crash->restart_after = {{holding_time, holding_time}};
-    pairs_.further.push_back({Aim::pairs, {first, *crash}, slack});
+    pairs_.further.push_back({FaultCategory::pairs, {first, *crash}, slack});
   }
 
   const FaultSetting& setting_;
   const Observation& baseline_;
   const std::span<const Moment> moments_;
-  const std::span<const Aim> aims_;
+  const std::span<const FaultCategory> categories_;
   FaultPairs pairs_;
 };
 
 }  // namespace
 
 FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments,
-                      std::span<const Aim> aims) {
-  return PairPlanner(setting, moments, aims).make();
+                      std::span<const FaultCategory> categories) {
+  return PairPlanner(setting, moments, categories).make();
 }
 
 }  // namespace faultline::harness

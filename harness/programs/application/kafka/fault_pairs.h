@@ -18,8 +18,8 @@ struct FaultPairs {
 };
 
 /// `moments` are the points at which the fault-free baseline run transfers data. Both faults of a
-/// pair have a kind from `aims`.
+/// pair have a kind from `categories`.
 FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments,
-                      std::span<const Aim> aims);
+                      std::span<const FaultCategory> categories);
 
 }  // namespace faultline::harness

@@ -357,7 +357,7 @@ class LossExplainer {
                             mark->server, how_it_ended(seen_.starts[mark->start]), missing_step));
   }
 
-  /// Explains the loss of a record that was meant for a database or a peer.
+  /// Explains the loss of a record that was meant for a database or a mock server.
   Explanation after_attempt(const WriteAttempt& attempt) {
     explanation_.calls = attempt.calls;
     if (attempt.end == WriteAttempt::End::acknowledged && is_http(*attempt.calls.back()->kind))

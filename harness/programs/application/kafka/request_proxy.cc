@@ -46,11 +46,11 @@ bool is_read_by_proxy(const protocol::RequestHeader& header) {
 /// Returns whether the fault applies to `api`. A fault that specifies no kind of request applies to
 /// all kinds. Metadata has no injectable errors, so an error fault triggered by Metadata applies to
 /// the next request.
-bool is_aimed_at(const FaultSpec& fault, ApiKey api) {
-  const RequestProbes* aim = probes_named(fault.when);
-  if (harness::is_aimed_at(fault, *probes_of(api))) return true;
-  return aim != nullptr && fault.kind == FaultKind::error_response &&
-         find_injected_error(aim->api, "") == nullptr;
+bool targets_request(const FaultSpec& fault, ApiKey api) {
+  const RequestProbes* target = probes_named(fault.when);
+  if (harness::targets_request(fault, *probes_of(api))) return true;
+  return target != nullptr && fault.kind == FaultKind::error_response &&
+         find_injected_error(target->api, "") == nullptr;
 }
 
 /// Returns the error that an error_response fault injects into this request, or nullptr if no error
@@ -197,7 +197,7 @@ class RequestProxy::Connection final : public ForwardingStream {
     }
 
     const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
-      return is_aimed_at(one, exchange.api) && error_for(one, exchange, false) != nullptr;
+      return targets_request(one, exchange.api) && error_for(one, exchange, false) != nullptr;
     });
     return fault == nullptr ? std::nullopt
                             : std::optional(error_for(*fault, exchange, false)->code);
@@ -205,7 +205,7 @@ class RequestProxy::Connection final : public ForwardingStream {
 
   Result<> send(const Slice& frame, ApiKey api) {
     const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
-      return one.kind == FaultKind::half_sent_request && is_aimed_at(one, api);
+      return one.kind == FaultKind::half_sent_request && targets_request(one, api);
     });
     if (fault == nullptr) return write_all(inner(), frame.bytes(), no_deadline);
 
@@ -279,7 +279,7 @@ class RequestProxy::Connection final : public ForwardingStream {
     const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
       const bool fits_any =
           one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
-      return is_aimed_at(one, exchange.api) &&
+      return targets_request(one, exchange.api) &&
              (fits_any || error_for(one, exchange, true) != nullptr);
     });
     if (fault == nullptr) return false;

@@ -9,23 +9,23 @@
 namespace faultline::harness {
 namespace {
 
-constexpr AimedKind all_aimed_kinds[] = {
-    {Aim::kill, "kill", "the program is killed"},
-    {Aim::lost_response, "lost-response", "a connection breaks before a response"},
-    {Aim::server_down, "server-down", "a database or peer restarts or is away"},
-    {Aim::cut_off, "cut-off", "a leader or coordinator is cut off"},
-    {Aim::sigterm, "sigterm", "the program gets SIGTERM"},
-    {Aim::error_response, "error-response", "a response has an error code"},
-    {Aim::move, "move", "a leader or coordinator moves"},
-    {Aim::late_response, "late-response", "a response comes after the timeouts"},
-    {Aim::pause, "pause", "the program is paused beyond its session"},
-    {Aim::metadata, "metadata", "a leader, partition or topic is missing"},
-    {Aim::network, "network", "a half-sent request, a throttle, no DNS"},
-    {Aim::disk_full, "disk-full", "a broker's disk is full"},
-    {Aim::outage, "outage", "brokers are away beyond the timeouts"},
-    {Aim::broker_down, "broker-down", "a broker crashes, and may stay away"},
-    {Aim::pairs, "pairs", "two of these, one aimed after the other"},
-    {Aim::random, "random", "several of these, at random moments"},
+constexpr CategoryInfo all_fault_categories[] = {
+    {FaultCategory::kill, "kill", "the program is killed"},
+    {FaultCategory::lost_response, "lost-response", "a connection breaks before a response"},
+    {FaultCategory::server_down, "server-down", "a database or mock server restarts or is away"},
+    {FaultCategory::cut_off, "cut-off", "a leader or coordinator is cut off"},
+    {FaultCategory::sigterm, "sigterm", "the program gets SIGTERM"},
+    {FaultCategory::error_response, "error-response", "a response has an error code"},
+    {FaultCategory::move, "move", "a leader or coordinator moves"},
+    {FaultCategory::late_response, "late-response", "a response comes after the timeouts"},
+    {FaultCategory::pause, "pause", "the program is paused beyond its session"},
+    {FaultCategory::metadata, "metadata", "a leader, partition or topic is missing"},
+    {FaultCategory::network, "network", "a half-sent request, a throttle, no DNS"},
+    {FaultCategory::disk_full, "disk-full", "a broker's disk is full"},
+    {FaultCategory::outage, "outage", "brokers are away beyond the timeouts"},
+    {FaultCategory::broker_down, "broker-down", "a broker crashes, and may stay away"},
+    {FaultCategory::pairs, "pairs", "two of these, one after the other"},
+    {FaultCategory::random, "random", "several of these, at random moments"},
 };
 
 // A fault after an acknowledgement can reveal a lost write. A fault before a request can reveal a
@@ -55,7 +55,7 @@ std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
   return forms;
 }
 
-// Returns the HTTP errors to inject. Before a request, the peer refuses it (503, 429). After a
+// Returns the HTTP errors to inject. Before a request, the mock server refuses it (503, 429). After a
 // request, the error comes although the request was carried out (504, 500).
 std::vector<FaultForm> http_errors(const Moment& moment) {
   if (!is_http(*moment.request)) return {};
@@ -68,10 +68,10 @@ std::vector<FaultForm> http_errors(const Moment& moment) {
   return forms;
 }
 
-std::vector<FaultForm> faults_of_process(Aim aim, const FaultMaker& make,
+std::vector<FaultForm> faults_of_process(FaultCategory category, const FaultMaker& make,
                                          const FaultSetting& setting) {
-  if (aim == Aim::sigterm) return {{make.fault(FaultKind::stop, actor)}};
-  if (aim == Aim::pause)
+  if (category == FaultCategory::sigterm) return {{make.fault(FaultKind::stop, actor)}};
+  if (category == FaultCategory::pause)
     return {{make.lasting(FaultKind::pause, actor, beyond_session(setting.baseline))}};
 
   std::vector<FaultForm> forms{{make.fault(FaultKind::kill, actor)}};
@@ -82,23 +82,23 @@ std::vector<FaultForm> faults_of_process(Aim aim, const FaultMaker& make,
 
 }  // namespace
 
-std::span<const AimedKind> aimed_kinds() { return all_aimed_kinds; }
+std::span<const CategoryInfo> fault_categories() { return all_fault_categories; }
 
-std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting) {
+std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment, const FaultSetting& setting) {
   const FaultMaker make(moment);
-  const bool targets_process = aim == Aim::kill || aim == Aim::sigterm || aim == Aim::pause;
+  const bool targets_process = category == FaultCategory::kill || category == FaultCategory::sigterm || category == FaultCategory::pause;
   if (targets_process && moment.request->purpose != Purpose::lookup)
-    return faults_of_process(aim, make, setting);
-  if (aim == Aim::lost_response && moment.is_after)
+    return faults_of_process(category, make, setting);
+  if (category == FaultCategory::lost_response && moment.is_after)
     return {{make.fault(FaultKind::lost_response, actor)}};
-  if (aim == Aim::late_response && moment.is_after)
+  if (category == FaultCategory::late_response && moment.is_after)
     return {{FaultMaker::with_latency(make.fault(FaultKind::late_response, actor), late_by)}};
 
   if (moment.server.empty())
-    return aim == Aim::server_down ? restarts_of_silent_servers(moment, setting)
-                                   : broker_forms_of(aim, moment, setting);
-  if (aim == Aim::server_down) return restarts_of(moment.server, moment);
-  return aim == Aim::error_response ? http_errors(moment) : std::vector<FaultForm>();
+    return category == FaultCategory::server_down ? restarts_of_silent_servers(moment, setting)
+                                   : broker_forms_of(category, moment, setting);
+  if (category == FaultCategory::server_down) return restarts_of(moment.server, moment);
+  return category == FaultCategory::error_response ? http_errors(moment) : std::vector<FaultForm>();
 }
 
 FaultSpec FaultMaker::fault(FaultKind kind, std::string_view node) const {

@@ -16,7 +16,7 @@
 namespace faultline::harness {
 
 /// The kinds that cost the least and find the most come first. The last two combine the others.
-enum class Aim : std::uint8_t {
+enum class FaultCategory : std::uint8_t {
   kill,
   lost_response,
   server_down,
@@ -35,16 +35,16 @@ enum class Aim : std::uint8_t {
   random,
 };
 
-struct AimedKind {
-  Aim aim;
+struct CategoryInfo {
+  FaultCategory category;
   std::string_view name;
   std::string_view what;
 
-  bool is_combination() const { return aim >= Aim::pairs; }
+  bool is_combination() const { return category >= FaultCategory::pairs; }
 };
 
-/// Returns the kinds in the order of the Aim enum.
-std::span<const AimedKind> aimed_kinds();
+/// Returns the kinds in the order of the FaultCategory enum.
+std::span<const CategoryInfo> fault_categories();
 
 /// The moment before or after one kind of request.
 struct Moment {
@@ -92,9 +92,9 @@ class FaultMaker {
   std::string_view when_;
 };
 
-/// Returns the forms of `aim` that apply at `moment`, the most informative first. The faults' start
+/// Returns the forms of `category` that apply at `moment`, the most informative first. The faults' start
 /// times are not set yet.
-std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting);
+std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment, const FaultSetting& setting);
 
 /// Returns how long a fault prevents the program from working.
 Duration length_of(const FaultSpec& fault);

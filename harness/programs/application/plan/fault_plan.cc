@@ -14,25 +14,25 @@ namespace {
 
 constexpr std::int64_t random_faults_per_run = 6;  // Swarm testing disables half of these faults.
 // After the required runs, the plan has one random run for this many targeted runs.
-constexpr std::size_t aimed_runs_per_random = 10;
+constexpr std::size_t targeted_runs_per_random = 10;
 constexpr Duration random_fault_length_max = 60s;
 
-using Queues = std::map<std::optional<Aim>, std::vector<PlannedRun>>;
+using Queues = std::map<std::optional<FaultCategory>, std::vector<PlannedRun>>;
 
 /// Returns whether this fault kind is best injected just after a request, like faults in the
 /// program. Broker faults reveal more just before a request.
-bool prefers_after(Aim aim) { return aim == Aim::sigterm || aim == Aim::error_response; }
+bool prefers_after(FaultCategory category) { return category == FaultCategory::sigterm || category == FaultCategory::error_response; }
 
 /// Returns whether the required runs inject this kind both before and after the request.
-bool needs_both_sides(Aim aim, const Moment& moment) {
+bool needs_both_sides(FaultCategory category, const Moment& moment) {
   if (moment.request->purpose == Purpose::lookup) return false;
-  return aim == Aim::kill || aim == Aim::outage || aim == Aim::server_down ||
-         (aim == Aim::error_response && is_http(*moment.request));
+  return category == FaultCategory::kill || category == FaultCategory::outage || category == FaultCategory::server_down ||
+         (category == FaultCategory::error_response && is_http(*moment.request));
 }
 
 /// The forms of these kinds are different faults rather than variants of one fault, so the required
 /// runs cycle through the forms.
-bool rotates_forms(Aim aim) { return aim == Aim::metadata || aim == Aim::network; }
+bool rotates_forms(FaultCategory category) { return category == FaultCategory::metadata || category == FaultCategory::network; }
 
 /// Returns false for faults that are unsafe to combine with others. In combination they could make
 /// even a correct program lose records, or leave a group without partitions.
@@ -46,19 +46,19 @@ bool suits_random_runs(const FaultSpec& fault) {
 void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rounds) {
   constexpr std::size_t scale = 1'000'000;
   std::multimap<std::size_t, const PlannedRun*> by_turn;
-  for (const auto& [aim, queue] : queues) {
+  for (const auto& [category, queue] : queues) {
     for (std::size_t i = 0; i < queue.size(); ++i)
       by_turn.emplace(in_rounds ? i : i * scale / queue.size(), &queue[i]);
   }
   for (const auto& [turn, run] : by_turn) {
-    if (run->aim == Aim::random || std::ranges::count(runs, *run) == 0) runs.push_back(*run);
+    if (run->category == FaultCategory::random || std::ranges::count(runs, *run) == 0) runs.push_back(*run);
   }
 }
 
 class Planner {
  public:
-  Planner(const FaultSetting& setting, const Observation* irregular, std::span<const Aim> aims)
-      : setting_(setting), baseline_(setting.baseline), irregular_(irregular), aims_(aims) {
+  Planner(const FaultSetting& setting, const Observation* irregular, std::span<const FaultCategory> categories)
+      : setting_(setting), baseline_(setting.baseline), irregular_(irregular), categories_(categories) {
     std::set<std::string> servers;
     for (const auto& [moment, times] : baseline_.moments) servers.insert(moment.second);
 
@@ -72,26 +72,26 @@ class Planner {
 
   FaultPlan make() && {
     FaultPlan plan{.fault_free = setting_.fault_free, .random = random_scenario()};
-    const FaultPairs pairs = plan_pairs(setting_, data_moments_, aims_);
+    const FaultPairs pairs = plan_pairs(setting_, data_moments_, categories_);
 
     add_findings_of_baselines();
-    for (const Aim aim : aims_) add_required(aim);
-    queues_[Aim::pairs] = pairs.required;
+    for (const FaultCategory category : categories_) add_required(category);
+    queues_[FaultCategory::pairs] = pairs.required;
 
     // Run the kills just after and just before a COMMIT or a server call first. They find most
     // mistakes, and give the shortest explanations.
-    const std::vector<PlannedRun>& kills = queues_[Aim::kill];
+    const std::vector<PlannedRun>& kills = queues_[FaultCategory::kill];
     const bool writes_to_server = !data_moments_.empty() && !data_moments_.front().server.empty();
     if (writes_to_server && kills.size() >= 2 && queues_[std::nullopt].empty())
       plan.runs = {kills[0], kills[1]};
     take_turns(plan.runs, std::exchange(queues_, {}), true);
     plan.required = plan.runs.size();
 
-    for (const Aim aim : aims_) add_further(aim);
-    queues_[Aim::pairs] = pairs.further;
-    std::size_t aimed = 0;
-    for (const auto& [aim, queue] : queues_) aimed += queue.size();
-    queues_[Aim::random].resize(aimed / aimed_runs_per_random, {Aim::random});
+    for (const FaultCategory category : categories_) add_further(category);
+    queues_[FaultCategory::pairs] = pairs.further;
+    std::size_t targeted = 0;
+    for (const auto& [category, queue] : queues_) targeted += queue.size();
+    queues_[FaultCategory::random].resize(targeted / targeted_runs_per_random, {FaultCategory::random});
     take_turns(plan.runs, queues_, false);
     return plan;
   }
@@ -105,22 +105,22 @@ class Planner {
       (moves_data ? data_moments_ : others_).push_back(moment);
   }
 
-  void add(Aim aim, FaultForm form, const Moment& moment, Occurrence occurrence,
+  void add(FaultCategory category, FaultForm form, const Moment& moment, Occurrence occurrence,
            bool has_irregular_input = false) {
     const Observation& baseline = has_irregular_input ? *irregular_ : baseline_;
     if (moment.times_in(baseline) == nullptr) return;
-    const AimedTime time = time_of(occurrence, moment, baseline);
+    const InjectionTime time = time_of(occurrence, moment, baseline);
     for (FaultSpec& fault : form) fault.at = {time.armed, time.armed};
-    queues_[aim].push_back({aim, std::move(form), time.reached - time.armed, has_irregular_input});
+    queues_[category].push_back({category, std::move(form), time.reached - time.armed, has_irregular_input});
   }
 
   /// Adds up to `count` forms at each of the moments.
-  void add_round(Aim aim, std::span<const Moment> moments, Occurrence occurrence, std::size_t count,
+  void add_round(FaultCategory category, std::span<const Moment> moments, Occurrence occurrence, std::size_t count,
                  bool has_irregular_input = false) {
     for (const Moment& moment : moments) {
-      std::vector<FaultForm> forms = forms_of(aim, moment, setting_);
+      std::vector<FaultForm> forms = forms_of(category, moment, setting_);
       forms.resize(std::min(forms.size(), count));
-      for (const FaultForm& form : forms) add(aim, form, moment, occurrence, has_irregular_input);
+      for (const FaultForm& form : forms) add(category, form, moment, occurrence, has_irregular_input);
     }
   }
 
@@ -139,14 +139,14 @@ class Planner {
     if (has_failed_assertion || !crashes_in(baseline_).empty() || !baseline_.wire.rewinds.empty())
       queues_[std::nullopt].push_back({});
     if (irregular_ != nullptr && has_irregular_finding())
-      queues_[std::nullopt].push_back({.aim = std::nullopt, .has_irregular_input = true});
+      queues_[std::nullopt].push_back({.category = std::nullopt, .has_irregular_input = true});
   }
 
   /// Returns whether a kill or pause at an SQL write is redundant because all writes are in
   /// transactions. Ending in the middle of a transaction loses no more data than ending just before
   /// its COMMIT.
-  bool is_covered_by_commit(Aim aim, const Moment& moment) const {
-    const bool is_of_process = aim == Aim::kill || aim == Aim::pause;
+  bool is_covered_by_commit(FaultCategory category, const Moment& moment) const {
+    const bool is_of_process = category == FaultCategory::kill || category == FaultCategory::pause;
     if (!is_of_process || moment.request != &request_kinds::sql_write) return false;
     return std::ranges::none_of(baseline_.calls, [&](const ServerCall& call) {
       return call.kind == moment.request && call.has_taken_effect;
@@ -155,39 +155,39 @@ class Planner {
 
   /// Returns the moments for the required runs, usually one for each request that transfers data.
   /// If the fault kind applies both before and after a request, prefers_after() decides.
-  std::vector<Moment> required_moments(Aim aim) const {
+  std::vector<Moment> required_moments(FaultCategory category) const {
     std::vector<Moment> moments;
     for (const Moment& moment : data_moments_.empty() ? others_ : data_moments_) {
-      if (forms_of(aim, moment, setting_).empty() || is_covered_by_commit(aim, moment)) continue;
+      if (forms_of(category, moment, setting_).empty() || is_covered_by_commit(category, moment)) continue;
       const bool has_request = !moments.empty() && moments.back().request == moment.request &&
                                moments.back().server == moment.server;
-      if (!has_request || needs_both_sides(aim, moment)) {
+      if (!has_request || needs_both_sides(category, moment)) {
         moments.push_back(moment);
-      } else if (moment.is_after == prefers_after(aim)) {
+      } else if (moment.is_after == prefers_after(category)) {
         moments.back() = moment;
       }
     }
     return moments;
   }
 
-  void add_required(Aim aim) {
-    const std::vector<Moment> moments = required_moments(aim);
+  void add_required(FaultCategory category) {
+    const std::vector<Moment> moments = required_moments(category);
     if (moments.empty()) return;
     for (std::size_t i = 0; i < moments.size(); ++i) {
-      const std::vector<FaultForm> forms = forms_of(aim, moments[i], setting_);
-      add(aim, forms[rotates_forms(aim) ? i % forms.size() : 0], moments[i], Occurrence::busiest);
+      const std::vector<FaultForm> forms = forms_of(category, moments[i], setting_);
+      add(category, forms[rotates_forms(category) ? i % forms.size() : 0], moments[i], Occurrence::busiest);
     }
-    if (aim == Aim::cut_off) add_round(aim, moments, Occurrence::busiest, SIZE_MAX);
-    if (aim != Aim::kill) return;
+    if (category == FaultCategory::cut_off) add_round(category, moments, Occurrence::busiest, SIZE_MAX);
+    if (category != FaultCategory::kill) return;
 
     // Add a kill at the first fetch, because a program that has not committed yet restarts from its
     // auto.offset.reset.
     const auto fetch = std::ranges::find(moments, Purpose::fetch,
                                          [](const Moment& one) { return one.request->purpose; });
-    if (fetch != moments.end()) add_round(aim, {fetch, 1}, Occurrence::first, 1);
-    add_round(aim, std::span(moments).first(1), Occurrence::last, SIZE_MAX);
+    if (fetch != moments.end()) add_round(category, {fetch, 1}, Occurrence::first, 1);
+    add_round(category, std::span(moments).first(1), Occurrence::last, SIZE_MAX);
     if (can_compare_irregular())
-      add_round(aim, std::span(moments).first(1), Occurrence::busiest, /*count=*/1,
+      add_round(category, std::span(moments).first(1), Occurrence::busiest, /*count=*/1,
                 /*has_irregular_input=*/true);
   }
 
@@ -198,7 +198,7 @@ class Planner {
     for (const auto& [moments, occurrence] :
          {std::pair(&others_, Occurrence::first), {&data_moments_, Occurrence::busiest}}) {
       for (const Moment& moment : *moments) {
-        const std::vector<FaultForm> forms = forms_of(Aim::error_response, moment, setting_);
+        const std::vector<FaultForm> forms = forms_of(FaultCategory::error_response, moment, setting_);
         for (std::size_t i = 0; i < forms.size(); ++i)
           by_round.emplace(i, std::tuple(forms[i], moment, occurrence));
       }
@@ -206,28 +206,28 @@ class Planner {
 
     for (const auto& [round, run] : by_round) {
       const auto& [form, moment, occurrence] = run;
-      add(Aim::error_response, form, moment, occurrence);
+      add(FaultCategory::error_response, form, moment, occurrence);
     }
   }
 
-  void add_further(Aim aim) {
-    if (aim == Aim::error_response) {
+  void add_further(FaultCategory category) {
+    if (category == FaultCategory::error_response) {
       add_error_codes();
     } else {
-      add_round(aim, data_moments_, Occurrence::busiest, SIZE_MAX);
+      add_round(category, data_moments_, Occurrence::busiest, SIZE_MAX);
     }
-    add_round(aim, data_moments_, Occurrence::first, 1);
-    add_round(aim, others_, Occurrence::first, 1);
+    add_round(category, data_moments_, Occurrence::first, 1);
+    add_round(category, others_, Occurrence::first, 1);
     if (can_compare_irregular())
-      add_round(aim, data_moments_, Occurrence::middle, /*count=*/1, /*has_irregular_input=*/true);
-    add_round(aim, data_moments_, Occurrence::last, 1);
-    add_round(aim, data_moments_, Occurrence::middle, 1);
-    add_round(aim, others_, Occurrence::middle, 1);
+      add_round(category, data_moments_, Occurrence::middle, /*count=*/1, /*has_irregular_input=*/true);
+    add_round(category, data_moments_, Occurrence::last, 1);
+    add_round(category, data_moments_, Occurrence::middle, 1);
+    add_round(category, others_, Occurrence::middle, 1);
   }
 
   // Adds a family of random faults modelled on `fault`. If `waits` is set, they wait for the probe
   // of `fault`. Otherwise they occur at random times.
-  void add_family(Chaos& chaos, Aim aim, const FaultSpec& fault, bool waits) const {
+  void add_family(Chaos& chaos, FaultCategory category, const FaultSpec& fault, bool waits) const {
     FaultFamily family{fault, fault.kind};
     if (family.lasts)
       family.lasts = {{100ms, std::min(family.lasts->high, random_fault_length_max)}};
@@ -241,7 +241,7 @@ class Planner {
       if (family.node == subject) family.node = "brokers";
     }
 
-    std::string name = std::string(aimed_kinds()[static_cast<std::size_t>(aim)].name) +
+    std::string name = std::string(fault_categories()[static_cast<std::size_t>(category)].name) +
                        (waits ? " " + family.when : "");
     std::ranges::replace(name, ' ', '-');
     chaos.families.emplace(name, family);
@@ -257,11 +257,11 @@ class Planner {
     scenario.chaos.until = until;
     scenario.duration = until + baseline_.wire.timeouts.session + 10s;
 
-    for (const Aim aim : aims_) {
+    for (const FaultCategory category : categories_) {
       const auto add_first_form = [&](const Moment& moment, bool waits) {
-        const std::vector<FaultForm> forms = forms_of(aim, moment, setting_);
+        const std::vector<FaultForm> forms = forms_of(category, moment, setting_);
         if (!forms.empty() && suits_random_runs(forms.front().front()))
-          add_family(scenario.chaos, aim, forms.front().front(), waits);
+          add_family(scenario.chaos, category, forms.front().front(), waits);
       };
       for (const Moment& moment : data_moments_) add_first_form(moment, true);
       add_first_form({kind_with_probe("after Produce"), true}, false);
@@ -276,7 +276,7 @@ class Planner {
   const FaultSetting& setting_;
   const Observation& baseline_;
   const Observation* const irregular_;
-  const std::span<const Aim> aims_;
+  const std::span<const FaultCategory> categories_;
   std::vector<Moment> data_moments_;
   std::vector<Moment> others_;
   Queues queues_;
@@ -285,12 +285,12 @@ class Planner {
 }  // namespace
 
 PlannedRun FaultPlan::run(std::uint64_t number) const {
-  return number < runs.size() ? runs[number] : PlannedRun{Aim::random};
+  return number < runs.size() ? runs[number] : PlannedRun{FaultCategory::random};
 }
 
 Scenario FaultPlan::scenario(std::uint64_t number) const {
   const PlannedRun planned = run(number);
-  if (planned.aim == Aim::random) return random;
+  if (planned.category == FaultCategory::random) return random;
 
   Scenario scenario = planned.has_irregular_input ? with_irregular_input(fault_free) : fault_free;
   scenario.faults = planned.faults;
@@ -302,7 +302,7 @@ Scenario FaultPlan::scenario(std::uint64_t number) const {
 }
 
 std::uint64_t FaultPlan::seed(std::uint64_t number) const {
-  return baseline_seed + (run(number).aim == Aim::random ? number + 1 : 0);
+  return baseline_seed + (run(number).category == FaultCategory::random ? number + 1 : 0);
 }
 
 Scenario with_irregular_input(Scenario scenario) {
@@ -312,10 +312,10 @@ Scenario with_irregular_input(Scenario scenario) {
 }
 
 FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular,
-                      std::span<const Aim> aims) {
+                      std::span<const FaultCategory> categories) {
   std::vector<FaultPlan> plans;
   for (const FaultSetting& setting : settings)
-    plans.push_back(Planner(setting, irregular, aims).make());
+    plans.push_back(Planner(setting, irregular, categories).make());
 
   // The runs alternate between the applications, and all required runs come first.
   FaultPlan all{plans.front().fault_free, plans.front().random};

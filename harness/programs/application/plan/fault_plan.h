@@ -1,7 +1,7 @@
 // Plans the runs of `faultline app` and their order.
 //
 // Most bugs appear only if a fault hits the few milliseconds between two requests, which a random
-// kill rarely does. So most runs aim one or two faults at requests seen in the baseline, the run
+// kill rarely does. So most runs inject one or two faults at requests seen in the baseline, the run
 // without faults. The *required* runs come first. They inject each kind of fault at each request
 // that transfers records or offsets. Runs with other fault variants, other moments and pairs of
 // faults follow. Both groups alternate between the kinds of fault. All remaining runs use random
@@ -18,7 +18,7 @@
 namespace faultline::harness {
 
 struct PlannedRun {
-  std::optional<Aim> aim;  // If unset, the run has no fault and reports a baseline's finding.
+  std::optional<FaultCategory> category;  // If unset, the run has no fault and reports a baseline's finding.
   std::vector<FaultSpec> faults{};
   Duration wait{};  // The longest time for which a fault may have to wait for its probe.
   bool has_irregular_input = false;  // The input has transactions and gaps.
@@ -43,8 +43,8 @@ Scenario with_irregular_input(Scenario scenario);
 
 /// `settings` has one entry for each application. `irregular` is the baseline of
 /// with_irregular_input(), or nullptr if there is none.
-/// Requires: none of `aims` is a combination.
+/// Requires: none of `categories` is a combination.
 FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular,
-                      std::span<const Aim> aims);
+                      std::span<const FaultCategory> categories);
 
 }  // namespace faultline::harness

@@ -9,7 +9,7 @@ namespace {
 
 /// Returns the occurrences that a fault can target. These are the early ones, because a run with
 /// faults later gets different input from the baseline.
-std::span<const Reached> aimable_times(const std::vector<Reached>& times,
+std::span<const Reached> eligible_times(const std::vector<Reached>& times,
                                        const Observation& baseline) {
   const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
   const auto count = static_cast<std::size_t>(
@@ -67,8 +67,8 @@ std::size_t busiest_of(std::span<const Reached> times, const Observation& baseli
 
 }  // namespace
 
-AimedTime time_of(Occurrence occurrence, const Moment& moment, const Observation& baseline) {
-  const std::span<const Reached> times = aimable_times(*moment.times_in(baseline), baseline);
+InjectionTime time_of(Occurrence occurrence, const Moment& moment, const Observation& baseline) {
+  const std::span<const Reached> times = eligible_times(*moment.times_in(baseline), baseline);
   std::size_t index = 0;
   if (occurrence == Occurrence::busiest) index = busiest_of(times, baseline);
   if (occurrence == Occurrence::middle) index = times.size() / 2;

@@ -19,13 +19,13 @@ enum class Occurrence : std::uint8_t {
 };
 
 /// Both times are relative to the start of the workload.
-struct AimedTime {
+struct InjectionTime {
   /// A fault that starts waiting for the probe at this time hits the chosen occurrence.
   Duration armed{};
   Duration reached{};
 };
 
 /// Requires: the baseline has reached the probe.
-AimedTime time_of(Occurrence occurrence, const Moment& moment, const Observation& baseline);
+InjectionTime time_of(Occurrence occurrence, const Moment& moment, const Observation& baseline);
 
 }  // namespace faultline::harness

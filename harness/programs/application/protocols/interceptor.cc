@@ -32,9 +32,9 @@ Result<> Interceptor::delay(Duration latency) {
   return waited;
 }
 
-bool is_aimed_at(const FaultSpec& fault, const RequestKind& kind) {
-  const RequestKind* aim = kind_with_probe(fault.when);
-  return aim == nullptr || aim == &kind;
+bool targets_request(const FaultSpec& fault, const RequestKind& kind) {
+  const RequestKind* target = kind_with_probe(fault.when);
+  return target == nullptr || target == &kind;
 }
 
 }  // namespace faultline::harness

@@ -55,7 +55,7 @@ class Interceptor {
 };
 
 /// Returns whether the fault targets this kind of request or has no specific target.
-bool is_aimed_at(const FaultSpec& fault, const RequestKind& kind);
+bool targets_request(const FaultSpec& fault, const RequestKind& kind);
 
 /// A stream that forwards every call to another stream. A subclass overrides the calls that it
 /// intercepts.

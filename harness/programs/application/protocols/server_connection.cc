@@ -59,7 +59,7 @@ class ServerConnection final : public ForwardingStream {
   const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
     if (kind == FaultKind::error_response && !is_http(*call.kind)) return nullptr;
     return interceptor_.take_fault([&](const FaultSpec& fault) {
-      return fault.kind == kind && is_aimed_at(fault, *call.kind);
+      return fault.kind == kind && targets_request(fault, *call.kind);
     });
   }
 

@@ -1,5 +1,5 @@
 // An application's connection to a server other than a broker. It records each call, and injects
-// the faults that aim at a call.
+// the faults that target a call.
 #pragma once
 
 #include "harness/programs/application/protocols/interceptor.h"

@@ -2,7 +2,7 @@
 // Pure.
 //
 // It only observes. Bytes that it cannot parse, such as TLS, yield no requests. It is used only to
-// aim faults and to write explanations, so no verdict depends on it.
+// target faults and to write explanations, so no verdict depends on it.
 #pragma once
 
 #include <memory>

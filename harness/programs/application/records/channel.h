@@ -4,7 +4,7 @@
 //   orders                                   a topic
 //   -                                        the lines that the program prints
 //   PUT http://localhost:8080/orders/{{id}}  requests to the program; the default method is POST
-//   postgres:select id from invoices         a statement for that server. Of an HTTP peer, the
+//   postgres:select id from invoices         a statement for that server. Of a mock server, the
 //                                            calls that begin with the text
 //   sh:cat invoices.txt                      a command that sees the program's files
 #pragma once

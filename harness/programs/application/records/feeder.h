@@ -1,4 +1,4 @@
-// Writes an application's input at the times given by input_schedule.h. No fault aims at the
+// Writes an application's input at the times given by input_schedule.h. No fault targets the
 // feeder, and it retries until each record is in its topic.
 #pragma once
 

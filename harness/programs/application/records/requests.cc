@@ -122,12 +122,12 @@ Result<std::string> RequestSender::run_command(const InputRecord& input, ServerC
 
   const ProgramNode& first = instances_.front();
   if (channel.kind == IoChannel::Kind::command)
-    return TRY(surroundings_.run_command(env_, *first.machine(), first.name(), input.text)).failure;
+    return TRY(dependencies_.run_command(env_, *first.machine(), first.name(), input.text)).failure;
 
-  while (!surroundings_.are_ready()) TRY(sleep_until(env_.clock.now() + connect_interval));
+  while (!dependencies_.are_ready()) TRY(sleep_until(env_.clock.now() + connect_interval));
   const Program& server = *program_named(run_.scenario, channel.prefix);
   const bool is_file = input.text.ends_with(".sql") && !server.script.empty();
-  return TRY(surroundings_.run_client(env_, server, is_file ? server.script : server.query,
+  return TRY(dependencies_.run_client(env_, server, is_file ? server.script : server.query,
                                       input.text))
       .failure;
 }

@@ -6,16 +6,16 @@
 #pragma once
 
 #include "harness/programs/application/records/input.h"
-#include "harness/programs/application/surroundings/surroundings.h"
+#include "harness/programs/application/dependencies/dependencies.h"
 
 namespace faultline::harness {
 
 class RequestSender {
  public:
   /// Requires: all arguments outlive this object.
-  RequestSender(Env& env, const Run& run, Surroundings& surroundings,
+  RequestSender(Env& env, const Run& run, Dependencies& dependencies,
                 const std::deque<ProgramNode>& instances, Observation& seen)
-      : env_(env), run_(run), surroundings_(surroundings), instances_(instances), seen_(seen) {}
+      : env_(env), run_(run), dependencies_(dependencies), instances_(instances), seen_(seen) {}
 
   /// `may_be_refused` means that the program usually responds to this request with a status below
   /// 500.
@@ -30,7 +30,7 @@ class RequestSender {
 
   Env& env_;
   const Run& run_;
-  Surroundings& surroundings_;
+  Dependencies& dependencies_;
   const std::deque<ProgramNode>& instances_;
   Observation& seen_;
   std::size_t turn_ = 0;

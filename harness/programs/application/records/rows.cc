@@ -158,18 +158,18 @@ std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows
   return repeated;
 }
 
-Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundings& surroundings,
+Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Dependencies& dependencies,
                                              const ProgramNode& instance,
                                              const std::string& output) {
   const IoChannel channel(output);
-  if (const HttpPeer* peer = surroundings.peer_named(channel.prefix))
-    return peer->calls(channel.text);
+  if (const MockServer* mock = dependencies.mock_server_named(channel.prefix))
+    return mock->calls(channel.text);
 
   const Program* server = program_named(run.scenario, channel.prefix);
   const CommandOutput printed =
       TRY(server != nullptr
-              ? surroundings.run_client(env, *server, server->query, channel.text)
-              : surroundings.run_command(env, *instance.machine(), instance.name(), channel.text));
+              ? dependencies.run_client(env, *server, server->query, channel.text)
+              : dependencies.run_command(env, *instance.machine(), instance.name(), channel.text));
   if (!printed.failure.empty())
     return Error(Errc::invalid_argument, "the output '" + output + "' " + printed.failure);
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include <span>
-#include "harness/programs/application/surroundings/surroundings.h"
+#include "harness/programs/application/dependencies/dependencies.h"
 
 namespace faultline::harness {
 
@@ -27,7 +27,7 @@ std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows
 /// Reads the rows of one item of `writes`. A command uses the files of `instance`. Suspends.
 /// Errors: invalid_argument, with the message of the server or the command; those of
 /// Machine::exec().
-Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundings& surroundings,
+Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Dependencies& dependencies,
                                              const ProgramNode& instance,
                                              const std::string& output);
 

@@ -1,4 +1,4 @@
-// The changes that Kafka's documentation recommends against each kind of impact. remedies.h tries
+// The changes that Kafka's documentation recommends against each kind of impact. fixes.h tries
 // them.
 #pragma once
 

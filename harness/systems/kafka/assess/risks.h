@@ -14,7 +14,7 @@ namespace faultline::harness::assess {
 
 struct Risk {
   std::string what;              // Describes the risk, beginning with the setting and its value.
-  std::optional<Change> remedy;  // If there is no remedy, the text in `what` gives the advice.
+  std::optional<Change> fix;  // If there is no fix, the text in `what` gives the advice.
 };
 
 /// Kafka's own defaults do not count as risks, unless the cluster is too small for them.

@@ -50,7 +50,7 @@ struct Setup {
 /// because of the other settings.
 std::vector<std::string> ignored_names(const Setup& setup, Scope scope);
 
-/// A change of one setting, which a remedy or a warning recommends.
+/// A change of one setting, which a fix or a warning recommends.
 struct Change {
   Key key;
   std::string value;

@@ -44,7 +44,7 @@ struct StandardFault {
   std::vector<FaultStep> steps{};
   bool is_compared = false;  // docs/testing/fidelity.md compares this fault with real Apache Kafka.
   /// With an odd seed, the fault hits this node instead, just after a member has sent a commit. If
-  /// empty, no run is aimed at a commit.
+  /// empty, no run targets a commit.
   std::string_view node_at_commit{};
 
   bool allows_failover() const { return shape != Shape::all && shape != Shape::sequence; }

@@ -14,7 +14,7 @@
 #include "harness/systems/kafka/explain/kafka_decoder.h"
 #include "harness/systems/kafka/explain/transaction_observer.h"
 #include "harness/why/run_record.h"
-#include "reports/page/diagram.h"
+#include "reports/html/diagram.h"
 #include "sim/world.h"
 
 namespace faultline::harness {

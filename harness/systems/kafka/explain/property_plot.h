@@ -4,7 +4,7 @@
 #include <span>
 
 #include "harness/systems/kafka/spec/property_bounds.h"
-#include "reports/page/diagram.h"
+#include "reports/html/diagram.h"
 
 namespace faultline::harness {
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "broker/replica/partition.h"
-#include "reports/page/coordination.h"
+#include "reports/html/coordination.h"
 
 namespace faultline::harness {
 

@@ -41,7 +41,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     if (guards) {
       if (!quorum_survives(host)) return false;
       if (!is_promises && !has_promises(host)) return false;
-      if (!keeps_twin(host, "quorum", is_promises)) return false;
+      if (!keeps_other_copy(host, "quorum", is_promises)) return false;
     }
     state_.damage.quorum.insert(host.node_id());
   } else if (path == extents_file) {
@@ -49,7 +49,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
   } else if (guards && (path.starts_with(meta_file) || path.starts_with(meta_copy_file))) {
     // On a new disk, the copy may not be written yet.
     const bool has_both = state_.world.faults().count_of(sim::FaultKind::wipe) == 0;
-    return has_both && keeps_twin(host, "identity", path.starts_with(meta_file));
+    return has_both && keeps_other_copy(host, "identity", path.starts_with(meta_file));
   }
   return true;
 }
@@ -74,8 +74,8 @@ bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
 }
 
 /// Allows damage to only one file of a redundant pair. The first call decides which file that is.
-bool DamageGuard::keeps_twin(const BrokerHost& host, std::string_view pair, bool first) {
-  return twins_.try_emplace({host.node_id(), std::string(pair)}, first).first->second == first;
+bool DamageGuard::keeps_other_copy(const BrokerHost& host, std::string_view pair, bool first) {
+  return damaged_copies_.try_emplace({host.node_id(), std::string(pair)}, first).first->second == first;
 }
 
 // A log has its leader epochs twice: in the epoch file and in the batches. If both lose the end of
@@ -86,7 +86,7 @@ bool DamageGuard::keeps_epochs(const BrokerHost& host, const TopicPartition& par
   if (file.ends_with(draft_suffix)) file.remove_suffix(draft_suffix.size());
   const bool is_epoch_file = file.starts_with(epoch_file);
   if (!is_epoch_file && !SegmentName::parse(file)) return true;
-  return keeps_twin(host, to_string(partition), is_epoch_file);
+  return keeps_other_copy(host, to_string(partition), is_epoch_file);
 }
 
 // Returns whether the host certainly has intact persistent Raft state. A new disk has none until

@@ -38,13 +38,13 @@ class DamageGuard {
   bool commits_on_two(const std::string& topic) const;
   bool has_promises(const BrokerHost& host) const;
   bool quorum_survives(const BrokerHost& host) const;
-  bool keeps_twin(const BrokerHost& host, std::string_view pair, bool first);
+  bool keeps_other_copy(const BrokerHost& host, std::string_view pair, bool first);
 
   RunState& state_;
   const Hosts& hosts_;
   // For each node and each pair of redundant files, records whether the damaged file is the first
   // of the pair.
-  std::map<std::pair<std::int32_t, std::string>, bool> twins_;
+  std::map<std::pair<std::int32_t, std::string>, bool> damaged_copies_;
 };
 
 }  // namespace faultline::harness

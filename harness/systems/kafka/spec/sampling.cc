@@ -94,14 +94,14 @@ class SpecSampler {
         return std::ranges::count(client.topics, topic) > 0;
       });
     };
-    const auto aims_at = [&](const FaultParameters& fault) {
+    const auto targets_it = [&](const FaultParameters& fault) {
       return parse_target(fault.node).value_or(Target()).partition.starts_with(topic + "-");
     };
     return has_transactions(sampled_.scenario, topic) || used_by(spec_.producers) ||
            used_by(spec_.consumers) || used_by(spec_.groups) || used_by(spec_.pipelines) ||
-           std::ranges::any_of(sampled_.scenario.faults, aims_at) ||
+           std::ranges::any_of(sampled_.scenario.faults, targets_it) ||
            std::ranges::any_of(sampled_.scenario.chaos.families,
-                               [&](const auto& family) { return aims_at(family.second); });
+                               [&](const auto& family) { return targets_it(family.second); });
   }
 
   void sample_shape() {

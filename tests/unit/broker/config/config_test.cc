@@ -41,7 +41,7 @@ TEST_CASE("config: if a file gives a setting in two units, the finer unit wins i
     CHECK(parse(text).value().topic_defaults.retention_ms == -1);
 }
 
-TEST_CASE("config: an error gives the file, the line, the key and a remedy") {
+TEST_CASE("config: an error gives the file, the line, the key and a fix") {
   const auto complaint = [](std::string_view text) { return parse(text).error().detail; };
   CHECK(complaint("\nnum.partitons=3\n") ==
         "server.properties:2: unknown configuration key 'num.partitons'; did you mean "

@@ -92,12 +92,12 @@ TEST_CASE("log checker: lost-write: an indefinite send counts once any of its va
 }
 
 TEST_CASE("log checker: lost-write: a value with a copy at a later offset is not lost yet") {
-  Script twin;
-  twin.send(1, {0, 10});
-  twin.send(2, {1, 11});
-  twin.poll(3, {{0, 10}, {2, 10}}, info);
-  twin.poll(4, {{1, 11}});
-  const Verdict verdict = check(twin);
+  Script valid;
+  valid.send(1, {0, 10});
+  valid.send(2, {1, 11});
+  valid.poll(3, {{0, 10}, {2, 10}}, info);
+  valid.poll(4, {{1, 11}});
+  const Verdict verdict = check(valid);
   CHECK(verdict.count(anomaly::lost_write) == 0);
   CHECK(verdict.count(anomaly::duplicate) == 1);
 }

@@ -2,8 +2,8 @@
 
 #include "catch2.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
-#include "harness/programs/application/surroundings/http_peer.h"
-#include "harness/programs/application/surroundings/schema_registry.h"
+#include "harness/programs/application/dependencies/mock_server.h"
+#include "harness/programs/application/dependencies/schema_registry.h"
 
 namespace faultline::harness {
 
@@ -39,20 +39,20 @@ TEST_CASE("protocols: the most important statement determines the request's kind
   CHECK(kind_of_sql("begin; insert into t values (1);\ncommit") == &request_kinds::sql_commit);
 }
 
-TEST_CASE("protocols: a peer records each successful call, and each idempotency key once") {
-  HttpPeer peer({"POST /refunds 402", R"(* /charges 201 {"ok": true})"});
+TEST_CASE("protocols: a mock server records each successful call, and each idempotency key once") {
+  MockServer mock({"POST /refunds 402", R"(* /charges 201 {"ok": true})"});
   const HttpMessage with_key{
       .method = "POST", .target = "/charges", .headers = {{"idempotency-key", "1"}}};
   for (int attempt = 0; attempt < 2; ++attempt) {
-    CHECK(peer.respond(with_key, {}).body == R"({"ok": true})");
-    CHECK(peer.respond({"POST", "/refunds"}, {}).status == 402);
-    CHECK(peer.respond({"PUT", "/other"}, {}).status == 200);
-    CHECK(peer.respond({"GET", "/charges"}, {}).status == 201);
+    CHECK(mock.respond(with_key, {}).body == R"({"ok": true})");
+    CHECK(mock.respond({"POST", "/refunds"}, {}).status == 402);
+    CHECK(mock.respond({"PUT", "/other"}, {}).status == 200);
+    CHECK(mock.respond({"GET", "/charges"}, {}).status == 201);
   }
 
-  CHECK(peer.calls("/charges").size() == 1);
-  CHECK(peer.calls("GET /charges").size() == 2);
-  CHECK(peer.calls("").size() == 2);
+  CHECK(mock.calls("/charges").size() == 1);
+  CHECK(mock.calls("GET /charges").size() == 2);
+  CHECK(mock.calls("").size() == 2);
 }
 
 TEST_CASE("protocols: the registry gives a schema one id under all subjects") {

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * A main class to test in the simulator. Nothing runs before one of the two assertions is called.
- * They throw an AssertionError with the cause and the page if the application fails, and a
+ * They throw an AssertionError with the cause and the report if the application fails, and a
  * FaultlineException if there is no verdict.
  */
 public final class Application {
@@ -72,7 +72,7 @@ public final class Application {
     words.addAll(command());
 
     check(Call.run(words, environment),
-        "\nTo keep it as a test, give a copy of the page's scenario.toml to assertSurvives().");
+        "\nTo keep it as a test, give a copy of the report's scenario.toml to assertSurvives().");
   }
 
   /**

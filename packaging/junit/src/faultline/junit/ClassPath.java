@@ -13,7 +13,7 @@ import java.util.jar.JarFile;
 
 /**
  * Finds the class path of the running test. Surefire and some IDEs start the JVM with a temporary
- * jar that has only a manifest. A page must not name that jar, because it is gone after the tests.
+ * jar that has only a manifest. A report must not name that jar, because it is gone after the tests.
  */
 final class ClassPath {
   private final Set<String> entries = new LinkedHashSet<>();

@@ -35,7 +35,7 @@ public final class Faultline {
 
   void requireAssertions() { applications.forEach(Application::requireAssertion); }
 
-  // The name is unique, so that parallel and repeated tests never share a page or a cluster.
+  // The name is unique, so that parallel and repeated tests never share a report or a cluster.
   private Path newFolder() {
     try {
       Path home = Files.createDirectories(Program.home());

@@ -20,7 +20,7 @@ final class Program {
 
   private Program() {}
 
-  /** Returns the folder for the program, the pages and the clusters. */
+  /** Returns the folder for the program, the reports and the clusters. */
   static Path home() {
     String usual = Files.exists(Path.of("pom.xml")) ? "target/faultline" : "build/faultline";
     return Path.of(System.getProperty("faultline.dir", usual)).toAbsolutePath().normalize();

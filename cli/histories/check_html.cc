@@ -1,0 +1,137 @@
+#include "cli/histories/check_html.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/formats/names.h"
+#include "harness/campaign/output_files.h"
+#include "reports/html/group_timeline.h"
+#include "reports/html/report.h"
+
+namespace faultline::cli {
+namespace {
+
+// Returns whether the operation, or any part of its transaction, is not a read.
+bool changes_state(const formats::Event& event) {
+  const auto reads = [](std::string_view f) { return f == "r" || f == "read" || f == "get"; };
+  if (event.f != "txn" && !event.f.empty()) return !reads(event.f);
+  return std::ranges::any_of(event.value.items(), [&](const formats::Value& part) {
+    return !part.items().empty() && !reads(formats::plain_text(part.items().front()));
+  });
+}
+
+}  // namespace
+
+reports::Diagram diagram_of_log(const checkers::LogHistory& history,
+                                const checkers::Finding& finding) {
+  reports::Diagram diagram{
+      .subject = finding.subject.name, .subjects_title = "Partitions", .counted = "records"};
+  diagram.has_clock = std::ranges::any_of(
+      history.operations,
+      [](const checkers::LogOperation& done) { return done.completed != Time{}; });
+  if (diagram.has_clock) diagram.faults = history.faults;
+  set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness);
+  diagram.group =
+      reports::group_timeline(diagram, history, reports::group_of(finding), finding.subject.name);
+  return diagram;
+}
+
+/// Advances `now_` to the event's time, relative to the first event. If the file has no times,
+/// events are spaced one second apart.
+void Transcript::advance(const formats::Event& event) {
+  // This limit keeps the difference of any two times from overflowing.
+  constexpr std::int64_t limit = INT64_MAX / 4;
+  const std::int64_t time = std::clamp(event.time.value_or(-limit), -limit, limit);
+  if (events_ == 0 && event.time) zero_ = time;
+  now_ = zero_ ? std::max(now_, Time(Duration(time - *zero_))) : Time(1s * events_);
+  ++events_;
+}
+
+Result<> Transcript::add(const formats::Event& event, const formats::EventReader& reader) {
+  using checkers::Outcome;
+  using formats::EventType;
+  const bool statement = event.client && TRY(initial_.read(event, reader));
+  if (statement) return {};
+
+  advance(event);
+  if (!event.client) {
+    faults_.add(event, now_);
+    return {};
+  }
+
+  auto number = static_cast<std::uint32_t>(operations_.size());
+  if (event.type == EventType::invoke) {
+    TRY(pairing_.open(event, number, reader));
+  } else {
+    number = TRY(pairing_.close(event, reader)).value_or(number);
+  }
+
+  if (number == operations_.size()) {
+    operations_.push_back(
+        {.lane = event.process ? fmt::format("process {}", *event.process) : "clients",
+         .begin = now_,
+         .writes = changes_state(event)});
+    if (!event.key.is_nil()) operations_.back().subjects = {formats::plain_text(event.key)};
+  }
+
+  reports::Operation& operation = operations_[number];
+  operation.end = now_;
+  switch (event.type) {
+    case EventType::ok: operation.outcome = Outcome::ok; break;
+    case EventType::fail: operation.outcome = Outcome::fail; break;
+    default: operation.outcome = Outcome::indefinite;
+  }
+
+  // Only an ok completion with a value replaces the text, because other completions do not repeat
+  // the request.
+  if (operation.text.empty() || (event.type == EventType::ok && !event.value.is_nil())) {
+    const std::string key = operation.subjects.empty() ? "" : operation.subjects.front() + " ";
+    operation.text = fmt::format("op {}: {} {}{}", number, event.f, key, to_edn(event.value));
+  }
+  if (event.type != EventType::invoke)
+    operation.text += fmt::format(": {}", to_string(operation.outcome));
+  return {};
+}
+
+reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && {
+  reports::Diagram diagram{.has_clock = zero_.has_value(),
+                           .faults = std::move(faults_).take(now_),
+                           .subjects_title = "Keys"};
+  set_operations(diagram, std::move(operations_), witness);
+  return diagram;
+}
+
+Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcome,
+                          const FileReport& report, Transcript transcript) {
+  const checkers::Verdict& verdict = check_outcome.verdict;
+  const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
+  const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
+
+  reports::Diagram diagram = check_outcome.history ? diagram_of_log(*check_outcome.history, finding)
+                                                   : std::move(transcript).diagram(finding.witness);
+  diagram.cycle = finding.cycle;
+  diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
+
+  reports::Summary summary{
+      .name = task.name(),
+      .verdict = std::string(to_string(report.outcome)),
+      .headline = "The history keeps every promise that was checked",
+      .details = check_outcome.details,
+      .findings = nlohmann::ordered_json::parse(report.json).at("findings").dump(),
+      .settings = {check_outcome.checker},
+      .command = task.command,
+      .covered = reports::facts_in(report.text.substr(0, report.text.find("\n  took ")))};
+  if (!check_outcome.unmet.empty())
+    summary.headline = "Not enough was tested: " + check_outcome.unmet.front();
+  if (report.outcome == FileReport::Outcome::unknown)
+    summary.headline = "There is no verdict: " + verdict.reason;
+  if (broken)
+    set_finding(summary, finding, check_outcome.history ? &*check_outcome.history : nullptr);
+  set_impact(summary, verdict.impact);
+  summary.explanation.chain = witness_chain(diagram);
+
+  return harness::save_output(task.out + "/report.html", render_report(summary, diagram));
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,48 @@
+// The page of `faultline check --out`. It is the same page as for a simulated run, limited to what
+// a history contains: clients, operations and faults.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checkers/formats/convert/fault_collector.h"
+#include "checkers/formats/convert/initial_values.h"
+#include "checkers/formats/convert/pairing.h"
+#include "cli/histories/check_report.h"
+#include "reports/html/diagram.h"
+
+namespace faultline::cli {
+
+/// Records the text and times of a file's operations, for checkers that discard them. Operations
+/// are numbered as in witnesses.
+class Transcript {
+ public:
+  /// Returns the same errors as formats::Pairing.
+  Result<> add(const formats::Event& event, const formats::EventReader& reader);
+  reports::Diagram diagram(std::span<const std::uint32_t> witness) &&;
+
+ private:
+  void advance(const formats::Event& event);
+
+  formats::Pairing pairing_;
+  formats::InitialValues initial_;
+  formats::FaultCollector faults_;
+  std::vector<reports::Operation> operations_;
+  std::uint32_t events_ = 0;
+  /// The first timestamp in the file, if the file has times.
+  std::optional<std::int64_t> zero_;
+  Time now_{};
+};
+
+/// Builds a diagram of the operations and faults of a log, and marks the witness of `finding`.
+reports::Diagram diagram_of_log(const checkers::LogHistory& history,
+                                const checkers::Finding& finding);
+
+/// Writes report.html into task.out. `transcript` is used if the history is not a log. Errors:
+/// io_error.
+Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcome,
+                          const FileReport& report, Transcript transcript);
+
+}  // namespace faultline::cli

@@ -1,0 +1,356 @@
+#include "reports/html/diagram_json.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "reports/json_text.h"
+#include "reports/html/markup.h"
+#include "reports/html/plots.h"
+#include "reports/html/snapshots.h"
+#include "reports/html/transaction_timeline.h"
+
+namespace faultline::reports {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr std::size_t message_budget = 1'600'000;  // The budgets are in bytes.
+constexpr std::size_t operation_budget = 500'000;
+constexpr std::size_t list_budget = 200'000;  // The budget of each other list.
+constexpr std::size_t max_text_bytes = 1500;
+constexpr std::size_t max_idle_lanes = 300;
+// This many batches are shown on each side of a finding's batch and of its marker.
+constexpr std::size_t batches_around = 40;
+
+double in_seconds(Duration time) { return std::chrono::duration<double>(time).count(); }
+double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
+std::string embeddable(const Json& json) { return script_json(json_text(json)); }
+
+// Keeps the items with the smallest `distances` that fit in `budget` bytes, in their original
+// order. The result's "reach" is the distance of the nearest omitted item.
+Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item,
+             std::size_t budget) {
+  std::vector<std::pair<Duration, std::size_t>> order;
+  for (std::size_t i = 0; i < distances.size(); ++i) order.emplace_back(distances[i], i);
+  std::ranges::sort(order);
+
+  Json result{{"reach", in_seconds(Duration::max())}, {"items", Json::array()}};
+  std::map<std::size_t, Json> kept;
+  for (const auto& [distance, index] : order) {
+    Json json = item(index);
+    const std::size_t bytes = embeddable(json).size();
+    if (bytes > budget) {
+      result["reach"] = in_seconds(distance);
+      break;
+    }
+    budget -= bytes;
+    kept.emplace(index, std::move(json));
+  }
+  for (auto& [index, json] : kept) result["items"].push_back(std::move(json));
+  return result;
+}
+
+std::vector<Time> instants_to_detail(const Diagram& diagram, std::span<const Time> decisive) {
+  if (!diagram.recorded_around.empty()) return diagram.recorded_around;
+  std::vector<Time> faults;
+  for (const checkers::FaultInterval& fault : diagram.faults) faults.push_back(fault.begin);
+  return detailed_instants(decisive, std::move(faults));
+}
+
+class DiagramWriter {
+ public:
+  DiagramWriter(const Diagram& diagram, std::span<const Cause> chain)
+      : diagram_(diagram),
+        instants_(decisive_instants(diagram, chain)),
+        detailed_(instants_to_detail(diagram, instants_)) {
+    for (const Operation& operation : diagram.operations) {
+      if (operation.offending) responses_.insert(response_to(diagram, operation));
+    }
+  }
+
+  Json write() const {
+    Json json{{"begin", in_seconds(diagram_.begin)},
+              {"end", in_seconds(diagram_.end)},
+              {"hasClock", diagram_.has_clock},
+              {"subject", shortened(diagram_.subject, max_text_bytes)},
+              {"subjectsTitle", diagram_.subjects_title},
+              {"cycle", Json::array()},
+              {"plots", Json::array()}};
+    for (const Time at : detailed_) json["detailed"].push_back(in_seconds(at));
+    for (const Time at : instants_) json["instants"].push_back(in_seconds(at));
+
+    json["messages"] = list(diagram_.messages, message_budget);
+    json["messages"]["reach"] =
+        std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
+    json["operations"] = list(diagram_.operations, operation_budget);
+    json["marks"] = list(diagram_.marks, list_budget);
+    json["faults"] = list(diagram_.faults, list_budget);
+    json["lifetimes"] = list(diagram_.lifetimes, list_budget);
+    json["lanes"] = lanes(json["operations"]["items"]);
+
+    const LogTimeline& log = diagram_.log;
+    json["log"] = {{"name", log.name},
+                   {"quorum", log.quorum},
+                   {"offsets", log.offsets},
+                   {"leaders", list(log.leaders, list_budget)},
+                   {"snapshots", list(snapshots_of(log, instants_), list_budget)}};
+    json["group"] = {{"name", shortened(diagram_.group.name, max_text_bytes)},
+                     {"owners", list(diagram_.group.owners, list_budget)},
+                     {"offsets", list(diagram_.group.offsets, list_budget)}};
+    json["transactions"] = of(diagram_.transactions);
+
+    for (const checkers::CycleNode& node : diagram_.cycle) json["cycle"].push_back(of(node));
+    for (const Plot& plot : client_plots(diagram_, detailed_)) json["plots"].push_back(of(plot));
+    for (const Plot& plot : diagram_.plots) json["plots"].push_back(of(plot));
+    return json;
+  }
+
+ private:
+  template <class Item>
+  Json list(const std::vector<Item>& items, std::size_t budget) const {
+    std::vector<Duration> distances;
+    for (const Item& item : items) distances.push_back(distance(item));
+    return nearest(distances, [&](std::size_t index) { return of(items[index]); }, budget);
+  }
+
+  // Limits the lanes without a displayed operation, because a history may have a separate process
+  // for each operation.
+  Json lanes(const Json& operations) const {
+    std::set<std::string> busy;
+    for (const Json& operation : operations) busy.insert(operation["lane"].get<std::string>());
+    Json json = Json::array();
+    for (const Lane& lane : diagram_.lanes) {
+      if (json.size() < max_idle_lanes || busy.contains(lane.name))
+        json.push_back({{"name", lane.name}, {"client", lane.client}});
+    }
+    return json;
+  }
+
+  // An item's distance is its priority in list(): nearer items are kept first. Offending items get
+  // -1ns, so they precede all others.
+  Duration distance(const Message& it) const {
+    return distance_to(detailed_, it.sent, it.arrived.value_or(it.sent));
+  }
+  Duration distance(const Operation& it) const {
+    return it.offending ? -1ns : distance_to(detailed_, it.begin, it.end);
+  }
+  Duration distance(const checkers::FaultInterval& it) const {
+    return distance_to(detailed_, it.begin, it.end);
+  }
+  Duration distance(const Leadership& it) const { return distance_to(detailed_, it.at, it.at); }
+  Duration distance(const Lifetime& it) const {
+    return it.offending ? -1ns : distance_to(instants_, it.begin, it.end);
+  }
+  Duration distance(const Ownership& it) const {
+    return it.offending ? -1ns : distance_to(instants_, it.begin, it.end);
+  }
+  Duration distance(const GroupOffset& it) const {
+    return it.offending ? -1ns : distance_to(instants_, it.at, it.at);
+  }
+  Duration distance(const Snapshot& it) const { return distance_to(instants_, it.at, it.at); }
+  Duration distance(const Mark& it) const {
+    const bool milestone = it.kind == Mark::Kind::phase ||
+                           (it.kind != Mark::Kind::event && it.subject == diagram_.log.name);
+    return distance_to(detailed_, it.at, it.at) / (milestone ? 1000 : 1);
+  }
+
+  Json of(const Message& it) const {
+    const Content& content = it.content;
+    Json json{{"from", it.from},
+              {"to", it.to},
+              {"sent", in_seconds(it.sent)},
+              {"kind", content.kind},
+              {"gist", content.gist},
+              {"text", shortened(content.text, max_text_bytes)},
+              {"subjects", content.subjects}};
+    if (it.arrived) json["arrived"] = in_seconds(*it.arrived);
+    json["tone"] = content.routine ? "routine" : "plain";
+    if (content.error) json["tone"] = "error";
+    if (responses_.contains(&it)) json["tone"] = "offending";
+    return json;
+  }
+
+  static Json of(const Operation& it) {
+    return {{"lane", it.lane},           {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(it.end)}, {"text", shortened(it.text, max_text_bytes)},
+            {"gist", it.gist},           {"outcome", to_string(it.outcome)},
+            {"subjects", it.subjects},   {"offending", it.offending}};
+  }
+
+  static Json of(const Mark& it) {
+    constexpr std::array kinds{"event", "election", "isr", "loss", "phase"};
+    return {{"at", in_seconds(it.at)},
+            {"lane", it.lane},
+            {"kind", kinds.at(static_cast<std::size_t>(it.kind))},
+            {"text", shortened(it.text, max_text_bytes)},
+            {"subject", it.subject}};
+  }
+
+  Json of(const checkers::FaultInterval& it) const {
+    return {{"name", it.name},
+            {"target", shortened(it.target, max_text_bytes)},
+            {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(std::min(it.end, diagram_.end))},
+            {"lanes", affected_lanes(diagram_, it)}};
+  }
+
+  static Json of(const Lifetime& it) {
+    return {{"group", it.group},
+            {"name", it.name},
+            {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(it.end)},
+            {"text", shortened(it.text, max_text_bytes)},
+            {"offending", it.offending}};
+  }
+
+  static Json of(const Leadership& it) {
+    return {{"at", in_seconds(it.at)},
+            {"leader", it.leader},
+            {"epoch", it.epoch},
+            {"replicas", it.replicas},
+            {"isr", it.isr}};
+  }
+
+  static Json of(const Snapshot& it) {
+    constexpr std::array roles{"down", "follower", "leader"};
+    Json replicas = Json::array();
+    for (const auto& [state, lost_from, lost_until] : it.replicas) {
+      Json epochs = Json::array();
+      for (const ReplicaState::Epoch& epoch : state.epochs)
+        epochs.push_back({{"epoch", epoch.epoch}, {"start", epoch.start}});
+      replicas.push_back({{"node", state.node},
+                          {"role", roles.at(static_cast<std::size_t>(state.role))},
+                          {"start", state.start},
+                          {"end", state.end},
+                          {"durable", state.durable},
+                          {"watermark", state.watermark},
+                          {"epochs", epochs},
+                          {"lostFrom", lost_from},
+                          {"lostUntil", lost_until}});
+    }
+    return {{"at", in_seconds(it.at)}, {"replicas", replicas}};
+  }
+
+  static Json of(const Ownership& it) {
+    return {{"partition", it.partition},   {"member", it.member},
+            {"generation", it.generation}, {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(it.end)},   {"offending", it.offending}};
+  }
+
+  static Json of(const GroupOffset& it) {
+    return {
+        {"partition", it.partition},        {"member", it.member},   {"generation", it.generation},
+        {"at", in_seconds(it.at)},          {"offset", it.offset},   {"operation", it.operation},
+        {"outcome", to_string(it.outcome)}, {"fetched", it.fetched}, {"offending", it.offending}};
+  }
+
+  static Json of(const LogBatch& it) {
+    constexpr std::array kinds{"plain", "transactional", "commit", "abort"};
+    Json json{{"appended", in_seconds(it.appended)},
+              {"first", it.first},
+              {"last", it.last},
+              {"kind", kinds.at(static_cast<std::size_t>(it.kind))},
+              // A producer id is too large for a JavaScript number.
+              {"producer", it.producer < 0 ? "" : std::to_string(it.producer)},
+              {"epoch", it.epoch}};
+    if (it.removed) json["removed"] = in_seconds(*it.removed);
+    if (it.operation)
+      json.update(
+          {{"sender", it.sender}, {"operation", *it.operation}, {"told", to_string(it.told)}});
+    return json;
+  }
+
+  // Returns the batches around the finding's offset and around its marker, and the leader's offsets
+  // at each instant.
+  Json of(const TransactionTimeline& it) const {
+    Json json{{"partition", it.partition}, {"offset", it.offset}};
+    json["batches"] = json["leader"] = json["reads"] = Json::array();
+
+    const auto found = std::ranges::find_if(
+        it.batches, [&](const LogBatch& batch) { return batch.last >= it.offset; });
+    const auto focus = static_cast<std::size_t>(found - it.batches.begin());
+    const std::size_t its_marker =
+        found == it.batches.end() ? focus : marker_of(it, focus).value_or(focus);
+    for (std::size_t i = 0; i < it.batches.size(); ++i) {
+      const auto is_near = [&](std::size_t other) {
+        return std::max(i, other) - std::min(i, other) <= batches_around;
+      };
+      if (!is_near(focus) && !is_near(its_marker)) continue;
+      json["batches"].push_back(of(it.batches[i]));
+      if (const std::optional<std::size_t> marker = marker_of(it, i))
+        json["batches"].back()["marker"] = of(it.batches[*marker]);
+    }
+
+    for (const Time at : instants_) {
+      if (const LeaderOffsets* leader = leader_at(it, at)) {
+        json["leader"].push_back({{"at", in_seconds(at)},
+                                  {"stable", leader->last_stable},
+                                  {"watermark", leader->watermark},
+                                  {"end", leader->end}});
+      }
+    }
+    for (const OffendingRead& read : it.reads) json["reads"].push_back(of(read, json["batches"]));
+    return json;
+  }
+
+  // Lists only the first and last offset that the read returned from each of `batches`, because a
+  // final read returns a whole log.
+  static Json of(const OffendingRead& it, const Json& batches) {
+    Json ranges = Json::array();
+    for (const Json& batch : batches) {
+      const auto first = std::ranges::lower_bound(it.offsets, batch["first"].get<std::int64_t>());
+      const auto end = std::ranges::upper_bound(it.offsets, batch["last"].get<std::int64_t>());
+      if (first != end) ranges.push_back({{"first", *first}, {"last", *std::prev(end)}});
+    }
+    return {{"at", in_seconds(it.at)}, {"reader", it.reader}, {"ranges", ranges}};
+  }
+
+  static Json of(const checkers::CycleNode& it) {
+    Json json{{"name", it.name},
+              {"origin", shortened(it.origin, max_text_bytes)},
+              {"operations", Json::array()},
+              {"dependency", it.dependency},
+              {"because", shortened(it.because, max_text_bytes)}};
+    for (const std::string& operation : it.operations)
+      json["operations"].push_back(shortened(operation, max_text_bytes));
+    if (it.entered_at) json["enteredAt"] = *it.entered_at;
+    if (it.left_at) json["leftAt"] = *it.left_at;
+    return json;
+  }
+
+  static Json of(const Plot& it) {
+    Json rows = Json::array();
+    for (const Plot::Row& row : it.rows) {
+      rows.push_back(Json::array({in_seconds(row.at)}));
+      for (const double value : row.values) rows.back().push_back(value);
+    }
+    return {{"title", it.title}, {"unit", it.unit}, {"series", it.series}, {"rows", rows}};
+  }
+
+  const Diagram& diagram_;
+  const std::vector<Time> instants_;
+  const std::vector<Time> detailed_;
+  std::set<const Message*> responses_;  // The responses to offending operations.
+};
+
+}  // namespace
+
+std::string script_json(std::string_view json) {
+  std::string result;
+  for (std::size_t at = json.find('<'); at != std::string_view::npos; at = json.find('<')) {
+    result.append(json.substr(0, at)).append("\\u003c");
+    json.remove_prefix(at + 1);
+  }
+  result += json;
+  return result;
+}
+
+std::string diagram_json(const Diagram& diagram, std::span<const Cause> chain) {
+  return embeddable(DiagramWriter(diagram, chain).write());
+}
+
+}  // namespace faultline::reports

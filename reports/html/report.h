@@ -1,0 +1,34 @@
+// Generates report.html and index.html. Each is a single file that needs no network. All text and
+// one picture are plain HTML, because mail previews run no scripts. The script (web/) adds the
+// diagram, the logs and the plots. See docs/testing/reports.md.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "reports/html/diagram.h"
+#include "reports/html/overview.h"
+#include "reports/html/summary.h"
+
+namespace faultline::reports {
+
+std::string render_report(const Summary& summary, const Diagram& diagram);
+
+/// Returns whether `text` is HTML rather than a scenario.
+bool is_html(std::string_view text);
+/// These functions extract what render_report() has embedded. Errors: malformed.
+Result<Summary> summary_in(std::string_view page);
+Result<std::string> picture_in(std::string_view page);
+
+struct IndexEntry {
+  std::string folder;  // The folder of report.html, relative to the index.
+  Summary summary;
+};
+
+/// Returns a folder's index page, which summarizes its campaigns or its hunt and lists its reports.
+std::string index_html(std::string_view title, std::span<const IndexEntry> entries,
+                       std::span<const Overview> overviews);
+
+}  // namespace faultline::reports

@@ -1,0 +1,110 @@
+#include "reports/html/summary.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "reports/finding.h"
+
+namespace faultline::reports {
+
+void set_finding(Summary& summary, const checkers::Finding& finding,
+                 const checkers::LogHistory* history) {
+  const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
+  summary.anomaly = finding.anomaly;
+  summary.sentence = finding_text(finding, history);
+  summary.promise = rule.promise;
+  summary.source = rule.source;
+
+  const std::vector<Cause>& chain = summary.explanation.chain;
+  constexpr std::size_t max_headline_bytes = 120;
+  std::string told = chain.empty() ? "" : chain.back().text;
+  // A finding about a program has the form "IMPACT: it ...". Only the impact goes into the
+  // headline.
+  if (rule.checker == "program") told.resize(std::min(told.size(), told.find(": it ")));
+  summary.headline = !told.empty() && told.size() <= max_headline_bytes
+                         ? told
+                         : "A promise is broken: “" + summary.promise + "”";
+}
+
+void set_impact(Summary& summary, const checkers::Impact& impact,
+                const std::optional<checkers::Impact>& as_found) {
+  summary.impact = impact;
+  summary.impact_as_found = as_found;
+  const checkers::Impact& whole = as_found && as_found->any() ? *as_found : impact;
+  if (!whole.any()) return;
+
+  if (summary.sentence.empty() && summary.verdict != "valid") summary.sentence = summary.headline;
+  summary.headline = impact_text(whole);
+  summary.headline.front() = static_cast<char>(std::toupper(summary.headline.front()));
+  if (whole != impact) {
+    summary.caveat = fmt::format(
+        "That is the run as it was found. This report shows a smaller run of the same failure, in "
+        "which {}.",
+        impact.any() ? impact_text(impact) : "no record is gone yet");
+  } else if (summary.verdict == "valid" && impact.acks_all.gone == 0) {
+    summary.caveat =
+        "No promise of the broker is broken: only acks=all promises that a record stays.";
+  }
+}
+
+Facts facts_of(const std::vector<Row>& rows) {
+  Facts facts;
+  for (const Row& row : rows) facts.emplace_back(row.label, row.text);
+  return facts;
+}
+
+Facts facts_in(std::string_view text) {
+  const auto trimmed = [](std::string_view part) {
+    return part.substr(std::min(part.size(), part.find_first_not_of(' ')));
+  };
+  Facts facts;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    const std::string_view line = trimmed(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+    if (const std::size_t gap = line.find("  "); gap != std::string_view::npos) {
+      facts.emplace_back(line.substr(0, gap), trimmed(line.substr(gap)));
+    } else if (!facts.empty()) {
+      facts.back().second += " " + std::string(line);
+    }
+  }
+  return facts;
+}
+
+std::string head_text(const Summary& summary, std::string_view prefix) {
+  std::string text;
+  const auto row = [&](std::string_view name, std::string value) {
+    // Keep the value on one line, because the prefix may be a comment marker.
+    std::ranges::replace(value, '\n', ' ');
+    if (!value.empty()) text += fmt::format("{}{:<10}{}\n", prefix, name, value);
+  };
+
+  row(summary.seed ? "scenario" : "history", summary.name);
+  row("origin", summary.origin);
+  row("settings", summary.settings.empty() ? "the defaults"
+                                           : fmt::to_string(fmt::join(summary.settings, ", ")));
+  for (const std::string& mistake : summary.mistakes) row("planted", mistake);
+  row("version", summary.build);
+  if (summary.seed) row("seed", std::to_string(*summary.seed));
+  row("hash", summary.hash);
+  row("verdict", verdict_text(summary.verdict, summary.impact) +
+                     (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
+  row("repeat", summary.command);
+  return text + "\n";
+}
+
+std::string summary_text(const Summary& summary) {
+  std::string text = head_text(summary) + summary.headline + "\n" +
+                     (summary.caveat.empty() ? "\n" : summary.caveat + "\n\n");
+  // The causal chain is printed only for simulated runs. For a history file it would repeat the
+  // witness in the details.
+  if (summary.seed) {
+    for (const Cause& cause : summary.explanation.chain)
+      text += fmt::format("{:>14}  {}\n", checkers::seconds_text(Time(cause.at)), cause.text);
+  }
+  return text + "\n" + summary.details;
+}
+
+}  // namespace faultline::reports

@@ -1,0 +1,82 @@
+// Converts a summary to and from JSON. Each struct lists its fields once, for both directions.
+#include <array>
+#include <nlohmann/json.hpp>
+
+#include "reports/json_fields.h"
+#include "reports/json_text.h"
+#include "reports/html/summary.h"
+
+namespace faultline::reports {
+
+using nlohmann::ordered_json;
+
+constexpr int deepest_json = 16;
+
+constexpr std::array<std::string_view, 3> names_of(Cause::Kind) {
+  return {"fault", "reaction", "violation"};
+}
+constexpr std::array<std::string_view, 4> names_of(PartExperiment::Need) {
+  return {"necessary", "either", "needless", "unknown"};
+}
+
+void list_fields(const JsonFields& field, Facts::value_type& it) {
+  field("name", it.first)("value", it.second);
+}
+void list_fields(const JsonFields& field, Cause& it) {
+  field("kind", it.kind)("at_ns", it.at)("node", it.node)("subject", it.subject)("text", it.text)(
+      "id", it.id);
+}
+void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs", it.runs); }
+void list_fields(const JsonFields& field, PartExperiment& it) {
+  field("part", it.part)("need", it.need)("without", it.without)("others", it.others)("fault_id",
+                                                                                      it.fault_id);
+}
+void list_fields(const JsonFields& field, Outlook& it) {
+  field("at_ns", it.at)("as_planned", it.as_planned)("fault_free", it.fault_free);
+}
+void list_fields(const JsonFields& field, Decision& it) {
+  field("from_ns", it.from)("until_ns", it.until);
+}
+void list_fields(const JsonFields& field, Explanation& it) {
+  field("rule", it.rule)("chain", it.chain)("parts", it.parts)("curve", it.curve)("decided",
+                                                                                  it.decided);
+  field("whole", it.whole)("runs", it.runs)("complete", it.complete)("fix", it.fix);
+}
+void list_fields(const JsonFields& field, Summary& it) {
+  field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)(
+      "sentence", it.sentence);
+  field("impact", it.impact)("impact_as_found", it.impact_as_found)("caveat", it.caveat);
+  field("guarantee", it.promise)("source", it.source)("command", it.command)("build", it.build)(
+      "seed", it.seed);
+  field("hash", it.hash)("settings", it.settings)("mistakes", it.mistakes)("origin", it.origin)(
+      "needs", it.needs);
+  field("explanation", it.explanation)("service", it.service)("covered", it.covered);
+  field("details", it.details)("scenario", it.scenario);
+}
+
+std::string summary_json(const Summary& summary) {
+  ordered_json json{{"faultline_report", 1}};
+  Summary copy = summary;
+  JsonFields{json, false}.carry(copy);
+  json["findings"] = ordered_json::parse(summary.findings);
+  return json_text(json, 1) + "\n";
+}
+
+Result<Summary> read_summary(std::string_view text) {
+  try {
+    // The library copies and writes values recursively, so values that are nested too deeply are
+    // dropped.
+    ordered_json json = ordered_json::parse(
+        text, [](int depth, auto, ordered_json&) { return depth < deepest_json; });
+    if (json.at("faultline_report") != 1)
+      return Error(Errc::malformed, "the report has a newer format than this build can read");
+    Summary summary;
+    JsonFields{json, true}.carry(summary);
+    summary.findings = json.at("findings").dump();
+    return summary;
+  } catch (const ordered_json::exception& error) {
+    return Error(Errc::malformed, std::string("the report is damaged: ") + error.what());
+  }
+}
+
+}  // namespace faultline::reports
