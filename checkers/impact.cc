@@ -11,15 +11,15 @@ namespace faultline::checkers {
 namespace {
 
 std::string loss_text(const Loss& loss, std::string_view records) {
-  return fmt::format("{}{} of {} {} {} gone", loss.unknown > 0 ? "at least " : "", loss.gone,
-                     loss.records, records, loss.gone == 1 ? "is" : "are");
+  return fmt::format("{}{} of {} {} {} lost", loss.unknown > 0 ? "at least " : "", loss.lost,
+                     loss.records, records, loss.lost == 1 ? "is" : "are");
 }
 
 }  // namespace
 
 Loss& Loss::operator+=(const Loss& other) {
   records += other.records;
-  gone += other.gone;
+  lost += other.lost;
   unknown += other.unknown;
   return *this;
 }
@@ -35,15 +35,15 @@ Impact& Impact::operator+=(const Impact& other) {
 std::string impact_text(const Impact& impact) {
   Loss acknowledged = impact.acks_all;
   acknowledged += impact.acks_1;
-  std::string text = acknowledged.gone > 0 ? loss_text(acknowledged, "acknowledged records") : "";
-  if (impact.acks_1.gone > 0)
-    text += impact.acks_all.gone == 0 ? " (acks=1)"
-                                      : fmt::format(" ({} with acks=1)", impact.acks_1.gone);
-  if (impact.acks_0.gone > 0)
+  std::string text = acknowledged.lost > 0 ? loss_text(acknowledged, "acknowledged records") : "";
+  if (impact.acks_1.lost > 0)
+    text += impact.acks_all.lost == 0 ? " (acks=1)"
+                                      : fmt::format(" ({} with acks=1)", impact.acks_1.lost);
+  if (impact.acks_0.lost > 0)
     text += (text.empty() ? "" : ", and ") + loss_text(impact.acks_0, "records sent with acks=0");
-  if (const Loss& skipped = impact.by_groups; skipped.gone > 0) {
+  if (const Loss& skipped = impact.by_groups; skipped.lost > 0) {
     text += fmt::format("{}a group never processed {} of {} records", text.empty() ? "" : ", and ",
-                        skipped.gone, skipped.records);
+                        skipped.lost, skipped.records);
   }
   return text;
 }

@@ -14,7 +14,7 @@ namespace faultline::checkers {
 /// What happened to the records that were sent successfully under one setting of acks.
 struct Loss {
   std::uint64_t records = 0;
-  std::uint64_t gone = 0;
+  std::uint64_t lost = 0;
   /// The number of records that no poll returned, although the history does not prove that they
   /// were lost.
   std::uint64_t unknown = 0;
@@ -31,21 +31,21 @@ struct Impact {
   /// them.
   Loss by_groups{};
 
-  std::uint64_t gone() const { return acks_all.gone + acks_1.gone + acks_0.gone + by_groups.gone; }
-  bool any() const { return gone() > 0; }
+  std::uint64_t lost() const { return acks_all.lost + acks_1.lost + acks_0.lost + by_groups.lost; }
+  bool any() const { return lost() > 0; }
 
   Impact& operator+=(const Impact& other);
   bool operator==(const Impact&) const = default;
 };
 
-/// Returns a text such as "575 of 906 acknowledged records are gone", or an empty text if nothing
-/// is gone.
+/// Returns a text such as "575 of 906 acknowledged records are lost", or an empty text if nothing
+/// is lost.
 std::string impact_text(const Impact& impact);
 
 /// Formats a verdict for people. It never says only "valid" if records were lost.
 std::string verdict_text(std::string_view verdict, const Impact& impact);
 
-/// Whether a finding of this rule says that a record is gone.
+/// Whether a finding of this rule says that a record is lost.
 bool is_loss(std::string_view rule);
 
 }  // namespace faultline::checkers

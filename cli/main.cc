@@ -25,7 +25,7 @@ void sort_commands(CLI::App& app) {
   list("Operate a cluster", {"health", "config", "leaders", "reassign", "unregister", "quorum"});
   list("Work with data", {"topic", "group", "transaction", "produce", "consume", "znode"});
   list("Control access", {"user", "acl", "quota"});
-  list("Look things up", {"reference"});
+  list("Reference", {"reference"});
 }
 
 std::string version_text() {

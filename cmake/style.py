@@ -89,22 +89,17 @@ RETIRED_WORDS = {
     "trouble[sd]?": "failure reason",
     "shortfalls?": "liveness failure",
     "deeds?": "action",
+    "remedy|remedies": "fix",
+    "surroundings": "dependencies",
+    "twins?": "fixed version, faulty version",
+    "aim(s|ed|ing)?": "inject, target",
+    "http peers?": "mock server",
+    "report pages?|pages? of a failure": "report",
 }
-# The scripts of users read these keys of JSON output, so the keys keep their retired words.
-JSON_KEYS = r"""["'`](harm|harmed|harm_as_found|calm|mends|trouble|records_owed)["'`]"""
 # Files that name old words on purpose, and which words.
 LEGITIMATE_USES = {
     "cmake/style.py": ".*",
     "docs/internals/style.md": ".*",
-    "docs/compatibility.md": "exhibit|museum|surprise|mended",
-    # The errors that tell the user of an old name the new one, and their tests.
-    "cli/common/command_line.cc": "museum",
-    "cli/testing/options.cc": "exhibit",
-    "harness/scenario/scenario.cc": "exhibit",
-    "harness/systems/kafka/spec/keys.cc": "controllers apart",
-    "tests/cli/exit_codes.py": "exhibit|museum",
-    "tests/unit/harness/kafka/scenario_file_test.cc": "exhibit|controllers apart|surprise|mended",
-    "harness/scenario/aliases.cc": "surprise|mended",
     # The name of a random stream. Another name would change the run of every seed.
     "harness/systems/kafka/spec/sampling.cc": "controllers apart",
     "harness/systems/kafka/workloads/final_checks.cc": "survey",
@@ -173,9 +168,7 @@ def retired_words(tree):
     pattern = re.compile(r"\b(?:" + "|".join(RETIRED_WORDS) + r")\b")
     for path, text in tree.items():
         # The words inside identifiers and file names count too.
-        words = re.sub(
-            r"_|(?<=[a-z])(?=[A-Z])", " ", path + "\n" + re.sub(JSON_KEYS, "", text)
-        ).lower()
+        words = re.sub(r"_|(?<=[a-z])(?=[A-Z])", " ", path + "\n" + text).lower()
         for found in pattern.finditer(words):
             if re.fullmatch(LEGITIMATE_USES.get(path, ""), found[0]):
                 continue

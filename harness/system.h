@@ -124,7 +124,7 @@ void erase_marked(std::vector<T>& items, const std::vector<bool>& out) {
 }
 
 /// A program on this machine that a scenario starts. It is shown to the user before a scenario from
-/// a report page may run it.
+/// a report may run it.
 struct ExternalProgram {
   /// Everything that determines the program's behaviour: its command, directory, variables and
   /// files.
@@ -167,7 +167,7 @@ class System {
   /// Errors: a message for the user.
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
   /// Returns the programs that the scenario starts. They must all be listed, or a scenario from a
-  /// report page could run them without the user's consent.
+  /// report could run them without the user's consent.
   virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const {
     return {};
   }

@@ -66,7 +66,7 @@ struct Decision {
 struct Explanation {
   std::string rule;
   std::vector<Cause> chain;  // The causes in chronological order. The last entry is the violation.
-  std::string fix;        // The usual fix, if the failure looks like a known mistake.
+  std::string fix;           // The usual fix, if the failure looks like a known mistake.
   std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.
   Odds whole;  // The failure rate of the complete scenario, under fresh random streams.
   std::vector<Outlook> curve;  // Sorted by time. Empty if there was no time for experiments.

@@ -23,7 +23,7 @@ std::string odds_bar(Odds odds) {
 
 std::string parts_text(const Explanation& explanation) {
   if (explanation.parts.empty()) return {};
-  std::string text = "What it takes (runs that still fail without each part):\n";
+  std::string text = "Necessary conditions (runs that still fail without each part):\n";
   for (const PartExperiment& part : explanation.parts) {
     text += fmt::format("  {:<11} {:>3}/{:<3} {}\n", need_text(part.need), part.without.failed,
                         part.without.runs, part.part);
@@ -36,8 +36,9 @@ std::string curve_text(const Explanation& explanation) {
   const std::vector<Outlook>& curve = explanation.curve;
   if (curve.empty()) return {};
   std::string text =
-      "When it was decided (branches that fail, with fresh random streams from an instant on):\n";
-  text += fmt::format("  {:>9}  {:<24}  {}\n", "from", "with the faults to come",
+      "When it became inevitable (runs that fail when new random numbers are drawn from that time "
+      "on):\n";
+  text += fmt::format("  {:>9}  {:<24}  {}\n", "from", "with the remaining faults",
                       "with no further fault");
 
   const auto bars = [&](std::size_t i) {
@@ -89,9 +90,7 @@ std::string baseline_text(const Explanation& explanation) {
       in_doubt ? ": too few to tell which parts are necessary (raise --branches or --budget)" : "");
 }
 
-std::string fix_text(const std::string& fix) {
-  return fix.empty() ? "" : wrapped("Fix:", fix);
-}
+std::string fix_text(const std::string& fix) { return fix.empty() ? "" : wrapped("Fix:", fix); }
 
 std::string chain_text(const Explanation& explanation) {
   std::string text;

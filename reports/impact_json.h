@@ -10,13 +10,13 @@ namespace faultline::checkers {
 
 template <class Json>
 void to_json(Json& json, const Loss& loss) {
-  json = Json{{"records", loss.records}, {"gone", loss.gone}, {"unknown", loss.unknown}};
+  json = Json{{"records", loss.records}, {"lost", loss.lost}, {"unknown", loss.unknown}};
 }
 
 template <class Json>
 void from_json(const Json& json, Loss& loss) {
   json.at("records").get_to(loss.records);
-  json.at("gone").get_to(loss.gone);
+  json.at("lost").get_to(loss.lost);
   json.at("unknown").get_to(loss.unknown);
 }
 

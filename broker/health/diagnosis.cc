@@ -339,13 +339,13 @@ struct Affected {
   std::set<std::int32_t> brokers;
 
   /// `fix` contains a placeholder for the brokers.
-  void report(std::string_view id, Severity severity, std::string_view state,
-              std::string_view fix, Problems& problems) const {
+  void report(std::string_view id, Severity severity, std::string_view state, std::string_view fix,
+              Problems& problems) const {
     if (partitions.empty()) return;
     const std::vector<std::int32_t> nodes(brokers.begin(), brokers.end());
-    problems.push_back(
-        {id, severity, fmt::format("{} {}", counted(partitions.size(), "partition"), state),
-         fmt::format(fmt::runtime(fix), brokers_named(nodes)), nodes, partitions});
+    problems.push_back({id, severity,
+                        fmt::format("{} {}", counted(partitions.size(), "partition"), state),
+                        fmt::format(fmt::runtime(fix), brokers_named(nodes)), nodes, partitions});
   }
 };
 

@@ -155,7 +155,7 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
   }
 
   page.gauge("faultline_consumergroup_offsets_left_out",
-             "Committed offsets for which this page had no space.")
+             "Committed offsets for which this response had no space.")
       .add(commits.left_out);
 }
 

@@ -61,11 +61,11 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
 std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) const {
   if (stop.is_set()) return "the server is stopping";
   const std::string conflict = broker.quorum().history_conflict();
-  if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_fix);
+  if (!conflict.empty()) return conflict + ". Fix: " + std::string(raft::history_fix);
   if (std::string refusal = broker.quorum().refusal(); !refusal.empty()) return refusal;
   if (!cluster_.has_caught_up()) return "the node has not caught up with the metadata";
   if (config_.has_controller_role() && has_lost_its_vote(broker.quorum().core()))
-    return "the node does not vote yet, because its data directory is new. To do: `faultline "
+    return "the node does not vote yet, because its data directory is new. Fix: `faultline "
            "quorum remove`, then `faultline quorum add`";
   if (!config_.has_broker_role())
     return quorum::live_leader(broker.quorum().core(), env_.clock.now())

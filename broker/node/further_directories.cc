@@ -119,8 +119,8 @@ Result<> FurtherDirectories::attach_to(DataDirectory& first) {
     }
     const auto duplicate = std::ranges::find(directories.all(), id, &LogDirectory::id);
     if (!id.is_zero() && duplicate != directories.all().end())
-      return Error(Errc::invalid_argument, one->path + " has the directory.id of " + duplicate->path +
-                                               ": one is a copy of the other");
+      return Error(Errc::invalid_argument, one->path + " has the directory.id of " +
+                                               duplicate->path + ": one is a copy of the other");
 
     directories.all().push_back({.path = one->path,
                                  .disk = one->volume == nullptr ? nullptr : &one->volume->disk,

@@ -98,8 +98,8 @@ Result<> ListenerTls::check_quorum_port() {
   }
   if (!is_quorum_port_open_) return {};
 
-  const std::string fix = "give that listener TLS, and set listener.name." +
-                             in_lower_case(name) + ".ssl.client.auth=required";
+  const std::string fix = "give that listener TLS, and set listener.name." + in_lower_case(name) +
+                          ".ssl.client.auth=required";
   env_.trace.emit(
       quorum_port_open,
       {{"listener", name},

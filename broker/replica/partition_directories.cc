@@ -119,12 +119,11 @@ Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirecto
     const auto damage =
         home->disk->open(name + "/" + std::string(damage_file), OpenMode::read, deadline());
     if (damage || damage.error() != Errc::not_found) {
-      env_.trace.emit(
-          second_copy_kept,
-          {{"log", name},
-           {"directory", data.path},
-           {"why", "the copy in " + home->path + " is in use, but may lack records"},
-           {"fix", "to use this copy instead, stop the broker and remove that one"}});
+      env_.trace.emit(second_copy_kept,
+                      {{"log", name},
+                       {"directory", data.path},
+                       {"why", "the copy in " + home->path + " is in use, but may lack records"},
+                       {"fix", "to use this copy instead, stop the broker and remove that one"}});
       return false;
     }
     env_.trace.emit(stale_copy_removed, {{"log", name}, {"directory", data.path}});

@@ -122,9 +122,9 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
     const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);
     if (!same_state || slot.target->config != *config || stuck) {
       set_target({record.topic_id, record.partition}, slot,
-          Target{.name = {topic.name, record.partition},
-                 .state = state_of(record),
-                 .config = *config});
+                 Target{.name = {topic.name, record.partition},
+                        .state = state_of(record),
+                        .config = *config});
     } else if (brokers_changed && slot.partition != nullptr) {
       slot.partition->learn(slot.target->state, slot.target->config.min_insync_replicas);
     }

@@ -24,7 +24,7 @@ using checkers::RecordRange;
 
 namespace {
 
-std::string quoted(std::string_view text) {
+std::string json_string(std::string_view text) {
   std::string result;
   append_json_text(text, result);
   return result;
@@ -33,7 +33,7 @@ std::string quoted(std::string_view text) {
 class Writer {
  public:
   Writer(const LogHistory& history, const TextSink& sink) : history_(history), sink_(sink) {
-    for (const std::string& name : history.partitions) partitions_.push_back(quoted(name));
+    for (const std::string& name : history.partitions) partitions_.push_back(json_string(name));
   }
 
   void run() && {
@@ -73,14 +73,14 @@ class Writer {
     if (names.empty()) return {};
     std::string pairs;
     for (const auto& [number, name] : names)
-      pairs += fmt::format("{}[{},{}]", pairs.empty() ? "" : ",", number, quoted(name));
+      pairs += fmt::format("{}[{},{}]", pairs.empty() ? "" : ",", number, json_string(name));
     return fmt::format(R"(,"{}":[{}])", key, pairs);
   }
 
   void write_fault(const checkers::FaultInterval& fault) {
     line(
         R"({{"time":{},"process":"nemesis","type":"info","f":{},"value":{{"target":{},"end":{}}}}})",
-        fault.begin.time_since_epoch().count(), quoted(fault.name), quoted(fault.target),
+        fault.begin.time_since_epoch().count(), json_string(fault.name), json_string(fault.target),
         fault.end.time_since_epoch().count());
   }
 
@@ -155,7 +155,7 @@ class Writer {
     if (operation.rebalanced) part(R"(,"rebalanced":true)");
     if (operation.kind == OperationKind::rebalance) write_group(operation);
     write_decided(operation);
-    if (operation.error != 0) part(R"(,"error":)" + quoted(history_.errors[operation.error]));
+    if (operation.error != 0) part(R"(,"error":)" + json_string(history_.errors[operation.error]));
   }
 
   void write_found_empty(const LogOperation& operation) {
@@ -167,7 +167,7 @@ class Writer {
 
   void write_group(const LogOperation& operation) {
     const checkers::OperationDetails& details = history_.details_of(operation);
-    if (details.group != 0) part(R"(,"group":)" + quoted(history_.groups[details.group]));
+    if (details.group != 0) part(R"(,"group":)" + json_string(history_.groups[details.group]));
     if (details.generation >= 0) field(R"(,"generation":)", details.generation);
   }
 

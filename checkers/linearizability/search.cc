@@ -241,8 +241,8 @@ class Search {
     });
   }
 
-  // Finds each operation's predecessor, which is the previous operation of the same kind. Operations that
-  // must happen are ordered by completion, and the others by invocation.
+  // Finds each operation's predecessor, which is the previous operation of the same kind.
+  // Operations that must happen are ordered by completion, and the others by invocation.
   void find_predecessors() {
     std::uint32_t kinds = 0;
     for (const SearchOperation& operation : operations_)
@@ -333,7 +333,8 @@ class Search {
   // Returns whether an equal operation that completes earlier could be ordered instead.
   bool has_earlier_predecessor(std::uint32_t i, const Frame& frame) const {
     const std::uint32_t end = horizon(frame.level);
-    for (std::uint32_t predecessor = predecessor_[i]; predecessor != no_row && operations_[predecessor].completion >= end;
+    for (std::uint32_t predecessor = predecessor_[i];
+         predecessor != no_row && operations_[predecessor].completion >= end;
          predecessor = predecessor_[predecessor]) {
       if (!placed_[predecessor] && operations_[predecessor].invoke < end) return true;
     }

@@ -57,7 +57,7 @@ class Deliveries {
         if (record.partition.value() != p || record.offset >= commits_[p].back().offset) continue;
         ++loss.records;
         if (first_[check_.model.value_rows[r]].operation != no_row) continue;
-        ++loss.gone;
+        ++loss.lost;
         report_lost(record, check_.model.values[check_.model.value_rows[r]].writer);
       }
     }

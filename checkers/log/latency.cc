@@ -54,11 +54,10 @@ void find_slow_produce(const LogCheck& check) {
     Finding finding;
     // The slowest send says the most about the cause.
     finding.witness = {waits.back().operation};
-    finding.sentence =
-        say("99 of 100 of the {} sends are promised an acknowledgement within {}; they took: {}, "
-            "the slowest: {}",
-            waits.size(), text_of(*check.promises.produce_p99), text_of(waits[rank].time),
-            text_of(waits.back().time));
+    finding.sentence = say(
+        "99 of 100 of the {} sends must be acknowledged within {}; they took: {}, the slowest: {}",
+        waits.size(), text_of(*check.promises.produce_p99), text_of(waits[rank].time),
+        text_of(waits.back().time));
     return finding;
   });
 }

@@ -118,7 +118,7 @@ class LossCount {
     const std::uint32_t row = model_.value_rows[record];
     const LogModel::Value& value = model_.values[row];
     if (!send.unpromised_ok && (*check_.lost)[row]) {
-      ++loss.gone;
+      ++loss.lost;
       return;
     }
 
@@ -129,7 +129,7 @@ class LossCount {
       if (value.first_ok_read == no_row) ++loss.unknown;
       return;
     }
-    ++loss.gone;
+    ++loss.lost;
     if (send.unpromised_ok) report(send, record, witness);
   }
 

@@ -146,8 +146,8 @@ checkers::Loss count_deliveries(const Object& queue, std::span<const Message> me
   queue.count("delivered", delivered);
   queue.count("recovered", recovered);
   queue.count("never-read", loss.unknown);
-  queue.count_messages(loss, loss.records - loss.gone - loss.unknown);
-  queue.results.tested |= delivered > 0 || loss.gone > 0;
+  queue.count_messages(loss, loss.records - loss.lost - loss.unknown);
+  queue.results.tested |= delivered > 0 || loss.lost > 0;
   return loss;
 }
 
@@ -200,7 +200,7 @@ void check_total_queue(const Object& queue) {
   }
 
   const checkers::Loss loss = count_deliveries(queue, messages.rows());
-  queue.count("lost", loss.gone);
+  queue.count("lost", loss.lost);
   if (loss.unknown == 0) return;
   queue.doubt(fmt::format(
       "no client received {} of {} acknowledged messages, but {}", loss.unknown, loss.records,

@@ -57,7 +57,7 @@ void print_entry(std::string_view label, const std::string& what, std::vector<st
 
   fmt::print("\n{:<9} {}\n", label, what);
   if (!names.empty()) fmt::print("{:<9} {}\n", "", fmt::join(names, ", "));
-  fmt::print("{:<9} {}\n", "  to do:", fix);
+  fmt::print("{:<9} {}\n", "  fix:", fix);
 }
 
 void print_health(const HealthReport& report) {
@@ -92,10 +92,8 @@ void print_health_json(const HealthReport& report) {
 
   json["advice"] = nlohmann::ordered_json::array();
   for (const health::Advice& advice : report.advice)
-    json["advice"].push_back({{"id", advice.id},
-                              {"what", advice.what},
-                              {"fix", advice.fix},
-                              {"topics", advice.topics}});
+    json["advice"].push_back(
+        {{"id", advice.id}, {"what", advice.what}, {"fix", advice.fix}, {"topics", advice.topics}});
   json["not_checked"] = report.not_checked;
   fmt::print("{}\n", reports::json_text(json, 2));
 }
@@ -111,8 +109,7 @@ std::vector<reports::TestCase> health_cases(const HealthOptions& options,
 
   const Status advice_status = options.is_strict ? Status::failure : Status::affected;
   for (const health::Advice& advice : report.advice) {
-    const std::string details =
-        fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.fix);
+    const std::string details = fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.fix);
     cases.push_back(
         {std::string(advice.id), "", advice_status, std::string(advice.id), advice.what, details});
   }

@@ -26,7 +26,7 @@ CLI::App* add_noun(CLI::App& app, const std::string& name, const char* what) {
   CLI::App* noun = app.add_subcommand(name, what);
   noun->require_subcommand(1);
   noun->footer("faultline " + name +
-               " SUBCOMMAND --help says more, and what each exit status means.");
+               " SUBCOMMAND --help shows a command's options and exit statuses.");
   return noun;
 }
 
@@ -46,7 +46,9 @@ CLI::App* add_verb(CLI::App& noun, const char* name, const char* what, Options& 
   return verb;
 }
 
-void add_json(CLI::App& sub, bool& json) { sub.add_flag("--json", json, "JSON on stdout"); }
+void add_json(CLI::App& sub, bool& json) {
+  sub.add_flag("--json", json, "Print the result as JSON");
+}
 
 void add_user(CLI::App& app, UserOptions& options, Command& command) {
   using Action = UserOptions::Action;
@@ -71,7 +73,8 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
       Action::set);
   set->add_option("--password", options.password,
                   "The password, instead of stdin; other users of this machine can see it");
-  set->add_option("--iterations", options.iterations, "Of the hash")
+  set->add_option("--iterations", options.iterations,
+                  "The number of iterations of the password hash")
       ->check(CLI::Range(4096, 16384))
       ->capture_default_str();
   add("delete", "Delete a user; connections stay until connections.max.reauth.ms has passed",
@@ -82,7 +85,7 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
 
 void add_health(CLI::App& app, HealthOptions& options, Command& command) {
   CLI::App* sub =
-      app.add_subcommand("health", "Report what is wrong with a cluster, and what to do about it");
+      app.add_subcommand("health", "Report what is wrong with a cluster, and how to fix it");
   // The command waits this long for each broker that is down, and for a quorum without a leader.
   options.client.timeout_ms = 5'000;
   add_client_options(*sub, options.client);
@@ -99,6 +102,13 @@ void add_health(CLI::App& app, HealthOptions& options, Command& command) {
   sub->callback([&] { command = [&] { return check_health(options); }; });
 }
 
+/// Adds --set, and --config as kafka-topics.sh spells it.
+void add_topic_settings(CLI::App& verb, std::vector<std::string>& settings) {
+  CLI::Option* set = add_set_option(verb, settings, "A topic setting, such as retention.ms=60000");
+  const auto pass_on = [set](const std::string& value) { set->add_result(value); };
+  verb.add_option_function<std::string>("--config", pass_on)->trigger_on_parse()->group("");
+}
+
 void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   using Action = TopicOptions::Action;
   CLI::App* sub = add_noun(app, "topic", "Create, list, describe, delete, alter or grow topics");
@@ -112,9 +122,7 @@ void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   create->add_option("--partitions", options.partitions, "Default: the broker's num.partitions");
   create->add_option("--replication-factor", options.replication_factor,
                      "Default: the broker's default.replication.factor");
-  add_alias(*create, "--config",
-            add_set_option(*create, options.configs,
-                           "A setting of the topic, such as retention.ms=60000"));
+  add_topic_settings(*create, options.configs);
 
   add_json(*add("list", "Print the name and the number of partitions of each topic", Action::list),
            options.json);
@@ -129,12 +137,10 @@ void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   CLI::App* alter =
       add("alter", "Change the configuration of a topic, or add partitions", Action::alter);
   alter->add_option("--partitions", options.partitions, "The new total number of partitions");
-  add_alias(*alter, "--config",
-            add_set_option(*alter, options.configs,
-                           "A setting of the topic, such as retention.ms=60000"));
-  CLI::Option* unset =
-      alter->add_option("--unset", options.removed, "Reset a setting to its default");
-  add_alias(*alter, "--remove-config", unset->type_name("KEY")->allow_extra_args(false));
+  add_topic_settings(*alter, options.configs);
+  alter->add_option("--unset", options.removed, "Reset a setting to its default")
+      ->type_name("KEY")
+      ->allow_extra_args(false);
 
   CLI::App* grow = add("grow", "Add partitions to a topic", Action::grow);
   grow->add_option("PARTITIONS", options.partitions, "The new total number of partitions")
@@ -150,7 +156,7 @@ CLI::Option* add_partitions(CLI::App& verb, std::vector<std::string>& partitions
 }
 
 CLI::Option* add_state(CLI::App& verb, std::string& state, const std::vector<std::string>& states) {
-  return verb.add_option("--state", state, "Only those in this state")
+  return verb.add_option("--state", state, "List only those in this state")
       ->transform(CLI::IsMember(states, CLI::ignore_case));
 }
 
@@ -158,7 +164,9 @@ void add_reset_options(CLI::App& reset, GroupOptions& options) {
   add_partitions(reset, options.partitions,
                  "Default: all partitions for which the group has offsets");
   CLI::Option* execute = reset.add_flag("--execute", options.execute, "Commit the new offsets");
-  reset.add_flag("--dry-run")->description("Only print them (default)")->excludes(execute);
+  reset.add_flag("--dry-run")
+      ->description("Only print the new offsets (default)")
+      ->excludes(execute);
 
   CLI::App* where = reset.add_option_group("Where to")->require_option(1)->footer("");
   ResetTarget& target = options.target;
@@ -199,7 +207,7 @@ void add_group(CLI::App& app, GroupOptions& options, Command& command) {
 void add_transaction(CLI::App& app, TransactionOptions& options, Command& command) {
   using Action = TransactionOptions::Action;
   CLI::App* sub =
-      add_noun(app, "transaction", "List, describe or abort transactions, also those that hang");
+      add_noun(app, "transaction", "List, describe or abort transactions, including hanging ones");
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add_verb(*sub, name, what, options, command, action, &transaction_command);
     add_json(*verb, options.json);
@@ -236,7 +244,7 @@ void add_config(CLI::App& app, ConfigOptions& options, Command& command) {
   using Action = ConfigOptions::Action;
   CLI::App* sub =
       add_noun(app, "config", "Get, set or unset the configuration of a topic or of brokers");
-  const auto add = [&](const char* name, const char* what, Action action, const char* settings) {
+  const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add_verb(*sub, name, what, options, command, action, &config);
     verb->add_option("KIND", options.kind, "topic or broker")
         ->required()
@@ -244,16 +252,16 @@ void add_config(CLI::App& app, ConfigOptions& options, Command& command) {
     verb->add_option("NAME", options.name,
                      "A topic; a broker's number, or 'default' for all brokers")
         ->required();
-    CLI::Option* rest = verb->add_option(settings, options.settings);
+    CLI::Option* rest = verb->add_option("SETTINGS", options.settings)
+                            ->type_name(action == Action::set ? "KEY=VALUE" : "KEY");
     if (action != Action::get) rest->required();
     return verb;
   };
 
-  add_json(*add("get", "Print settings; * marks those that differ from the default", Action::get,
-                "SETTING"),
+  add_json(*add("get", "Print settings; * marks those that differ from the default", Action::get),
            options.json);
-  add("set", "Change settings", Action::set, "SETTING=VALUE");
-  add("unset", "Reset settings to their defaults", Action::unset, "SETTING");
+  add("set", "Change settings", Action::set);
+  add("unset", "Reset settings to their defaults", Action::unset);
 }
 
 void add_acl(CLI::App& app, AclOptions& options, Command& command) {
@@ -396,7 +404,7 @@ void add_reassign(CLI::App& app, ReassignOptions& options, Command& command) {
                   "A partition that is on all other brokers already gets fewer replicas");
   for (CLI::App* verb : {balance, drain}) {
     verb->add_flag("--execute", options.execute,
-                   "Carry the plan out, and wait until it is done; default: only print it");
+                   "Execute the plan and wait until it is done; default: only print it");
     verb->add_option(
             "--throttle", options.throttle_bytes_per_second,
             "Bytes per second that each broker sends or receives for the moves; 0: no limit")
@@ -408,7 +416,7 @@ void add_reassign(CLI::App& app, ReassignOptions& options, Command& command) {
 
 void add_unregister(CLI::App& app, UnregisterOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
-      "unregister", "Make a cluster forget a broker that will not come back, also as a voter");
+      "unregister", "Remove a broker that will not come back from the cluster and from the quorum");
   add_client_options(*sub, options.client);
   sub->add_option("BROKER", options.broker, "Its node.id")
       ->required()
@@ -420,8 +428,7 @@ void add_unregister(CLI::App& app, UnregisterOptions& options, Command& command)
 
 void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
   using Action = QuorumOptions::Action;
-  CLI::App* sub =
-      add_noun(app, "quorum", "Describe the metadata quorum, and change who votes in it");
+  CLI::App* sub = add_noun(app, "quorum", "Describe the metadata quorum, or change its voters");
   add_json(*add_verb(*sub, "describe", "Print leader, voters and observers", options, command,
                      Action::describe, &quorum),
            options.json);

@@ -30,7 +30,7 @@ Result<protocol::AlterClientQuotasRequest::Entry> parse_quota_changes(const Quot
   protocol::AlterClientQuotasRequest::Entry changes{quota_entity_of(options), {}};
   if (changes.entity.empty())
     return Error(Errc::invalid_argument,
-                 "say whose quota it is, with --user, --client-id, --ip or one of their defaults");
+                 "select the quota with --user, --client-id, --ip or one of their defaults");
 
   for (const std::string& text : options.quotas) {
     if (options.action == QuotaOptions::Action::remove) {

@@ -181,7 +181,8 @@ ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options,
   }
   if (moves->targets.empty()) return ExitCode::ok;
   if (!options.json)
-    fmt::print("\n{}", options.execute ? "" : "Nothing was changed: --execute carries this out.\n");
+    fmt::print("\n{}",
+               options.execute ? "" : "Nothing was changed. Add --execute to run this plan.\n");
   if (!options.execute) return ExitCode::ok;
 
   std::fflush(stdout);

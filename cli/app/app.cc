@@ -15,10 +15,10 @@
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
 #include "harness/programs/application/baseline.h"
+#include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/findings/warnings.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/comparison.h"
-#include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/service_manager.h"
 #include "harness/report/artifact.h"
@@ -33,13 +33,15 @@ constexpr Duration app_shrinking_time = 10s;
 
 /// Returns the fault kinds that --faults selects, or all kinds if `names` is empty. Combinations
 /// are left out.
-Result<std::vector<harness::FaultCategory>> chosen_categories(const std::vector<std::string>& names) {
+Result<std::vector<harness::FaultCategory>> chosen_categories(
+    const std::vector<std::string>& names) {
   std::vector<std::string_view> known;
   std::vector<harness::FaultCategory> categories;
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
     if (kind.is_combination()) continue;
     known.push_back(kind.name);
-    if (names.empty() || std::ranges::count(names, kind.name) > 0) categories.push_back(kind.category);
+    if (names.empty() || std::ranges::count(names, kind.name) > 0)
+      categories.push_back(kind.category);
   }
   for (const std::string& name : names) {
     if (std::ranges::count(known, name) == 0)
@@ -70,7 +72,8 @@ void add_conditions(const harness::Program& program, const harness::Observation&
         output != harness::standard_output &&
         std::ranges::count(baseline.written, output, &harness::WrittenRecord::output) == 0;
     if (is_empty && !baseline.dead_letter.contains(output))
-      add("not tested", "'" + output + "' stays empty without faults, so it cannot show a loss");
+      add("not tested",
+          "'" + output + "' stays empty in the baseline, so a loss cannot be detected there");
   }
   if (!baseline.missing_addresses.empty())
     add("not there", harness::missing_addresses_text(baseline.missing_addresses));
@@ -121,14 +124,14 @@ class AppTest {
       fmt::print(stderr,
                  "In real time the program has your own network and files, each run takes its full "
                  "duration, and none is reproducible.\n");
-    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "running the program without faults\r");
+    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "running the fault-free baseline\r");
 
     const Result<harness::Baseline>& baseline = baseline_for(fault_free);
     if (!baseline) return baseline.error();
     if (std::ranges::all_of(*baseline,
                             [](const harness::Observation& seen) { return seen.moments.empty(); }))
       return Error(Errc::truncated,
-                   "the program sent no request to Kafka; give it $KAFKA_BOOTSTRAP_SERVERS or "
+                   "the program sent no request to Kafka; point it at $KAFKA_BOOTSTRAP_SERVERS or "
                    "localhost:9092");
     result_.baseline = &*baseline;
     result_.baseline_runs = baseline_runs_of(fault_free);
@@ -206,7 +209,7 @@ class AppTest {
     return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), ExitCode::safety_violated);
   }
 
-  // Shrinks the failed run and writes its report page. Runs in real time are not reproducible, so
+  // Shrinks the failed run and writes its report. Runs in real time are not reproducible, so
   // they get no page.
   void explain(const FailedRun& failed) {
     result_.finding = first_finding(failed.report);
@@ -232,7 +235,7 @@ class AppTest {
     // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed
     // while recording the run.
     if (!known && known.error() == Errc::not_found) result_.search.is_deterministic = false;
-    if (!known) return fmt::print(stderr, "no page: {}\n", known.error().detail);
+    if (!known) return fmt::print(stderr, "no report: {}\n", known.error().detail);
     result_.failure = *std::move(known);
     result_.finding.text = result_.failure->explanation.chain.back().text;
   }

@@ -110,7 +110,7 @@ std::string summary_of(const AppResult& result) {
                                  result.seconds);
   const std::vector<std::string> untried = untried_kinds(result.search);
   if (!untried.empty())
-    return fmt::format("no failure in {}; {} of fault had no run", runs,
+    return fmt::format("no failure in {}; {} of fault not tried", runs,
                        count_text(untried.size(), "kind"));
   return result.search.required_runs_left == 0 ? runs : runs + "; the search was cut short";
 }
@@ -149,8 +149,9 @@ std::string warnings_text(const KindResult& kind, const AppResult& result) {
 }
 
 std::string result_of_kind(const KindResult& kind, const AppResult& result) {
-  if (!kind.is_planned) return "skipped: the application sent no request that this fault applies to";
-  if (kind.runs == 0) return kind.is_chosen ? "not tried" : "left out";
+  if (!kind.is_planned)
+    return "skipped: the application sent no request that this fault applies to";
+  if (kind.runs == 0) return kind.is_chosen ? "not tried" : "not selected";
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
 
   std::string text = "held";
@@ -163,7 +164,7 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   return text + warnings_text(kind, result);
 }
 
-std::string result_without_faults(const AppResult& result) {
+std::string baseline_result(const AppResult& result) {
   std::string text;
   for (std::size_t index = 0; index < result.applications.size(); ++index) {
     const harness::Observation& baseline = (*result.baseline)[index];
@@ -192,14 +193,13 @@ void print_table(std::FILE* to, const AppResult& result) {
     fmt::print(to, "  {:<16}{:<42}{:>4}  {}\n", name, what, runs, text);
   };
   row("FAULT", "", "RUNS", "RESULT");
-  row("none", "", std::to_string(result.baseline_runs), result_without_faults(result));
+  row("none", "", std::to_string(result.baseline_runs), baseline_result(result));
   for (const KindResult& kind : result.search.kinds)
     row(kind.name, kind.what, std::to_string(kind.runs), result_of_kind(kind, result));
 }
 
 std::set<harness::Warning> warnings_of_all_kinds(const AppResult& result) {
-  const std::vector<harness::Warning> baseline =
-      warnings_of(result.search.baseline, result);
+  const std::vector<harness::Warning> baseline = warnings_of(result.search.baseline, result);
   std::set<harness::Warning> all(baseline.begin(), baseline.end());
   for (const KindResult& kind : result.search.kinds) {
     for (const harness::Warning warning : warnings_of(kind, result)) all.insert(warning);
@@ -223,7 +223,8 @@ std::vector<std::string> warning_sentences(const AppResult& result) {
 
   for (const std::string& message : unmet_assertions(result))
     sentences.push_back(unmet_assertion_text(message));
-  if (result.search.is_deterministic == false) sentences.emplace_back("a run did not repeat");
+  if (result.search.is_deterministic == false)
+    sentences.emplace_back("a run was not deterministic");
   if (!result.search.worst && result.search.required_runs_left > 0)
     sentences.emplace_back("the search was cut short");
   return sentences;
@@ -234,14 +235,16 @@ void print_warnings(std::FILE* to, const AppResult& result) {
   if (all.empty()) return;
 
   fmt::print(to,
-             "\nA warning does not fail the test. With --fail-on {} it does, and gets a page.\n",
+             "\n"
+             "Warnings do not fail the test. Pass --fail-on {} to treat one as a failure and write "
+             "a report.\n",
              name_of(*all.begin()));
   for (const harness::WarningInfo& info : harness::warning_infos()) {
     if (!all.contains(info.warning)) continue;
     fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
     if (info.warning == harness::Warning::standstill && result.search.has_unavoidable_standstill)
       fmt::print(to,
-                 "  {:<16}librdkafka does not repeat a failed OffsetFetch (its issue 5586); no "
+                 "  {:<16}librdkafka does not retry a failed OffsetFetch (its issue 5586); no "
                  "program can avoid that\n",
                  "");
   }
@@ -256,8 +259,9 @@ void print_limits(std::FILE* to, const AppResult& result) {
   const AppSearch& search = result.search;
   if (search.is_deterministic == false)
     fmt::print(to,
-               "\nA run did not repeat: the program has an input that Faultline does not control "
-               "(docs/applications/reference.md).\n");
+               "\n"
+               "A run was not deterministic: the program has an input that Faultline does not "
+               "control (docs/applications/reference.md).\n");
   if (!result.irregular_input_note.empty()) fmt::print(to, "\n{}\n", result.irregular_input_note);
   if (search.worst || search.interrupted) return;
 
@@ -266,12 +270,15 @@ void print_limits(std::FILE* to, const AppResult& result) {
                count_text(search.required_runs_missed, "run"));
   if (search.required_runs_left == 0) return;
   fmt::print(to,
-             "\nThe search ended {} before each kind was tried at each request. Without --budget "
-             "and --runs it tries them all.\n",
+             "\n"
+             "The search ended {} before every fault had been tried at every request. Omit "
+             "--budget and --runs to try them all.\n",
              count_text(search.required_runs_left, "run"));
 }
 
-std::string report_path(const AppResult& result) { return result.failure->written_to + "/report.html"; }
+std::string report_path(const AppResult& result) {
+  return result.failure->written_to + "/report.html";
+}
 std::string command_of(const AppResult& result) {
   return shell_quote(result.options.program) + " run " + shell_quote(report_path(result)) + " " +
          consent_option;
@@ -303,7 +310,7 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
   }
   if (kind.is_untried() && !result.search.worst)
     return {kind.name, "", Status::error, "incomplete",
-            "the search ended before this kind of fault had a run"};
+            "the search ended before this fault was tried"};
 
   reports::TestCase test{.name = kind.name, .message = result_of_kind(kind, result)};
   if (!warnings_of(kind, result).empty()) test.status = Status::affected;
@@ -313,9 +320,7 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
 
 }  // namespace
 
-std::string RunFinding::fix() const {
-  return std::string(harness::mistakes::fix_of(mistake));
-}
+std::string RunFinding::fix() const { return std::string(harness::mistakes::fix_of(mistake)); }
 
 RunFinding first_finding(const harness::SeedReport& report) {
   if (!report.crash.empty()) return {"crash", "the process of the run was " + report.crash};
@@ -348,7 +353,7 @@ void print_result(std::FILE* to, const AppResult& result) {
     const std::vector<std::string>& passed = result.program.pass_environment;
     const std::string condition =
         passed.empty() ? "" : ", with " + harness::listed(passed) + " in your environment";
-    fmt::print(to, "\n{}\nPage: {}\nTo repeat it{}:\n{}\n",
+    fmt::print(to, "\n{}\nReport: {}\nTo replay it{}:\n{}\n",
                reports::chain_text(result.failure->explanation), report_path(result), condition,
                coloured(to, Colour::plain, command_of(result)));
   } else if (!result.finding.fix().empty()) {

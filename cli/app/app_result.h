@@ -38,7 +38,7 @@ struct AppResult {
   std::vector<reports::Row> conditions{};
   AppSearch search{};
   RunFinding finding{};  // The finding of search.worst.
-  /// The shrunk failure of search.worst, with its report page.
+  /// The shrunk failure of search.worst, with its report.
   std::optional<harness::Failure> failure{};
   double seconds = 0;
 

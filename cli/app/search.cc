@@ -28,7 +28,8 @@ std::uint64_t faults_injected_in(const harness::SeedReport& report) {
 /// never sends the request that triggers a fault.
 bool has_missed(const harness::PlannedRun& planned, const harness::SeedReport& report) {
   const std::uint64_t injected = faults_injected_in(report);
-  const bool has_all_faults = injected >= planned.faults.size() && (injected > 0 || !planned.category);
+  const bool has_all_faults =
+      injected >= planned.faults.size() && (injected > 0 || !planned.category);
   return !has_all_faults && exit_code_of_run(report) == ExitCode::ok;
 }
 
@@ -124,7 +125,8 @@ class Search {
           kind.category == harness::FaultCategory::random ||
           std::ranges::count(plan_.runs, kind.category, &harness::PlannedRun::category) > 0;
       if (is_chosen || (kind.is_combination() && is_planned))
-        rows[kind.category] = {std::string(kind.name), std::string(kind.what), is_chosen, is_planned};
+        rows[kind.category] = {std::string(kind.name), std::string(kind.what), is_chosen,
+                               is_planned};
     }
 
     search.required_runs_left = plan_.required;
@@ -133,7 +135,8 @@ class Search {
       const harness::PlannedRun planned = plan_.run(number);
       if (planned.category) ++search.runs;
       if (number < plan_.required) --search.required_runs_left;
-      if (number == 0 && !options_.tested.real_time) search.is_deterministic = report.divergence.empty();
+      if (number == 0 && !options_.tested.real_time)
+        search.is_deterministic = report.divergence.empty();
       add_assertions(search.assertions, report);
 
       if (has_missed(planned, report)) {

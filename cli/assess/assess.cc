@@ -108,7 +108,7 @@ class AssessCommand {
 
     if (const Result<> finished = finish(); !finished)
       return give_up(finished.error(), ExitCode::internal);
-    fmt::print(to_, "\nPage: {}/index.html\n", options_.out);
+    fmt::print(to_, "\nReport: {}/index.html\n", options_.out);
     if (options_.json)
       fmt::print("{}\n", assessment_json(assessment_, static_cast<int>(exit_code()), seconds()));
     return tell_ci(options_.ci, "assess", test_cases(), seconds(), exit_code());
@@ -218,7 +218,7 @@ class AssessCommand {
                                      ? row.first_aborted()->seed
                                      : row.worst(AssessColumn::lost).seed;
       const std::string head = fmt::format(
-          "# {}. To repeat the run: faultline run FILE\n# seed {}\n", row.fault->title, seed);
+          "# {}. To replay the run: faultline run FILE\n# seed {}\n", row.fault->title, seed);
       const harness::Scenario scenario =
           TRY(scenario_of(harness::assess::PlannedRun{assessment_.setup, row.fault, seed}));
       TRY(harness::save_output(fmt::format("{}/{}.toml", options_.out, row.fault->name),
@@ -260,8 +260,8 @@ class AssessCommand {
     }
 
     doing_ = ", running the table with the recommended settings";
-    assessment_.recommendation = TRY(recommend(runs_, assessment_.setup, assessment_.rows, fixes,
-                                               assessment_.standard, hunts_));
+    assessment_.recommendation = TRY(
+        recommend(runs_, assessment_.setup, assessment_.rows, fixes, assessment_.standard, hunts_));
     return {};
   }
 
@@ -308,7 +308,7 @@ class AssessCommand {
         known = investigate(failure, {.out = how.out, .must_fail = false});
       if (known) cell.report = folder + "/report.html";
       if (!known && !interruption_->requested())
-        progress.say(fmt::format("no page for {}: {}", folder, known.error().detail));
+        progress.say(fmt::format("no report for {}: {}", folder, known.error().detail));
     }
   }
 

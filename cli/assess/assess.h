@@ -24,7 +24,6 @@ struct AssessOptions {
   std::vector<std::string> config;    // The files with settings for any role.
   std::vector<std::string> settings;  // The KEY=VALUE settings for any role.
   ClientOptions cluster;              // The cluster to read the settings from.
-  std::string topic_name;  // The value of --topic-name, the earlier spelling of --topic NAME.
   // If one of the next five fields is 0 or empty, its value comes from the files or the cluster.
   std::int64_t brokers = 0;
   std::int64_t racks = 0;

@@ -188,9 +188,8 @@ std::vector<reports::Row> source_rows(const Assessment& assessment) {
 std::vector<reports::Row> warning_rows(const Assessment& assessment) {
   std::vector<reports::Row> rows;
   for (const harness::assess::Risk& risk : assessment.risks)
-    rows.push_back({"warning", risk.fix
-                                   ? fmt::format("{}. Set {}", risk.what, to_string(*risk.fix))
-                                   : risk.what});
+    rows.push_back({"warning", risk.fix ? fmt::format("{}. Set {}", risk.what, to_string(*risk.fix))
+                                        : risk.what});
   return rows;
 }
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/systems/kafka/assess/input/setup_reader.h"
 #include "harness/systems/kafka/assess/fixes.h"
+#include "harness/systems/kafka/assess/input/setup_reader.h"
 #include "harness/systems/kafka/assess/risks.h"
 #include "reports/row.h"
 

@@ -39,7 +39,8 @@ std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& 
   if (cell == nullptr)
     return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
   const std::string metric =
-      cell->report.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->report), text);
+      cell->report.empty() ? text
+                           : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->report), text);
   return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)",
                      column == Assessment::Column::lost ? "loss" : "impact", metric,
                      cell->fix ? fix_link(*cell) : "");

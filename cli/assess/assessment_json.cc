@@ -36,9 +36,8 @@ ordered_json sources_json(const Assessment& assessment) {
 ordered_json warnings_json(const Assessment& assessment) {
   ordered_json json = ordered_json::array();
   for (const harness::assess::Risk& risk : assessment.risks)
-    json.push_back(
-        {{"what", risk.what},
-         {"changes", risk.fix ? changes_json({&*risk.fix, 1}) : ordered_json::array()}});
+    json.push_back({{"what", risk.what},
+                    {"changes", risk.fix ? changes_json({&*risk.fix, 1}) : ordered_json::array()}});
   return json;
 }
 

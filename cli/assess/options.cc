@@ -38,8 +38,7 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
   add_list("--config", options.config, "FILE",
            "A file of any of these formats, with settings of several roles");
   add_set_option(*sub, options.settings,
-                 "One setting, on top of the files: acks=1, broker.min.insync.replicas=2");
-  sub->add_option("--topic-name", options.topic_name)->group("");
+                 "Override one setting: acks=1, broker.min.insync.replicas=2");
   set_heading(*sub, "Your settings",
               {"--broker", "--topic", "--producer", "--consumer", "--config", "--set"});
   add_client_options(*sub, options.cluster);
@@ -50,8 +49,9 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
             "The number of brokers; default: from the files or the cluster, or 3");
   add_count("--racks", options.racks,
             "The number of racks (broker.rack); default: the brokers have none");
-  add_count("--replication-factor", options.replication_factor, "Of the topic");
-  add_count("--partitions", options.partitions, "Of the topic");
+  add_count("--replication-factor", options.replication_factor,
+            "Override this setting of the topic");
+  add_count("--partitions", options.partitions, "Override this setting of the topic");
   add_word("--like", options.like, {"kafka-4", "kafka-3", "faultline"},
            "The broker to simulate; default: from the files, or kafka-4");
   add_word("--client", options.client, {"java", "librdkafka"},
@@ -62,28 +62,27 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
                   "How long the consumer processes one poll; default: 20 to 100 ms")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
-  set_heading(*sub, "What no file says",
+  set_heading(*sub, "Cluster and clients",
               {"--brokers", "--racks", "--replication-factor", "--partitions", "--like", "--client",
                "--commit", "--work"});
 
-  add_list("--faults", options.faults, "NAME",
-           "Only these rows, separated by commas: kill-leader, power-all, hunt, ...")
+  add_list(
+      "--faults", options.faults, "NAME",
+      "Faults to inject, separated by commas (default: all): kill-leader, power-all, hunt, ...")
       ->delimiter(',');
-  CLI::Option* guarantee =
-      add_list("--guarantee", options.guarantees, "WHAT",
-               "Exit with 1 unless this guarantee holds: no-loss, no-duplicates, "
-               "no-reordering,\nno-redelivery, no-failed-sends, max-outage=TIME")
-          ->delimiter(',');
-  add_alias(*sub, "--require", guarantee);
+  add_list("--guarantee", options.guarantees, "WHAT",
+           "Exit with 1 unless this guarantee holds: no-loss, no-duplicates, "
+           "no-reordering,\nno-redelivery, no-failed-sends, max-outage=TIME")
+      ->delimiter(',');
   add_seeds_options(
       *sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "10 for each fault");
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--table-only", options.table_only,
-                "Do not search for fixes, and shrink no run");
+                "Print only the table: do not search for fixes or shrink runs");
   set_heading(*sub, "The test",
               {"--faults", "--guarantee", "--seeds", "--seed", "--jobs", "--table-only"});
 
-  sub->add_option("--out", options.out, "Folder for the page and the shrunk runs")
+  sub->add_option("--out", options.out, "The folder for the report and the shrunk runs")
       ->type_name("DIR")
       ->capture_default_str();
   add_output_options(*sub, options.json, options.ci);

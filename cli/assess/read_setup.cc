@@ -13,8 +13,7 @@ namespace {
 
 class SetupArguments {
  public:
-  explicit SetupArguments(const AssessOptions& options)
-      : options_(options), topic_(options.topic_name) {}
+  explicit SetupArguments(const AssessOptions& options) : options_(options) {}
 
   ExitCode read(harness::assess::ReadSetup& read) {
     if (const Result<> loaded = load_files(); !loaded) return refuse(loaded.error());
@@ -90,12 +89,13 @@ class SetupArguments {
     return {};
   }
 
-  // Interprets `argument` as KEY=VALUE, a file name or, for --topic, a topic name.
+  // Interprets `argument` as a file name or, for --topic, a topic name.
   Result<> add_argument(Scope role, const std::string& argument) {
-    if (!is_file(argument) && argument.find('=') != std::string::npos) {
-      assignments_.push_back({fmt::format("--{}", to_string(role)), role, argument});
-      return {};
-    }
+    if (!is_file(argument) && argument.find('=') != std::string::npos)
+      return Error(
+          Errc::invalid_argument,
+          fmt::format("--{0} {1}: there is no such file. To give one setting, use --set {0}.{1}",
+                      to_string(role), argument));
 
     const std::string ending = std::filesystem::path(argument).extension().string();
     const bool looks_like_file =

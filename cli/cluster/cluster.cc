@@ -157,7 +157,8 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
       {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
       {"quorum_leader", view.quorum_leader ? ordered_json(*view.quorum_leader) : ordered_json()},
       {"leaderless", view.leaderless},
-      {"failure_reason", view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
+      {"failure_reason",
+       view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
       {"nodes", ordered_json::array()}};
 
   for (const auto& [id, node] : cluster.state().nodes) {

@@ -65,8 +65,7 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   up->add_option("--port", options.port,
                  "The first node's port; further nodes count up. Default: any free ports")
       ->type_name("P");
-  add_alias(*up, "--config",
-            add_set_option(*up, options.settings, "Set one key on every node that has it"));
+  add_set_option(*up, options.settings, "Apply this setting to every node that supports it");
   up->add_flag("--secure", options.secure,
                "TLS on every port, logins and ACLs; makes certificates and an administrator")
       ->excludes("--zookeeper");
@@ -74,9 +73,9 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   CLI::App* status =
       add("status", "Print the running nodes, the partition leaders and the quorum's leader",
           Action::status);
-  status->add_flag("--json", options.json, "JSON on stdout");
+  status->add_flag("--json", options.json, "Print the result as JSON");
 
-  add_for_node("kill", "End a node at once, as a crash would (SIGKILL)", Action::kill);
+  add_for_node("kill", "Kill a node, as a crash would (SIGKILL)", Action::kill);
   add_for_node("pause", "Pause a node (SIGSTOP)", Action::pause);
   add_for_node("resume", "Resume a paused node (SIGCONT)", Action::resume);
   add_for_node("restart",

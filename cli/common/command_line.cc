@@ -84,11 +84,7 @@ bool explain_unknown_subcommand(const CLI::App& app) {
   const std::vector<std::string> names = subcommand_names(asked);
   if (names.empty() || unknown.empty() || unknown.front().starts_with('-')) return false;
 
-  if (&asked == &app && unknown.front() == "museum") {
-    std::fputs("faultline: the subcommand 'museum' is now called 'known-bugs'\n", stderr);
-  } else {
-    report_unknown_word(asked, "subcommand", unknown.front(), names);
-  }
+  report_unknown_word(asked, "subcommand", unknown.front(), names);
   return true;
 }
 
@@ -109,8 +105,7 @@ ExitCode print_help(const CLI::App& app, const std::vector<std::string>& words) 
 
 void add_help_command(CLI::App& app, CommandLine& line) {
   auto& words = line.keep<std::vector<std::string>>();
-  CLI::App* sub =
-      app.add_subcommand("help", "Print the help of a command")->group("Look things up");
+  CLI::App* sub = app.add_subcommand("help", "Print the help of a command")->group("Reference");
   sub->add_option("COMMAND", words, "Its name, such as app, or topic create")->type_name("");
   sub->callback([&] { line.command = [&] { return print_help(app, words); }; });
 }
@@ -137,7 +132,7 @@ int run_program(int argc, char** argv,
   for (int i = 0; i < argc; ++i) line.text += (i == 0 ? "" : " ") + shell_quote(argv[i]);
   CLI::App app("", std::filesystem::path(line.program).filename().string());
   app.require_subcommand(1);
-  app.footer(app.get_name() + " help SUBCOMMAND says more, and what each exit status means.");
+  app.footer(app.get_name() + " help SUBCOMMAND shows a command's options and exit statuses.");
   add_commands(app, line);
   add_help_command(app, line);
 

@@ -66,11 +66,6 @@ CLI::Validator as_milliseconds() {
   return {convert, ""};
 }
 
-void add_alias(CLI::App& sub, const std::string& old_name, CLI::Option* option) {
-  const auto pass_on = [option](const std::string& value) { option->add_result(value); };
-  sub.add_option_function<std::string>(old_name, pass_on)->trigger_on_parse()->group("");
-}
-
 void set_heading(CLI::App& sub, const std::string& heading,
                  std::initializer_list<const char*> names) {
   for (const char* name : names) sub.get_option(name)->group(heading);
@@ -80,7 +75,7 @@ void add_jobs_option(CLI::App& sub, unsigned& jobs) {
   jobs = usable_cores();
   const auto take = [&jobs](const unsigned& count) { jobs = count == 0 ? usable_cores() : count; };
   sub.add_option_function<unsigned>("--jobs,-j", take,
-                                    "Processes that share the work; default: one per core")
+                                    "The number of worker processes; default: one per core")
       ->check(CLI::Range(0, 1024).description(""))
       ->type_name("N");
 }
@@ -99,9 +94,10 @@ void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRang
   };
 
   CLI::Option* seeds =
-      add("--seeds", true, "How many seeds, or which: 1..1000; default: " + default_text)
+      add("--seeds", true,
+          "The number of seeds to run, or a range such as 1..1000; default: " + default_text)
           ->type_name("N|A..B");
-  add("--seed", false, "Only this seed")->type_name("N")->excludes(seeds);
+  add("--seed", false, "Run only this seed")->type_name("N")->excludes(seeds);
 }
 
 CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings,
@@ -110,10 +106,10 @@ CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings,
 }
 
 void add_output_options(CLI::App& sub, bool& json, CiOptions& ci) {
-  sub.add_flag("--json", json, "Report as JSON on stdout");
+  sub.add_flag("--json", json, "Print the result as JSON");
   sub.add_option("--junit", ci.junit, "Write the verdicts as JUnit XML (docs/testing/ci.md)")
       ->type_name("FILE");
-  sub.add_flag("--github,!--no-github", ci.github, "Annotations for GitHub Actions, on stderr")
+  sub.add_flag("--github,!--no-github", ci.github, "Print annotations for GitHub Actions on stderr")
       ->envname("GITHUB_ACTIONS");
   set_heading(sub, "Output", {"--json", "--junit", "--github"});
   if (sub.get_option_no_throw("--out") != nullptr) set_heading(sub, "Output", {"--out"});

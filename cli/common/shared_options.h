@@ -23,9 +23,6 @@ CLI::Validator as_nanoseconds();
 /// Turns a time into milliseconds. A bare number is accepted too, as in Kafka's settings.
 CLI::Validator as_milliseconds();
 
-/// Adds `old_name` as a hidden alias of `option`, which must take a value.
-void add_alias(CLI::App& sub, const std::string& old_name, CLI::Option* option);
-
 /// Moves options under a heading of --help. Headings appear in the order of their first options.
 void set_heading(CLI::App& sub, const std::string& heading,
                  std::initializer_list<const char*> names);

@@ -29,7 +29,7 @@ struct CheckOptions {
   std::optional<std::string> initial;
   bool json = false;
   std::string dot;
-  std::string out;      // The folder for the report pages, or empty to write no pages.
+  std::string out;      // The folder for the reports, or empty to write no pages.
   std::string command;  // The original command line, which the pages show.
   CiOptions ci;
   std::uint64_t memory_bytes = std::uint64_t{2} << 30;

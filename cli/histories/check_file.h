@@ -28,7 +28,7 @@ struct FileTask {
   std::uint64_t memory_bytes = 0;
   std::int64_t timeout_ns = 0;  // The value 0 means no time limit.
   bool picture = false;
-  std::string out;      // The folder for the report page, or empty to write no page.
+  std::string out;      // The folder for the report, or empty to write no page.
   std::string command;  // The command line that the page shows.
   bool show_progress = false;
 

@@ -116,7 +116,7 @@ Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcom
   reports::Summary summary{
       .name = task.name(),
       .verdict = std::string(to_string(report.outcome)),
-      .headline = "The history keeps every promise that was checked",
+      .headline = "The history meets every guarantee that was checked",
       .details = check_outcome.details,
       .findings = nlohmann::ordered_json::parse(report.json).at("findings").dump(),
       .settings = {check_outcome.checker},

@@ -23,7 +23,7 @@ Result<FileReport::Outcome> parse_outcome(const std::string& name) {
 }
 
 Result<> check_keys(const ordered_json& json) {
-  constexpr std::string_view known[] = {"file",     "format",  "check",   "consistency",
+  constexpr std::string_view known[] = {"file",     "format",    "check",   "consistency",
                                         "tolerate", "guarantee", "verdict", "anomalies",
                                         "about",    "initial"};
   for (const auto& [key, value] : json.items()) {

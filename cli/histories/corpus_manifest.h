@@ -7,9 +7,9 @@
 //
 // "check" is log, elle-list-append, elle-register or a name of --model (model:log for the model of
 // that name).
-// "format", "consistency", "initial" and the lists "tolerate" and "guarantee" are optional. They have
-// the same meaning as the command-line options. Every entry of "anomalies" must be reported as a
-// failure.
+// "format", "consistency", "initial" and the lists "tolerate" and "guarantee" are optional. They
+// have the same meaning as the command-line options. Every entry of "anomalies" must be reported as
+// a failure.
 #pragma once
 
 #include <string>

@@ -97,10 +97,9 @@ Result<formats::Format> HistoryInput::format_of(const formats::TextInput& input)
   for (const formats::Format format : formats::all_formats())
     names += fmt::format("{}{}", names.empty() ? "" : ", ", to_string(format));
   return input.error(
-      0,
-      fmt::format(
-          "this looks like none of the known formats; if it is one of them, say which: --format {}",
-          names));
+      0, fmt::format(
+             "this looks like none of the known formats; if it is one of them, pass --format {}",
+             names));
 }
 
 std::uint64_t HistoryInput::bytes_read() const {

@@ -11,13 +11,13 @@ namespace {
 
 void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
-      "check", "Check recorded histories: ours, Jepsen's, Porcupine's, PolySI's");
-  sub->add_option("FILE", options.files,
-                  "Histories; - is stdin, a folder stands for its files, a manifest.json says what "
-                  "to expect")
+      "check", "Check recorded histories in Faultline's, Jepsen's, Porcupine's or PolySI's format");
+  sub->add_option(
+         "FILE", options.files,
+         "History files, folders of them, a manifest.json with expected verdicts, or - for stdin")
       ->required();
   sub->add_flag("--merge", options.merge,
-                "All files are clients of one run, with a common clock: one history, one verdict");
+                "Check all files as one history; they must be from one run, with a common clock");
   sub->add_option(
       "--format", options.format,
       "jsonl, json, edn, jepsen-log, porcupine or sessions; default: detected from the file");
@@ -28,46 +28,47 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       "pn-counter,\n"
       "unique-ids or bank. Linearizability: register, multi-register, kv, mutex, owned-mutex,\n"
       "linearizable-set, queue, stack, log or znodes");
-  sub->add_flag("--log", options.log, "A log: sends and polls with offsets, as of Kafka");
+  sub->add_flag("--log", options.log,
+                "The history is of a Kafka-like log: sends and polls with offsets");
   sub->add_flag("--elle-list-append", options.list_append, "Transactions that append to lists");
   sub->add_flag("--elle-register", options.rw_register, "Transactions that write registers");
 
-  sub->add_option("--consistency", options.consistency,
-                  "What transactions promise: strict-serializable (default), serializable, ...")
+  sub->add_option(
+         "--consistency", options.consistency,
+         "The consistency level to check: strict-serializable (default), serializable, ...")
       ->type_name("LEVEL");
   sub->add_option_function<std::string>(
          "--initial", [&](const std::string& text) { options.initial = text; },
-         "What registers and keys hold at first: 0, or x=0,y=1; of a bank, its total.\nDefault: "
-         "what the file says, else nothing")
+         "The initial value of registers and keys (0, or x=0,y=1), or a bank's total.\n"
+         "Default: from the file, or nil")
       ->type_name("VALUE");
   sub->add_option("--tolerate", options.tolerated,
-                  "Anomalies that are no failure: duplicate, poll-skip, internal, G2-item, ...")
+                  "Anomalies to allow: duplicate, poll-skip, internal, G2-item, ...")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("ANOMALY");
 
-  CLI::Option* guarantee =
-      sub->add_option("--guarantee", options.promised,
-                      "What a log promises beyond order: key-order, recency=TIME, writes=TIME, "
-                      "produce-p99=TIME,\n"
-                      "ownership=TIME, exactly-once=GROUP, at-least-once=GROUP, "
-                      "member-epochs=GROUP, linearizable,\n"
-                      "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
-                      "no-loss (also of what was sent with acks=1 or acks=0),\n"
-                      "retention=PARTITION,log-start=N,retention.ms=N,... or "
-                      "retention=PARTITION,cleanup.policy=compact,...")
-          ->allow_extra_args(false)
-          ->type_name("WHAT");
-  add_alias(*sub, "--promise", guarantee);
+  sub->add_option("--guarantee", options.promised,
+                  "Additional guarantees to check in a log: key-order, recency=TIME, writes=TIME, "
+                  "produce-p99=TIME,\n"
+                  "ownership=TIME, exactly-once=GROUP, at-least-once=GROUP, member-epochs=GROUP, "
+                  "linearizable,\n"
+                  "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
+                  "no-loss (also of what was sent with acks=1 or acks=0),\n"
+                  "retention=PARTITION,log-start=N,retention.ms=N,... or "
+                  "retention=PARTITION,cleanup.policy=compact,...")
+      ->allow_extra_args(false)
+      ->type_name("WHAT");
   sub->add_option("--require", options.required,
-                  "Invalid unless this much was tested: acknowledged=N, reads=N, faults=N, "
-                  "read-share=A/B, indefinite-share=A/B,\n"
+                  "Minimum coverage; with less the history is invalid: acknowledged=N, reads=N, "
+                  "faults=N, read-share=A/B, indefinite-share=A/B,\n"
                   "every-partition-polled, every-partition-read-to-end")
       ->allow_extra_args(false)
       ->type_name("WHAT");
 
-  sub->add_option("--out", options.out,
-                  "Folder for report.html; with several histories, for a page each and index.html")
+  sub->add_option(
+         "--out", options.out,
+         "Folder for report.html; with several histories, for one report each and an index.html")
       ->type_name("DIR");
   add_output_options(*sub, options.json, options.ci);
   sub->add_option("--dot", options.dot, "Draw the first finding, for Graphviz")->type_name("FILE");
@@ -83,7 +84,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->type_name("TIME");
   add_jobs_option(*sub, options.jobs);
 
-  set_heading(*sub, "What the histories are",
+  set_heading(*sub, "Input",
               {"--merge", "--format", "--model", "--log", "--elle-list-append", "--elle-register",
                "--initial"});
   set_heading(*sub, "What must hold", {"--consistency", "--tolerate", "--guarantee", "--require"});
@@ -107,14 +108,12 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("convert", "Write a recorded history in another format");
   sub->add_option(
          "FILE", options.files,
-         "A history; - is stdin. Several are clients of one run, with a common clock: one history")
+         "A history, or - for stdin. Several files of one run, with a common clock, are merged")
       ->required();
   sub->add_option("--to", options.to, "jsonl, json, edn, jepsen-log, porcupine or sessions")
       ->required()
       ->type_name("FORMAT");
-  add_alias(*sub, "--output,-o",
-            sub->add_option("--out", options.output, "The output file; default: stdout")
-                ->type_name("FILE"));
+  sub->add_option("--out", options.output, "The output file; default: stdout")->type_name("FILE");
 
   sub->add_option("--from", options.from, "The format of FILE; default: detected from the file")
       ->type_name("FORMAT");

@@ -31,11 +31,11 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
       ->type_name("HOST:PORT");
   sub->add_option("--config", options.config, "A properties file with Kafka's keys")
       ->type_name("FILE");
-  add_set_option(*sub, options.settings, "Set one key, on top of the file");
+  add_set_option(*sub, options.settings, "Override one setting of the file");
 
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level,
-                  "What goes to stderr: debug, info, notice, warning or error")
+                  "The lowest level to log: debug, info, notice, warning or error")
       ->capture_default_str();
   sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")
       ->capture_default_str();
@@ -56,8 +56,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
 
 void add_format(CLI::App& app, FormatOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
-      "format",
-      "Give a data directory its identity, before a broker of a cluster first starts on it");
+      "format", "Format a broker's data directory before its first start in a cluster");
   add_data(*sub, options.data,
            "The data directories, the metadata directory first; those that are formatted stay as "
            "they are")
@@ -93,14 +92,15 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
 
 void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
-      "salvage", "List the damage in a stopped broker's logs; give up what no replica has");
+      "salvage",
+      "List the damage in a stopped broker's logs, and discard records that no replica has");
   add_data(*sub, options.data, "All data directories of the broker, the metadata directory first")
       ->required();
   sub->add_option(
          "--give-up", options.give_up,
          "Replace the damaged batches of these logs by empty ones; default: only list them")
       ->type_name("LOG");
-  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->add_flag("--json", options.json, "Print the result as JSON");
   sub->footer(
       "A broker repairs a log by itself if another replica has the records. Guide: "
       "docs/broker/fault-model.md\n"
@@ -118,7 +118,7 @@ void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
       ->required();
   sub->add_flag("--yes,-y", options.yes,
                 "Do not ask; without a terminal, nothing is changed unless this is given");
-  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->add_flag("--json", options.json, "Print the result as JSON");
   sub->footer(
       "It says what may be lost, and asks. Guide: docs/broker/histories.md\n"
       "Exit status: 0 recovered, 1 not confirmed, 2 bad usage, 5 the disk failed or the log is "
@@ -132,7 +132,8 @@ void add_key(CLI::App& app, KeyOptions& options, Command& command) {
   sub->require_subcommand(1);
 
   CLI::App* create = sub->add_subcommand("create", "Write a new key into a file");
-  create->add_option("FILE", options.file, "Must not exist")->required();
+  create->add_option("FILE", options.file, "The new key file, which must not exist yet")
+      ->required();
   create->callback([&] { command = [&] { return create_key(options); }; });
 
   const auto add = [&](const char* name, const char* what, ExitCode (*run)(const KeyOptions&)) {

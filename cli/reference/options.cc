@@ -79,7 +79,7 @@ CommandDescription description_of(const CLI::App& app) {
 void add_reference_commands(CLI::App& app, CommandLine& line) {
   auto& argument = line.keep<std::string>();
   CLI::App* sub =
-      app.add_subcommand("reference", "Print the reference of settings, or write the manual pages");
+      app.add_subcommand("reference", "Print the settings reference, or write the man pages");
   sub->require_subcommand(1);
   sub->footer("Exit status: 0 done, 1 a file could not be written, 2 bad usage.");
 

@@ -1,4 +1,4 @@
-// A report page or folder is untrusted data, but its scenario can specify a program to run. So
+// A report or folder is untrusted data, but its scenario can specify a program to run. So
 // Faultline prints that program's command and starts it only with the user's consent. Such a
 // program never runs without isolation.
 //
@@ -25,7 +25,7 @@ bool is_part_of_report(const std::string& file);
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given);
 
 /// Returns the option to append to a suggested command so that it runs `file` without a prompt, or
-/// "" if none is needed. Report pages never include this option.
+/// "" if none is needed. Reports never include this option.
 std::string consent_suffix(const std::string& file, const harness::Scenario& scenario);
 
 }  // namespace faultline::cli

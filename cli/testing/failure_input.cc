@@ -6,7 +6,6 @@
 #include "base/text.h"
 #include "cli/testing/consent.h"
 #include "cli/testing/scenario_input.h"
-#include "harness/scenario/aliases.h"
 #include "reports/html/report.h"
 
 namespace faultline::cli {
@@ -19,19 +18,20 @@ bool keeps_run(const FailureArgument& argument, const reports::Summary& summary)
 }
 
 Result<harness::Failure> failure_in_report(const FailureArgument& argument, const std::string& file,
-                                         const std::string& page) {
+                                           const std::string& page) {
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
   if (summary->scenario.empty() || !summary->seed)
-    return Error(Errc::invalid_argument,
-                 file + ": the page carries no scenario: it is about a history or a property");
+    return Error(
+        Errc::invalid_argument,
+        file + ": this report has no scenario to replay, because it is of a history or a property");
 
   harness::Failure failure{.seed = *summary->seed};
   failure.scenario =
       TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
   if (!keeps_run(argument, *summary)) return failure;
 
-  failure.rule = harness::current_rule_name(summary->anomaly);
+  failure.rule = summary->anomaly;
   failure.origin = summary->origin;
   failure.impact_as_found = summary->impact_as_found;
   failure.needs = summary->needs;

@@ -1,7 +1,7 @@
 // Reads a FAILURE argument from the command line: an artifact's folder, its report.html, or a
 // scenario with --seed.
 //
-// A report page embeds its scenario, seed and build, so the page alone is enough to repeat the run.
+// A report embeds its scenario, seed and build, so the page alone is enough to repeat the run.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ struct FailureArgument {
 /// Returns the file that `path` refers to. For a folder, that is its report.html.
 std::string failure_file(const std::string& path);
 
-/// Reads the failure. The hash and explanation from a report page are kept only if `argument`
+/// Reads the failure. The hash and explanation from a report are kept only if `argument`
 /// leaves the seed, settings and bugs unchanged.
 ///
 /// Errors: those of load_scenario(); invalid_argument: the page carries no run. The detail is a

@@ -97,8 +97,8 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
       continue;
     }
     if (!focus.empty())
-      return Error(Errc::not_found, fmt::format("{} runs {}, which is not in PATH; {}",
-                                                profile.name, program, fix));
+      return Error(Errc::not_found,
+                   fmt::format("{} runs {}, which is not in PATH; {}", profile.name, program, fix));
     missing.insert(program);
     ++left_out;
   }

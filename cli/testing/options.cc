@@ -16,21 +16,14 @@
 namespace faultline::cli {
 namespace {
 
-// Adds `old_name` as a hidden option. Using it produces an error that points to `new_name`.
-void add_renamed_option(CLI::App& sub, const std::string& old_name, const std::string& new_name) {
-  const auto refuse = [=](const std::string&) {
-    throw CLI::ValidationError(old_name, "this option is now called " + new_name);
-  };
-  sub.add_option_function<std::string>(old_name, refuse)->group("");
-}
-
 // Adds the options that modify the scenario from the file. Only Kafka scenarios have the key
 // `like`.
 void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::string>& settings,
                  std::vector<std::string>& bugs) {
   const std::string heading = "Changes to the scenario";
   CLI::Option* set =
-      add_set_option(sub, settings, "Change a value of the file: duration=10s, fault[0].at=2s")
+      add_set_option(sub, settings,
+                     "Override a value of the scenario: duration=10s, fault[0].at=2s")
           ->group(heading);
 
   if (program.systems.front()->catalog().name == "kafka") {
@@ -42,16 +35,15 @@ void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::str
         ->group(heading);
   }
 
-  sub.add_option("--bug", bugs, "Enable a known bug (known-bugs --list has their names)")
+  sub.add_option("--bug", bugs, "Enable a known bug (see known-bugs --list)")
       ->type_name("NAME")
       ->allow_extra_args(false)
       ->group(heading);
-  add_renamed_option(sub, "--exhibit", "--bug");
 }
 
 void add_consent(CLI::App& sub, bool& allows_commands) {
   sub.add_flag(consent_option, allows_commands,
-               "Run the commands that a page or a report's folder names, without asking");
+               "Run the commands stored in a report without asking");
 }
 
 void add_failure(CLI::App& sub, FailureArgument& failure,
@@ -59,7 +51,7 @@ void add_failure(CLI::App& sub, FailureArgument& failure,
   sub.add_option("FAILURE", failure.path, help)->required();
   sub.add_option_function<std::uint64_t>(
          "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; },
-         "The seed of a scenario; default: its line '# seed N', or 1")
+         "The seed to run; default: the scenario's '# seed N' line, or 1")
       ->type_name("N");
   add_consent(sub, failure.allows_commands);
   add_changes(sub, failure.program, failure.settings, failure.bugs);
@@ -67,14 +59,13 @@ void add_failure(CLI::App& sub, FailureArgument& failure,
 
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
   CLI::App* sub =
-      app.add_subcommand("run", "Run scenarios in the simulator, and check what happens");
+      app.add_subcommand("run", "Run scenarios in the simulator, and check the results");
   sub->add_option("SCENARIO", options.scenarios,
                   "A file (docs/testing/scenarios.md), a built-in name, a folder of scenarios, or "
-                  "a report.html to repeat");
+                  "a report.html to replay");
   sub->add_flag("--list", options.list, "Print the names of the built-in scenarios")
       ->excludes("SCENARIO");
-  sub->add_flag("--check-only", options.check_only,
-                "Read the file, say what is wrong with it, and stop");
+  sub->add_flag("--check-only", options.check_only, "Validate the scenario without running it");
   add_consent(*sub, options.allows_commands);
 
   add_seeds_options(
@@ -87,7 +78,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
                 "Shrink the failure completely, as `shrink` does; default: for a few seconds");
   sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")
       ->excludes("--shrink");
-  set_heading(*sub, "The search",
+  set_heading(*sub, "Search",
               {"--seeds", "--seed", "--jobs", "--twice", "--shrink", "--no-shrink"});
   add_changes(*sub, options.program, options.settings, options.bugs);
 
@@ -95,11 +86,11 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
                 "Print all metrics, findings and faults; default: what fits one screen");
   sub->add_flag("--live", options.live,
                 "For one seed: print a line for each change of state, such as a new leader");
-  sub->add_option(
-         "--out", options.out,
-         "Folder for the report of the seed that is shown; with several seeds, also for index.html")
+  sub->add_option("--out", options.out,
+                  "The folder for the report; with several seeds, it also gets an index.html")
       ->type_name("DIR");
-  sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")
+  sub->add_option("--trace", options.trace,
+                  "Write every event of the run to this file (one seed only)")
       ->type_name("FILE");
   set_heading(*sub, "Output", {"--verbose", "--live", "--trace"});
   add_output_options(*sub, options.json, options.ci);
@@ -115,9 +106,8 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
 }
 
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand(
-      "shrink",
-      "Find the smallest scenario that fails like a seed, and list what the failure needs");
+  CLI::App* sub =
+      app.add_subcommand("shrink", "Reduce a failure to the smallest scenario that still fails");
   add_failure(*sub, options.failure);
   sub->add_option(
          "--rule", options.rule,
@@ -126,20 +116,19 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")
       ->type_name("FILE");
 
-  CLI::Option* budget = sub->add_option("--budget", options.budget_ns,
-                                        "Stop after this time, with the smallest so far (10m); "
-                                        "default, or 0s: when it is minimal")
-                            ->transform(as_nanoseconds())
-                            ->type_name("TIME");
-  add_alias(*sub, "--for", budget);
+  sub->add_option(
+         "--budget", options.budget_ns,
+         "Stop after this time (10m), and keep the smallest scenario so far; default: no limit")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
   sub->add_option("--tries", options.tries,
-                  "Seeds for each smaller scenario, at most: a rare failure needs many")
+                  "The most seeds to try for each smaller scenario; a rare failure needs many")
       ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->add_flag("--json", options.json, "Print the result as JSON");
 
-  set_heading(*sub, "The search", {"--rule", "--budget", "--tries", "--jobs"});
+  set_heading(*sub, "Search", {"--rule", "--budget", "--tries", "--jobs"});
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C stops the search as well, and the smallest scenario so far is written.\n"
@@ -149,33 +138,30 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
 }
 
 void add_why(CLI::App& app, WhyOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand(
-      "why", "Explain a failure: what it needs, when it was decided, which events led to it");
+  CLI::App* sub = app.add_subcommand("why",
+                                     "Explain a failure: the faults that it needs, when it became "
+                                     "inevitable, and its causal chain");
   add_failure(*sub, options.failure);
   sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")
       ->type_name("NAME");
 
-  CLI::Option* budget =
-      sub->add_option("--budget", options.budget_ns,
-                      "Stop after this time; 0s: the causal chain only; default: 2m")
-          ->transform(as_nanoseconds())
-          ->type_name("TIME");
-  add_alias(*sub, "--for", budget);
-  sub->add_option("--branches", options.branches,
-                  "Runs for each instant, and at least for each part")
+  sub->add_option("--budget", options.budget_ns,
+                  "Stop after this time; 0s: the causal chain only; default: 2m")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  sub->add_option("--branches", options.branches, "The number of runs for each experiment")
       ->check(CLI::Range(1, 999))
       ->capture_default_str();
-  add_renamed_option(*sub, "--futures", "--branches");
 
   sub->add_flag("--no-shrink", options.no_shrink,
-                "Explain this exact run, and not the smallest one that fails like it");
+                "Explain this exact run, without shrinking it first");
   sub->add_option("--out", options.out,
                   "Folder for the report; default: that of FAILURE, if its own run is explained")
       ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->add_flag("--json", options.json, "Print the result as JSON");
 
-  set_heading(*sub, "The search", {"--rule", "--budget", "--branches", "--no-shrink", "--jobs"});
+  set_heading(*sub, "Search", {"--rule", "--budget", "--branches", "--no-shrink", "--jobs"});
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C ends the experiments, and prints the results so far. Guide: docs/testing/why.md\n"
@@ -186,16 +172,15 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
 
 void add_report(CLI::App& app, ReportOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
-      "report", "Show a failure as a page, text, JSON, JUnit XML or SVG; index a folder of them");
+      "report",
+      "Write a failure's report as HTML, text, JSON, JUnit XML or SVG, or index a folder");
   add_failure(*sub, options.failure,
               "A report.html, its folder, or a scenario; or a folder of such folders");
   sub->add_option("--format", options.format,
                   "Default: by the extension of --out, else text; for a folder of failures html")
       ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
-  add_alias(
-      *sub, "-o",
-      sub->add_option("--out", options.out, "Default: stdout; index.html goes into its folder")
-          ->type_name("FILE"));
+  sub->add_option("--out", options.out, "Default: stdout; index.html goes into its folder")
+      ->type_name("FILE");
   set_heading(*sub, "Output", {"--format", "--out"});
   sub->footer(
       "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: "
@@ -206,22 +191,22 @@ void add_report(CLI::App& app, ReportOptions& options, Command& command) {
 void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("known-bugs",
                                      "Enable each known bug, and see whether the checkers find it");
-  sub->add_flag("--list", options.list,
-                "Run nothing: print the name, the mistake and the rule of each bug");
+  sub->add_flag("--list", options.list, "List each bug, its mistake and the rule that detects it");
   add_seeds_options(
       *sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "up to 1000 for each bug");
   sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")
       ->capture_default_str();
-  sub->add_option("--only", options.only, "One bug; may be repeated")
+  sub->add_option("--only", options.only, "Test only this bug. Can be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);
   sub->add_option("--system", options.system,
                   "Only the bugs of this system, if the program tests several")
       ->type_name("NAME");
-  sub->add_option("--folder", options.folder, "A scenario for each; default: the built-in ones")
+  sub->add_option("--folder", options.folder,
+                  "A folder with one scenario for each bug; default: the built-in ones")
       ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--json", options.json, "Report as JSON");
+  sub->add_flag("--json", options.json, "Print the result as JSON");
   sub->footer(
       "Exit status: 0 each bug was found and all runs without it were valid, 1 otherwise, 2 bad "
       "usage or file.");
@@ -234,12 +219,12 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--budget", options.budget, "How long: 90s, 10m, 8h")
       ->type_name("TIME")
       ->capture_default_str();
-  sub->add_option("--runs", options.runs, "End after this many runs")
+  sub->add_option("--runs", options.runs, "Stop after this many runs")
       ->type_name("N")
       ->check(CLI::PositiveNumber);
-  sub->add_flag("--first", options.first, "End with the first finding");
+  sub->add_flag("--first", options.first, "Stop at the first finding");
   sub->add_option("--focus", options.focus,
-                  "Hunt in this scenario, or this built-in profile, only; may be repeated")
+                  "Use only this scenario or built-in profile. Can be repeated")
       ->type_name("FILE")
       ->allow_extra_args(false);
   sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")
@@ -249,7 +234,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   add_changes(*sub, options.program, options.settings, options.bugs);
   sub->add_option("--seed", options.seed, "The hunt's seed; each seed gives a different hunt")
       ->capture_default_str();
-  sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")
+  sub->add_option("--shard", options.shard, "Run shard I of N; combine the results with hunt merge")
       ->type_name("I/N");
   add_jobs_option(*sub, options.jobs);
 
@@ -257,7 +242,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
                   "Where scenarios that reached new states are kept [OUT/corpus]")
       ->type_name("DIR");
   sub->add_flag("--no-reports", options.no_reports,
-                "Only count findings: do not shrink them, and write no page");
+                "Only count findings: do not shrink them or write reports");
 
   CLI::App* merge = sub->add_subcommand("merge", "Merge the folders of several hunts");
   merge->add_option("DIR", options.shards, "The --out folder of each hunt")->required();
@@ -272,7 +257,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   }
 
   set_heading(
-      *sub, "The search",
+      *sub, "Search",
       {"--budget", "--runs", "--first", "--focus", "--strategy", "--seed", "--shard", "--jobs"});
   set_heading(*sub, "Output", {"--corpus", "--no-reports"});
 

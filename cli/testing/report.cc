@@ -1,4 +1,4 @@
-// Every format is generated from the HTML report page. If the page already exists, its run is not
+// Every format is generated from the HTML report. If the page already exists, its run is not
 // repeated, so the output reflects the build that produced the page.
 #include "cli/testing/report.h"
 
@@ -30,7 +30,7 @@ bool overrides_run(const FailureArgument& argument) {
   return argument.seed || !argument.settings.empty() || !argument.bugs.empty();
 }
 
-/// Returns the existing report page if the argument does not change its run. Otherwise runs the
+/// Returns the existing report if the argument does not change its run. Otherwise runs the
 /// scenario to generate a page.
 Result<std::string> html_of(const FailureArgument& argument) {
   InputFile input = TRY(read_input(argument.program, failure_file(argument.path)));

@@ -39,7 +39,7 @@ namespace {
 // One scenario of the command line.
 struct RunInput {
   std::string file;          // The file name as the user gave it.
-  harness::Failure failure;  // The scenario, plus the recorded run if the file is a report page.
+  harness::Failure failure;  // The scenario, plus the recorded run if the file is a report.
   harness::SeedRange seeds;
 };
 
@@ -129,7 +129,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   const bool killed = harness::died_of(report.crash, SIGKILL);
   if (killed && options.out.empty() && !options.shrink) return failure;
 
-  // Shrinking is skipped if the input is a report page or an artifact's explicit scenario, because
+  // Shrinking is skipped if the input is a report or an artifact's explicit scenario, because
   // the user wants to see exactly that run. A tolerated loss is not shrunk either.
   const harness::Scenario& scenario = failure.scenario;
   const bool repeats =
@@ -172,14 +172,14 @@ bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
   return ready.has_value();
 }
 
-// Reports whether the run matches the one on the report page. It may differ, because a seed
+// Reports whether the run matches the one on the report. It may differ, because a seed
 // reproduces a run only with the same build.
 std::vector<reports::Row> comparison_with_report(const harness::Failure& page,
-                                               const harness::SeedReport& report) {
+                                                 const harness::SeedReport& report) {
   if (page.hash == fmt::format("0x{:016x}", report.hash))
-    return {
-        {"page", fmt::format("this is the run of the page, event for event (hash {})", page.hash)}};
-  return {{"page", "this is NOT the run of the page, which is of " + page.build},
+    return {{"replay",
+             fmt::format("this run matches the report, event for event (hash {})", page.hash)}};
+  return {{"replay", "this run does NOT match the report, which was written by " + page.build},
           {"this program", std::string(reports::assets::build)}};
 }
 
@@ -282,8 +282,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   if (!input.failure.hash.empty() && !totals.interrupted)
     output.notes = comparison_with_report(input.failure, campaign.report(input.failure.seed));
 
-  if (const std::string fix = campaign.fix(); !fix.empty())
-    output.cause = reports::fix_text(fix);
+  if (const std::string fix = campaign.fix(); !fix.empty()) output.cause = reports::fix_text(fix);
 
   const harness::SeedReport* shown = campaign.seed_to_show();
   // A seed that behaved as expected is shown only if the user asked for that single seed, for an
@@ -345,7 +344,7 @@ Result<> save_campaign(const RunOptions& options, const RunInput& input, const R
 // written, because the page links to them. `saved` is the result of save_campaign().
 reports::Row write_campaign_report(const RunOptions& options, const Result<>& saved) {
   const Result<> written = saved ? harness::write_index(options.out) : saved;
-  return {written ? "campaign" : "no page",
+  return {written ? "campaign" : "no report",
           written ? options.out + "/index.html" : written.error().detail};
 }
 
@@ -481,7 +480,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
              with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss),
              interruption ? ", interrupted" : "", seconds);
   if (!command.empty())
-    fmt::print(to, "To repeat the worst:\n{}\n", coloured(to, Colour::plain, command));
+    fmt::print(to, "To replay the worst failure:\n{}\n", coloured(to, Colour::plain, command));
 
   if (options.json)
     fmt::print("{}\n", reports::json_text(json_of_several(all, inputs.size(), worst), 2));

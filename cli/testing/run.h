@@ -18,7 +18,7 @@ struct RunOptions {
   std::vector<std::string> scenarios;  // Each entry is a file, a built-in name or a folder.
   bool list = false;                   // Whether to only print the built-in names.
   bool verbose = false;
-  std::optional<harness::SeedRange> seeds;  // Defaults to 1, or to a report page's seed.
+  std::optional<harness::SeedRange> seeds;  // Defaults to 1, or to a report's seed.
   unsigned jobs = 1;
   bool twice = false;
   bool live = false;  // Print each state change. Works with a single seed only.

@@ -133,7 +133,7 @@ void RunOutput::print(std::FILE* to, bool verbose) const {
     rest += fmt::format("  {:<12}  {}\n", note.label, note.text);
   if (verbose) rest += details;
   if (!command.empty())
-    rest += fmt::format("\nTo repeat it{}:\n{}\n", verbose ? "" : " (--verbose says more)",
+    rest += fmt::format("\nTo replay it{}:\n{}\n", verbose ? "" : " (add --verbose for details)",
                         coloured(to, Colour::plain, command));
 
   // The cause gets the screen lines left over by the verdict line and the other output.

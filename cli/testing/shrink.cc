@@ -15,7 +15,6 @@
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
-#include "harness/scenario/aliases.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/impact_json.h"
 #include "reports/json_text.h"
@@ -105,7 +104,7 @@ std::string shrunk_text(const ShrunkFile& result) {
   }
   text += conditions_text(shrunk.scenario);
   return text +
-         fmt::format("\n{} is that scenario. To repeat it:\n{}\n", result.file, result.command);
+         fmt::format("\n{} is that scenario. To replay it:\n{}\n", result.file, result.command);
 }
 
 nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
@@ -142,7 +141,7 @@ ExitCode shrink(const ShrinkOptions& options) {
   }
   if (!prepare_runs(failure->scenario)) return ExitCode::usage;
 
-  failure->rule = harness::current_rule_name(options.rule);
+  failure->rule = options.rule;
   const auto started = std::chrono::steady_clock::now();
   const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
   const Result<harness::Failure> small = investigate_in_terminal(

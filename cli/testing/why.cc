@@ -9,12 +9,11 @@
 #include "cli/common/progress.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/report/artifact.h"
-#include "harness/scenario/aliases.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/explanation_text.h"
+#include "reports/html/summary.h"
 #include "reports/impact_json.h"
 #include "reports/json_text.h"
-#include "reports/html/summary.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
@@ -72,7 +71,7 @@ ExitCode why(const WhyOptions& options) {
 
   const std::string report_folder = asked->folder;
   if (!options.rule.empty()) {
-    asked->rule = harness::current_rule_name(options.rule);
+    asked->rule = options.rule;
     asked->folder.clear();  // The existing page keeps its own rule.
   }
 
@@ -111,9 +110,10 @@ ExitCode why(const WhyOptions& options) {
   if (!failure->written_to.empty()) {
     fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", failure->written_to);
   } else if (!report_folder.empty()) {
-    fmt::print(stderr,
-               "\nThe page in {} is unchanged; --out DIR writes a page with this explanation.\n",
-               report_folder);
+    fmt::print(
+        stderr,
+        "\nThe report in {} is unchanged. Pass --out DIR to write one with this explanation.\n",
+        report_folder);
   }
   return ExitCode::ok;
 }

@@ -12,8 +12,8 @@
 #include "harness/campaign/files.h"
 #include "harness/systems/kafka/verify/outages.h"
 #include "reports/finding.h"
-#include "reports/json_text.h"
 #include "reports/html/report.h"
+#include "reports/json_text.h"
 #include "reports/service_json.h"
 #include "reports/statistics.h"
 #include "reports/text.h"
@@ -253,7 +253,7 @@ class DrillChecker {
       text += "\n" + reports::findings_text(first, &history());
     }
 
-    text += fmt::format("\nThe page: {}\n", options_.report_file());
+    text += fmt::format("\nReport: {}\n", options_.report_file());
     // Omit the check command for an unknown verdict, because the history lacks the reason for it.
     return outcome_.verdict.outcome == Outcome::unknown
                ? text

@@ -26,19 +26,17 @@ void add_verify_load_options(CLI::App& sub, VerifyOptions& options) {
                  "Default: 3, or the number of brokers if that is less")
       ->check(CLI::Range(1, 1000))
       ->type_name("N");
-  add_alias(sub, "--config",
-            add_set_option(sub, options.settings,
-                           "A setting of the topics, such as min.insync.replicas=2"));
+  add_set_option(sub, options.settings, "A setting of the topics, such as min.insync.replicas=2");
 
   sub.add_option("--acks", options.acks, "The producer's acks; with all it is idempotent")
       ->check(CLI::IsMember({"all", "1", "0"}))
       ->type_name("")
       ->capture_default_str();
-  sub.add_option("--rate", options.rate, "Records a second")
+  sub.add_option("--rate", options.rate, "Records per second")
       ->check(CLI::Range(1, 100'000))
       ->type_name("N")
       ->capture_default_str();
-  sub.add_option("--record-size", options.record_bytes, "Bytes of each record")
+  sub.add_option("--record-size", options.record_bytes, "The size of each record, in bytes")
       ->check(CLI::Range(8, 500'000))
       ->type_name("N")
       ->capture_default_str();
@@ -63,7 +61,7 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   options.command = line.text;
   CLI::App* sub = app.add_subcommand(
       "verify",
-      "Write and read through a running Kafka cluster during a drill, and check the result");
+      "Produce and consume on a running Kafka cluster during a drill, and check the result");
   const auto add_time = [&](const char* name, std::int64_t& time_ns, const char* help) {
     return sub->add_option(name, time_ns, help)->transform(as_nanoseconds())->type_name("TIME");
   };
@@ -79,7 +77,6 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
             return command.empty() ? "the command is empty" : "";
           })
           ->type_name("COMMAND");
-  add_alias(*sub, "--fault", fault);
   add_time("--margin", options.margin_ns,
            "How long the load runs before the command starts, and after it has ended")
       ->default_str("5s")
@@ -90,13 +87,10 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
       ->default_str("1m");
 
   add_verify_load_options(*sub, options);
-  CLI::Option* guarantee =
-      sub->add_option(
-             "--guarantee", options.promised,
-             "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")
-          ->allow_extra_args(false)
-          ->type_name("WHAT");
-  add_alias(*sub, "--promise", guarantee);
+  sub->add_option("--guarantee", options.promised,
+                  "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")
+      ->allow_extra_args(false)
+      ->type_name("WHAT");
   sub->add_option("--memory", options.memory_bytes,
                   "The load ends early when its history and the check would need more")
       ->transform(CLI::AsSizeValue(false))

@@ -13,8 +13,8 @@ namespace {
 void add_zookeeper(CLI::App& app, CommandLine& line) {
   auto& options = line.keep<ZooKeeperOptions>();
   auto& import_options = line.keep<ImportOptions>();
-  CLI::App* sub = app.add_subcommand(
-      "zookeeper", "Run a server that ZooKeeper's clients can use, until SIGTERM or SIGINT");
+  CLI::App* sub =
+      app.add_subcommand("zookeeper", "Run a ZooKeeper-compatible server, until SIGTERM or SIGINT");
   sub->add_option("--data", options.data,
                   "Its data directory, instead of dataDir; created if it does not exist")
       ->type_name("DIR");
@@ -25,10 +25,10 @@ void add_zookeeper(CLI::App& app, CommandLine& line) {
   sub->add_option("--config", options.config,
                   "ZooKeeper's zoo.cfg. With server.N lines, the data directory has a file myid")
       ->type_name("FILE");
-  add_set_option(*sub, options.settings, "Set one key, on top of the file");
+  add_set_option(*sub, options.settings, "Override one setting of the file");
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level,
-                  "What goes to stderr: debug, info, notice, warning or error")
+                  "The lowest level to log: debug, info, notice, warning or error")
       ->capture_default_str();
   sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")
       ->capture_default_str();
@@ -38,7 +38,7 @@ void add_zookeeper(CLI::App& app, CommandLine& line) {
       "disk failed or internal error.");
 
   CLI::App* import = sub->add_subcommand(
-      "import", "Take over the znodes of a stopped Apache ZooKeeper, for the first start");
+      "import", "Import the znodes of a stopped Apache ZooKeeper, before the first start");
   import->add_option("FROM,--from", import_options.from, "ZooKeeper's dataDir, which is only read")
       ->required()
       ->type_name("DIR");
@@ -51,7 +51,7 @@ void add_zookeeper(CLI::App& app, CommandLine& line) {
                    "The new data directory; it may be ZooKeeper's dataDir")
       ->required()
       ->type_name("DIR");
-  import->add_flag("--json", import_options.json, "Report as JSON on stdout");
+  import->add_flag("--json", import_options.json, "Print the result as JSON");
   import->footer(
       "Exit status: 0 done, 1 the files are damaged or incomplete, or the disk failed, 2 bad "
       "usage.");
@@ -74,7 +74,8 @@ void add_znode(CLI::App& app, CommandLine& line) {
 
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = sub->add_subcommand(name, what);
-    verb->add_option("PATH", options.path, "Of the znode")->required(action != Action::list);
+    verb->add_option("PATH", options.path, "The path of the znode")
+        ->required(action != Action::list);
     verb->add_option("--server,-s", options.servers,
                      "Servers, separated by commas, with an optional /chroot at the end")
         ->type_name("HOST:PORT,...")
@@ -94,7 +95,7 @@ void add_znode(CLI::App& app, CommandLine& line) {
         ->transform(as_milliseconds())
         ->type_name("TIME")
         ->capture_default_str();
-    verb->add_flag("--json", options.json, "JSON on stdout");
+    verb->add_flag("--json", options.json, "Print the result as JSON");
 
     verb->callback([&, action] {
       options.action = action;
@@ -107,7 +108,7 @@ void add_znode(CLI::App& app, CommandLine& line) {
   };
 
   add("ls", "List the children of a znode; default: of /", Action::list)
-      ->add_flag("--recursive,-r", options.recursive, "All below it");
+      ->add_flag("--recursive,-r", options.recursive, "List all descendants");
   add("get", "Print the data of a znode", Action::get)
       ->add_flag("--stat", options.stat, "Print its versions, times, owner and ACL instead");
 
@@ -133,7 +134,7 @@ void add_znode(CLI::App& app, CommandLine& line) {
           "Print the events of a znode, which need not exist, until the command is interrupted",
           Action::watch);
   watch->add_flag("--recursive,-r", options.recursive, "Also watch all znodes below it");
-  watch->add_option("--count,-n", options.count, "End after this many events")
+  watch->add_option("--count,-n", options.count, "Stop after this many events")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
 }

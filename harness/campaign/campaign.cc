@@ -14,8 +14,8 @@ namespace {
 
 constexpr const char* missed_faults_text = "no fault of the scenario was injected";
 constexpr const char* missed_faults_fix =
-    "Let each fault's 'when' name an event that happens between its 'at' and the scenario's "
-    "'duration', and let its 'node' name one that runs then.";
+    "Check that each fault's 'when' names an event that happens between its 'at' and the "
+    "scenario's 'duration', and that its 'node' is running at that time.";
 
 struct Total {
   std::string anomaly;
@@ -428,7 +428,7 @@ std::vector<reports::TestCase> Campaign::test_cases(
       if (impact.empty() || report.outcome != SeedReport::Outcome::valid) continue;
       test.status = Status::affected;
       test.message = impact;
-      test.details = "to repeat it: " + command(seed);
+      test.details = "to replay it: " + command(seed);
       continue;
     }
 
@@ -438,7 +438,7 @@ std::vector<reports::TestCase> Campaign::test_cases(
     std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
     if (!impact.empty()) test.message = impact + "; " + test.message;
     test.details =
-        fmt::format("to repeat it: {}\n{}\n{}", command(seed), report.divergence, report.details);
+        fmt::format("to replay it: {}\n{}\n{}", command(seed), report.divergence, report.details);
   }
 
   if (const std::string& finding = scenario_.expect.finding; !finding.empty()) {

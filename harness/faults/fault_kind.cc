@@ -29,8 +29,8 @@ constexpr std::array<FaultInfo, 55> table{{
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::rename_host,
      .name = "rename_host",
-     .what = "the process dies, and comes back under another address; the one it had told its "
-             "clients is gone",
+     .what = "the process dies, and comes back under another address; its advertised address stops "
+             "working",
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::pause,
      .name = "pause",
@@ -178,7 +178,7 @@ constexpr std::array<FaultInfo, 55> table{{
      .takes_peer = true},
     {.kind = FaultKind::half_open,
      .name = "half_open",
-     .what = "all present connections go silent, and neither end is told",
+     .what = "all present connections go silent, and neither end is notified",
      .takes_peer = true},
     {.kind = FaultKind::refuse,
      .name = "refuse",

@@ -15,7 +15,7 @@ std::string verb_of(const FaultSpec& fault) {
   switch (fault.kind) {
     case FaultKind::power_loss: return "lost power";
     case FaultKind::kill: return "was killed";
-    case FaultKind::stop: return "was asked to stop";
+    case FaultKind::stop: return "was stopped gracefully";
     case FaultKind::wipe: return "lost its disk";
     case FaultKind::rename_host: return "was moved to another address";
     case FaultKind::pause: return "was paused";

@@ -28,11 +28,6 @@ void absorb(Cause& known, const Cause& other) {
   known.all_symptoms.insert(other.all_symptoms.begin(), other.all_symptoms.end());
 }
 
-void move_member(nlohmann::json& object, const char* from, const char* to) {
-  object[to] = object.at(from);
-  object.erase(from);
-}
-
 }  // namespace
 
 bool Cause::explains(const Cause& other) const {
@@ -99,24 +94,12 @@ std::string Tally::headline() const {
 std::string tally_json(const Tally& tally) {
   nlohmann::json json = tally;
   json["never_reached"] = tally.never_reached();
-
-  // These JSON keys differ from the field names, because existing scripts and saved hunts depend on
-  // them.
-  move_member(json, "affected", "harmed");
-  move_member(json, "impact", "impact");
-  for (nlohmann::json& cause : json.at("causes")) move_member(cause, "impact", "impact");
-
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
 Result<Tally> tally_from_json(std::string_view text) {
   try {
-    nlohmann::json json = nlohmann::json::parse(text);
-    move_member(json, "harmed", "affected");
-    move_member(json, "impact", "impact");
-    for (nlohmann::json& cause : json.at("causes")) move_member(cause, "impact", "impact");
-
-    Tally tally = json.get<Tally>();
+    Tally tally = nlohmann::json::parse(text).get<Tally>();
     for (const Cause& cause : tally.causes) {
       if (cause.symptoms.empty()) return Error(Errc::malformed, "a cause has no symptoms");
       if ((cause.folder + cause.rule).find_first_of("/.") != std::string::npos)

@@ -26,8 +26,8 @@ Result<Program> preset_named(std::string_view name) {
   return Error(Errc::invalid_argument, unknown_word("server", name, known));
 }
 
-/// For example, the mock server at "api.payments.example" is named "api-payments-example", and the mock server at
-/// "localhost:8080" is named "localhost-8080".
+/// For example, the mock server at "api.payments.example" is named "api-payments-example", and the
+/// mock server at "localhost:8080" is named "localhost-8080".
 std::string name_of_mock_server(const Endpoint& address) {
   std::string name = in_lower_case(address.host == "localhost" ? to_string(address) : address.host);
   std::ranges::replace_if(

@@ -140,7 +140,7 @@ void ProgramNode::keep_running(Env& env) {
 Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
   const bool is_first = start_count_++ == 0;
   if (!hooks_.subjects.empty()) {
-    run_.events.add("program.started", is_first ? "started" : "was started again", hooks_.subjects,
+    run_.events.add("program.started", is_first ? "started" : "was restarted", hooks_.subjects,
                     is_first ? Weight::detail : Weight::notable);
   }
   start_ = &(hooks_.starts != nullptr ? *hooks_.starts : own_starts_)

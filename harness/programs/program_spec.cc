@@ -99,7 +99,7 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
   if (is_server && program.ready.line.empty() && program.ready.port == 0)
     problems.add(
         path + ".ready",
-        "say how to tell that the server is ready: ready.port = 4222, or ready.line = \"started\"");
+        "specify when the server is ready: ready.port = 4222, or ready.line = \"started\"");
   if (!is_server && program.ready != Readiness())
     problems.add(path + ".ready", "only a server has this key");
   if (const RE2 pattern(program.ready.line, RE2::Quiet); !pattern.ok())

@@ -119,7 +119,7 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found,
   }
 
   result.text +=
-      fmt::format("to repeat it, check this scenario with the seeds {{{0}, {0}}}:\n\n{1}",
+      fmt::format("to replay it, check this scenario with the seeds {{{0}, {0}}}:\n\n{1}",
                   small.seed, harness::write_scenario(small.scenario));
   if (options.out.empty()) return result;
 

@@ -49,7 +49,7 @@ struct CheckOptions {
   Duration shrink_for = 30s;  // The maximum wall time for shrinking. 0s disables shrinking.
   /// The folder for the report.html of a failure. If it is empty, no report is written.
   std::string out{};
-  /// Decodes the messages of a [system] for the report page.
+  /// Decodes the messages of a [system] for the report.
   reports::Decoder decoder = reports::decode_as_bytes;
 };
 

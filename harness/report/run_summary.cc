@@ -99,7 +99,7 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
   reports::Summary summary = summary_of_setup(failure, result.sampled, expect);
 
   summary.verdict = to_string(result.outcome);
-  summary.headline = "Every promise was kept in this run";
+  summary.headline = "Every guarantee held in this run";
   if (failure.rule == harness::failure::not_deterministic) {
     summary.verdict = "not deterministic";
     summary.anomaly = failure.rule;

@@ -45,11 +45,6 @@ void Fields::read(const Source& source) const {
 }
 
 void Fields::refuse(const Source& source, const Node::Entry& entry) const {
-  for (const auto& [old_key, key] : renamed_) {
-    if (old_key != entry.key) continue;
-    return source.problems.unknown_key(
-        source.path, entry, key, "'" + entry.key + "' is now called '" + std::string(key) + "'");
-  }
   std::vector<std::string_view> known;
   for (const Field& field : fields_) known.push_back(field.key);
   source.problems.unknown_key(source.path, entry, closest_word(entry.key, known),

@@ -48,10 +48,6 @@ class Fields {
     write_rest_ = [](const void* from) { return node_of(*static_cast<const Named<T>*>(from)); };
     rest_ = &tables;
   }
-  /// Makes the error message for `old_key` point to `key`.
-  void renamed(std::string_view old_key, std::string_view key) {
-    renamed_.emplace_back(old_key, key);
-  }
   /// Moves a field to the end, where it is written last.
   void put_last(std::string_view key);
 
@@ -74,7 +70,6 @@ class Fields {
   void refuse(const Source& source, const Node::Entry& entry) const;
 
   std::vector<Field> fields_;
-  std::vector<std::pair<std::string_view, std::string_view>> renamed_;
   void* rest_ = nullptr;
   void (*read_rest_)(const Source& source, const std::string& key, void* to) = nullptr;
   Node (*write_rest_)(const void* from) = nullptr;

@@ -58,7 +58,6 @@ void describe(Fields& fields, Scenario& scenario) {
   fields.add("name", scenario.name, fixed);
   fields.add("duration", scenario.duration, a_millisecond);
   fields.add("bug", scenario.bugs);
-  fields.renamed("exhibit", "bug");
   fields.add("swarm", scenario.swarm);
   fields.add("buggify", scenario.buggify);
   fields.add("random_schedule", scenario.random_schedule);

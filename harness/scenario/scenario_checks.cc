@@ -69,7 +69,7 @@ class ScenarioChecker {
       } else {
         std::vector<std::string_view> known{"from", "until", "intensity"};
         for (const FaultInfo& info : fault_infos()) known.push_back(info.name);
-        problems_.add(path, unknown_word("fault", name, known) + " (or say which with kind = ...)");
+        problems_.add(path, unknown_word("fault", name, known) + " (or set kind = ...)");
       }
     }
   }

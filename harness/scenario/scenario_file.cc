@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "harness/scenario/aliases.h"
 #include "harness/scenario/setting.h"
 #include "harness/scenario/toml_parser.h"
 #include "harness/system.h"
@@ -12,14 +11,12 @@ namespace faultline::harness {
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
                            std::span<const std::string> settings) {
   ParsedToml parsed = parse_toml(text);
-  resolve_aliases(parsed.root);
   Problems problems;
   for (Problem& problem : parsed.problems) problems.unparsed(std::move(problem));
 
   for (std::size_t i = 0; i < settings.size(); ++i) {
     const auto number = static_cast<std::uint32_t>(i + 1);
     const Result<> applied = apply_setting(parsed.root, settings[i], number);
-    resolve_aliases(parsed.root);
     if (!applied && problems.all_was_parsed())
       problems.unreadable({}, {0, number}, applied.error().detail);
   }

@@ -110,7 +110,7 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
   std::string path;
   for (std::span<const Step> rest = *steps; !rest.empty();) {
     if (node->kind == Node::Kind::array)
-      return bad("'" + path + "' is an array, say which: " + items_of(*node, path));
+      return bad("'" + path + "' is an array, so give an index: " + items_of(*node, path));
     if (node->kind != Node::Kind::table) {
       return bad("'" + path + "' is " + std::string(to_string(node->kind)) +
                  " and holds no other value");

@@ -125,14 +125,12 @@ harness::Scenario with_no_fault(harness::Scenario scenario) {
 // also make each smaller run pass, or that run fails for another reason. For example, a run with
 // too few producers misses a throughput bound even without faults. Safety rules need no check
 // without faults, because doing less cannot violate them.
-std::vector<Fix> fixes_of(const harness::Scenario& scenario, std::uint64_t seed,
-                                ShrinkRuns& runs) {
+std::vector<Fix> fixes_of(const harness::Scenario& scenario, std::uint64_t seed, ShrinkRuns& runs) {
   std::vector<Fix> fixes{without_known_bugs};
   if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate)
     fixes.push_back(with_no_fault);
-  std::erase_if(fixes, [&](Fix fix) {
-    return fix(scenario) == scenario || runs.fails(fix(scenario), seed);
-  });
+  std::erase_if(
+      fixes, [&](Fix fix) { return fix(scenario) == scenario || runs.fails(fix(scenario), seed); });
   return fixes;
 }
 
@@ -170,9 +168,7 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
   const bool still_fails = runs.fails(tidy, seed);
   const std::vector<Fix> fixes = fixes_of(sampled, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
-    const auto helps = [&](Fix fix) {
-      return !runs.fails(fix(*smaller.scenario), smaller.seed);
-    };
+    const auto helps = [&](Fix fix) { return !runs.fails(fix(*smaller.scenario), smaller.seed); };
     return std::ranges::all_of(fixes, helps) && !options.stop();
   };
 

@@ -1,4 +1,4 @@
-// An Explainer supplies system-specific information for causal chains and report pages, beyond the
+// An Explainer supplies system-specific information for causal chains and reports, beyond the
 // run's events and operations.
 //
 // The default Explainer works for any system. A system overrides a function to watch its servers

@@ -7,11 +7,11 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "reports/json_text.h"
 #include "reports/html/markup.h"
 #include "reports/html/plots.h"
 #include "reports/html/snapshots.h"
 #include "reports/html/transaction_timeline.h"
+#include "reports/json_text.h"
 
 namespace faultline::reports {
 namespace {
@@ -260,7 +260,7 @@ class DiagramWriter {
     if (it.removed) json["removed"] = in_seconds(*it.removed);
     if (it.operation)
       json.update(
-          {{"sender", it.sender}, {"operation", *it.operation}, {"told", to_string(it.told)}});
+          {{"sender", it.sender}, {"operation", *it.operation}, {"outcome", to_string(it.told)}});
     return json;
   }
 

@@ -63,7 +63,7 @@ std::string parts_html(const Summary& summary) {
 // Returns the text from `open` up to `close`. The markers cannot occur in the page's content,
 // because they begin with '<', which is always escaped there.
 Result<std::string_view> part_of_report(std::string_view page, std::string_view open,
-                                      std::string_view close) {
+                                        std::string_view close) {
   const std::size_t begin = page.find(open);
   const std::size_t end = page.find(close, begin);
   if (end == std::string_view::npos)
@@ -102,7 +102,7 @@ std::string entry_html(const IndexEntry& entry, std::string_view more) {
   for (const Cause& cause : summary.explanation.chain) chain += element("li", cause.text);
   std::string origin = summary.origin + (summary.caveat.empty() ? "" : " " + summary.caveat);
   for (const std::string& mistake : summary.mistakes)
-    origin += " Planted for this run: " + mistake + ".";
+    origin += " Known bug enabled for this run: " + mistake + ".";
   return fmt::format(
       R"(<article class="card"><p class="facts"><b class="verdict {}">{}</b> {} {} {}</p>)"
       R"(<h2><a href="{}/report.html">{}</a></h2><ol>{}</ol><p class="aside">{}</p>{}<pre class="command">{}</pre></article>)",

@@ -25,7 +25,7 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
   if (rule.checker == "program") told.resize(std::min(told.size(), told.find(": it ")));
   summary.headline = !told.empty() && told.size() <= max_headline_bytes
                          ? told
-                         : "A promise is broken: “" + summary.promise + "”";
+                         : "A guarantee is violated: “" + summary.promise + "”";
 }
 
 void set_impact(Summary& summary, const checkers::Impact& impact,
@@ -42,10 +42,9 @@ void set_impact(Summary& summary, const checkers::Impact& impact,
     summary.caveat = fmt::format(
         "That is the run as it was found. This report shows a smaller run of the same failure, in "
         "which {}.",
-        impact.any() ? impact_text(impact) : "no record is gone yet");
-  } else if (summary.verdict == "valid" && impact.acks_all.gone == 0) {
-    summary.caveat =
-        "No promise of the broker is broken: only acks=all promises that a record stays.";
+        impact.any() ? impact_text(impact) : "no record is lost yet");
+  } else if (summary.verdict == "valid" && impact.acks_all.lost == 0) {
+    summary.caveat = "No guarantee of the broker is violated: only acks=all guarantees durability.";
   }
 }
 
@@ -91,7 +90,7 @@ std::string head_text(const Summary& summary, std::string_view prefix) {
   row("hash", summary.hash);
   row("verdict", verdict_text(summary.verdict, summary.impact) +
                      (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
-  row("repeat", summary.command);
+  row("replay", summary.command);
   return text + "\n";
 }
 

@@ -2,9 +2,9 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "reports/html/summary.h"
 #include "reports/json_fields.h"
 #include "reports/json_text.h"
-#include "reports/html/summary.h"
 
 namespace faultline::reports {
 

@@ -117,8 +117,7 @@ class Verdicts(InFolder):
                     0, *IN_AND_OUT, "--faults", kind, "--runs", 1, "--", PYTHON, SYMPTOMS, name
                 )
                 self.assertEqual(
-                    result["baseline"],
-                    {"input": 120, "output": 30 if name == "filter" else 120},
+                    result["baseline"], {"input": 120, "output": 30 if name == "filter" else 120}
                 )
 
     def test_a_run_without_faults_that_does_not_finish_is_reported(self):

@@ -1,5 +1,5 @@
-"""./dev bench app: how soon each known mistake is found, whether its fixed version holds, and what a minute
-of each runtime costs."""
+"""./dev bench app: how soon each known mistake is found, whether its fixed version holds, and what
+a minute of each runtime costs."""
 
 import argparse
 import json

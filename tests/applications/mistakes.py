@@ -73,8 +73,8 @@ def test_copier(program, folder, python, mistake, *options, fixed=False):
 
 
 def check_mistake(program, folder, python, mistake):
-    """Returns the output of `app` if it does not name the mistake, or if the fixed version does not hold.
-    Otherwise it is empty."""
+    """Returns the output of `app` if it does not name the mistake, or if the fixed version does not
+    hold. Otherwise it is empty."""
     options = ("--budget", "10m", "--faults", mistake.kind, "--runs")
     found = test_copier(program, folder, python, mistake, *options, mistake.runs)
     if found.get("failure", {}).get("mistake") != mistake.name:

@@ -1,5 +1,5 @@
-"""Lists the examples of examples/services, with what `faultline app` must find in the faulty version
-of each."""
+"""Lists the examples of examples/services, with what `faultline app` must find in the faulty
+version of each."""
 
 import dataclasses
 import pathlib

@@ -25,6 +25,10 @@ endforeach()
 slow_test(large_report cli/report_html.py ${PROJECT_SOURCE_DIR} --large)
 set_tests_properties(large_report PROPERTIES RUN_SERIAL ON)
 
+program_test(setup_script cli/setup_script.py)
+add_test(NAME demo COMMAND ${PROJECT_SOURCE_DIR}/examples/demo.sh $<TARGET_FILE:faultline>
+  ${CMAKE_CURRENT_BINARY_DIR}/demo)
+
 set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
 program_test(exit_codes cli/exit_codes.py ${scenarios})
 program_test(scenarios_sample cli/scenarios_smoke.py ${scenarios} --sample)
@@ -71,5 +75,5 @@ add_test(NAME operations COMMAND faultline hunt --focus operations --runs 60 --s
   --strategy swarm --out ${CMAKE_CURRENT_BINARY_DIR}/operations)
 
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
-set_tests_properties(fidelity known_bugs operations check_corpus
+set_tests_properties(demo fidelity known_bugs operations check_corpus
   PROPERTIES LABELS program PROCESSORS 2)

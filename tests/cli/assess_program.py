@@ -97,14 +97,16 @@ class Assess(unittest.TestCase):
             ElementTree.parse(self.folder / "junit.xml").find(".//failure").get("type"), "no-loss"
         )
         self.assertIn(
-            f'href="{lost["page"]}"', (self.folder / "assess-report/index.html").read_text()
+            f'href="{lost["report"]}"', (self.folder / "assess-report/index.html").read_text()
         )
         self.assertIn("# producer\nacks=all\n", told["recommended"]["properties"])
         self.assertIn(
-            "event for event", self.call(1, "run", f"assess-report/{lost['page']}").stdout
+            "event for event", self.call(1, "run", f"assess-report/{lost['report']}").stdout
         )
         self.file("producer", "acks=all\n")
-        self.assess(0, "short-pause-leader", *SAFE, *producer, "--require", "no-loss,no-duplicates")
+        self.assess(
+            0, "short-pause-leader", *SAFE, *producer, "--guarantee", "no-loss,no-duplicates"
+        )
 
     def test_eligible_leader_replicas_save_the_last_replica_only_in_kafka_4(self):
         for like, topic, loses in (
@@ -117,7 +119,7 @@ class Assess(unittest.TestCase):
 
     def test_an_outage_can_be_required_and_rows_without_a_comparison_are_marked(self):
         told = self.assess(
-            1, "kill-leader,power-leader", "--require", "max-outage=15s", "--table-only"
+            1, "kill-leader,power-leader", "--guarantee", "max-outage=15s", "--table-only"
         )
         rows = told["faults"]["kill-leader"], told["faults"]["power-leader"]
         self.assertEqual(
@@ -220,7 +222,7 @@ class Assess(unittest.TestCase):
         self.assertIn(
             "--racks", self.call(2, "assess", *self.file("broker", "broker.rack=a\n")).stderr
         )
-        self.assertIn("no-loss", self.call(2, "assess", "--require", "no-los").stderr)
+        self.assertIn("no-loss", self.call(2, "assess", "--guarantee", "no-los").stderr)
 
     def test_the_settings_of_a_running_cluster(self):
         address = self.call(0, "cluster", "up", "--brokers", "2", "--dir", "cluster").stdout.strip()
@@ -239,7 +241,7 @@ class Assess(unittest.TestCase):
             "--config",
             SAFE[1],
         )
-        told = self.assess(0, "kill-leader", "-b", address, "--topic-name", "t", "--table-only")
+        told = self.assess(0, "kill-leader", "-b", address, "--topic", "t", "--table-only")
         self.assertRegex(
             told["simulated"]["topic"], "^4 partitions, replication.factor=2, min.insync.replicas=2"
         )
@@ -253,7 +255,7 @@ class Assess(unittest.TestCase):
         self.call(2, "assess", "-b", address, "--topic", "absent")
         self.assertNotIn("absent", self.call(0, "topic", "list", "-b", address).stdout)
 
-    def test_ctrl_c_after_the_table_keeps_the_page(self):
+    def test_ctrl_c_after_the_table_keeps_the_report(self):
         words = "assess", "--faults", "power-all,kill-consumer", "--seeds", "2"
         with subprocess.Popen(
             [PROGRAM, *words], cwd=self.folder, stdout=subprocess.PIPE, text=True

@@ -101,7 +101,7 @@ expect(
     "",
     file("log-lost-write.jsonl"),
     INVALID,
-    "stdin: invalid: 1 of 3 acknowledged records is gone",
+    "stdin: invalid: 1 of 3 acknowledged records is lost",
 )
 stale = file("sessions-going-back.txt")
 expect(
@@ -200,7 +200,9 @@ expect(
     "on key 7",
 )
 expect("a counter that lags", "", file("g-counter-final-valid.edn"), VALID, "checked as g-counter")
-expect("it is out of Jepsen's bounds", "--model counter", file("g-counter-final-valid.edn"), INVALID)
+expect(
+    "it is out of Jepsen's bounds", "--model counter", file("g-counter-final-valid.edn"), INVALID
+)
 expect(
     "a bank that is not read",
     "",
@@ -230,7 +232,7 @@ for name in ("total-queue-lost.edn", "total-queue-fetch.edn"):
         "",
         file(name),
         INVALID,
-        "stdin: invalid: 1 of 3 acknowledged records is gone",
+        "stdin: invalid: 1 of 3 acknowledged records is lost",
         "checked as total-queue",
     )
 expect(

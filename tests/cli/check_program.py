@@ -73,7 +73,9 @@ expect(
 )
 expect(
     "one that is kept",
-    check("--guarantee", "key-order", "--guarantee", "retention=t-0,log-start=1,retention.ms=2", young),
+    check(
+        "--guarantee", "key-order", "--guarantee", "retention=t-0,log-start=1,retention.ms=2", young
+    ),
     0,
 )
 for promise, said in {
@@ -130,7 +132,7 @@ expect(
     2,
     'stdin:1:8: "type" must be',
 )
-expect("no format", check("-", text="<html>"), 2, "say which: --format")
+expect("no format", check("-", text="<html>"), 2, "pass --format")
 expect("an unknown model", check("--model", "regster", valid), 2, "did you mean register?")
 expect(
     "an unknown requirement",
@@ -201,11 +203,11 @@ with tempfile.TemporaryDirectory() as name:
     scratch = pathlib.Path(name)
     for form in ("jsonl", "json", "edn", "jepsen-log", "porcupine"):
         written = scratch / form
-        expect(f"to {form}", convert("--to", form, "--output", written, invalid), 0)
+        expect(f"to {form}", convert("--to", form, "--out", written, invalid), 0)
         expect(f"{form} checked", check(written), 1, f"format {form}", "not-linearizable 1")
     expect(
         "a format that cannot say it",
-        convert("--to", "sessions", "-o", scratch / "x", invalid),
+        convert("--to", "sessions", "--out", scratch / "x", invalid),
         2,
         "cannot be written as sessions",
     )
@@ -214,7 +216,7 @@ with tempfile.TemporaryDirectory() as name:
     link.symlink_to(scratch / "target")
     expect(
         "a link, which is the user's own",
-        convert("--to", "json", "--output", link, valid),
+        convert("--to", "json", "--out", link, valid),
         2,
         "not written by Faultline",
     )

@@ -100,13 +100,6 @@ with tempfile.TemporaryDirectory() as name:
     assert "there is no known bug 'fsync-tarp'; did you mean 'fsync-trap'?" in mistyped.stderr, (
         mistyped.stderr
     )
-    for old, new in (
-        (run(file(FAULT_FREE), "--exhibit", "kip-101"), "--bug"),
-        (run(file('exhibit = ["kip-101"]\n' + FAULT_FREE)), "'bug'"),
-        (subprocess.run([program, "museum"], capture_output=True, text=True), "'known-bugs'"),
-    ):
-        expect("an old word", old, 2)
-        assert f"is now called {new}" in old.stderr, old.stderr
     listed = subprocess.run(
         [program, "known-bugs", "--list", "--json"], capture_output=True, text=True
     )

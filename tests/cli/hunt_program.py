@@ -39,7 +39,7 @@ class Hunt(unittest.TestCase):
         )
         self.assertIn("log_truncated", self.tally()["probes"])
 
-    def test_shards_under_gnu_parallel_merge_into_one_finding_whose_page_fails_again(self):
+    def test_shards_under_gnu_parallel_merge_into_one_finding_whose_report_fails_again(self):
         self.call(
             1,
             "--focus",
@@ -126,7 +126,7 @@ class Hunt(unittest.TestCase):
             os.killpg(parent.pid, signal.SIGKILL)
             self.fail("a worker has outlived its parent")
 
-    def test_a_finding_is_kept_until_the_profiles_change_and_a_damaged_page_stops_nothing(self):
+    def test_a_finding_is_kept_until_the_profiles_change_and_a_damaged_report_stops_nothing(self):
         hunt = ["hunt", "--focus", "disk", "--first", "--budget", "12s"]
         mistake = ["--bug", "sync-credited-with-later-writes"]
         self.call(1, *hunt, *mistake)

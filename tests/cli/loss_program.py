@@ -29,7 +29,7 @@ ISOLATED = FAULT_FREE + (
     'for = "1500ms" }]\n'
 )
 FORBID = ("--set", 'checks.forbid=["lost-acks-1"]')
-GONE = r"[1-9]\d* of \d+ acknowledged records are gone"
+LOST = r"[1-9]\d* of \d+ acknowledged records are lost"
 
 
 class Loss(unittest.TestCase):
@@ -51,9 +51,9 @@ class Loss(unittest.TestCase):
             0, "run", "isolated.toml", "--out", "out", "--junit", "junit.xml", "--github"
         )
         verdict, headline = ran.stdout.splitlines()[0].split(": ")
-        self.assertRegex(headline, f"^{GONE} \\(acks=1\\)$")
+        self.assertRegex(headline, f"^{LOST} \\(acks=1\\)$")
         self.assertEqual(verdict, "valid, with loss")
-        self.assertRegex(ran.stderr, f"::warning .*{GONE}")
+        self.assertRegex(ran.stderr, f"::warning .*{LOST}")
         self.assertEqual(
             ElementTree.parse(self.folder / "junit.xml").find(".//system-out").text, headline
         )
@@ -71,17 +71,17 @@ class Loss(unittest.TestCase):
 
     def test_many_seeds_add_up(self):
         told = json.loads(self.call(0, "run", "isolated.toml", "--seeds", "1..2", "--json").stdout)
-        gone = sum(seed["impact"]["acks_1"]["gone"] for seed in told["seeds"])
+        lost = sum(seed["impact"]["acks_1"]["lost"] for seed in told["seeds"])
         acknowledged = sum(seed["tested"]["acknowledged"] for seed in told["seeds"])
         self.assertEqual(
             told["headline"],
-            f"{gone} of {acknowledged} acknowledged records are gone (acks=1), in 2 of 2 seeds",
+            f"{lost} of {acknowledged} acknowledged records are lost (acks=1), in 2 of 2 seeds",
         )
 
     def test_acks_0_counts_as_sent(self):
         ran = self.call(0, "run", "isolated.toml", "--set", 'producer[0].acks="0"')
         self.assertRegex(
-            ran.stdout, r"\Avalid, with loss: [1-9]\d* of \d+ records sent with acks=0 are gone\n"
+            ran.stdout, r"\Avalid, with loss: [1-9]\d* of \d+ records sent with acks=0 are lost\n"
         )
 
     def test_what_retention_deletes_is_no_loss(self):
@@ -99,9 +99,9 @@ class Loss(unittest.TestCase):
             "checks.min_deletions=1",
             *FORBID,
         )
-        self.assertNotIn("gone", ran.stdout)
+        self.assertNotIn("lost", ran.stdout)
 
-    def test_a_forbidden_loss_fails_and_its_shrunk_page_keeps_the_whole_count(self):
+    def test_a_forbidden_loss_fails_and_its_shrunk_report_keeps_the_whole_count(self):
         verdict, headline = (
             self.call(1, "run", "isolated.toml", *FORBID, "--out", "out")
             .stdout.splitlines()[0]
@@ -128,7 +128,7 @@ class Loss(unittest.TestCase):
             "500",
         )
         self.assertIn("has no faults", ran.stderr)
-        self.assertRegex(ran.stdout, r"\A.* gone \(acks=1\), in 1 of")
+        self.assertRegex(ran.stdout, r"\A.* lost \(acks=1\), in 1 of")
 
     def test_ctrl_c_prints_the_summary_so_far(self):
         words = [
@@ -163,7 +163,7 @@ class Loss(unittest.TestCase):
         )
         junit = ElementTree.parse(self.folder / "junit.xml").find("testsuite")
         self.assertEqual((junit.get("tests"), junit.get("skipped")), (str(done + 1), "1"))
-        self.assertRegex(self.summary("out/isolated-seed-1")["headline"], GONE)
+        self.assertRegex(self.summary("out/isolated-seed-1")["headline"], LOST)
         self.assertRegex(
             (self.folder / "out/index.html").read_text(),
             rf"(?s)isolated-seed-1/report.html.*after {done} of 1000000",

@@ -203,7 +203,7 @@ def light_dark_and_paper_are_readable():
     assert not browser.visible("button")
 
 
-def histories_of_other_systems_get_the_same_page():
+def histories_of_other_systems_get_the_same_report():
     names = ("kafka-lost-write.edn", "list-G1c.edn", "kv-append.jsonl")
     call(
         "check",
@@ -285,7 +285,7 @@ def a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset():
     )
 
 
-def a_page_of_zookeeper_has_no_words_of_kafka():
+def a_report_of_zookeeper_has_no_words_of_kafka():
     open_report_of("zookeeper/lock-without-fencing")
     require_visible("#lifetimes .band")
     words = " ".join(browser.visible("#filters, #plots h3"))
@@ -349,11 +349,11 @@ TESTS = (
     a_message_is_decoded_on_hover,
     the_keyboard_is_enough,
     light_dark_and_paper_are_readable,
-    histories_of_other_systems_get_the_same_page,
+    histories_of_other_systems_get_the_same_report,
     a_cycle_joins_the_operations_that_prove_it,
     a_failure_of_a_group_shows_owners_and_offsets,
     a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset,
-    a_page_of_zookeeper_has_no_words_of_kafka,
+    a_report_of_zookeeper_has_no_words_of_kafka,
     a_broken_property_is_plotted,
     a_late_message_that_causes_a_step_stands_out,
 )

@@ -62,14 +62,14 @@ def every_text_file_has_a_head():
     )
 
 
-def a_mailed_page_repeats_its_run():
+def a_mailed_report_replays_its_run():
     call("report", UNCLEAN, "--seed", "3", "--out", "mailed.html")
     page, summary = pathlib.Path("mailed.html").read_text(), summary_of("mailed.html")
     (seed,) = json.loads(call("run", "mailed.html", "--json").stdout)["seeds"]
     assert (seed["seed"], seed["hash"]) == (3, summary["hash"])
-    assert "this is the run of the page" in call("run", "mailed.html").stdout
+    assert "this run matches the report" in call("run", "mailed.html").stdout
     pathlib.Path("other.html").write_text(page.replace(summary["hash"], "0x0"))
-    assert "NOT the run of the page" in call("run", "other.html").stdout
+    assert "does NOT match the report" in call("run", "other.html").stdout
     pathlib.Path("cut.html").write_text(page[:2000])
     for subcommand in ("run", "report"):
         assert (
@@ -91,7 +91,7 @@ def all_formats_tell_the_same():
     call("report", "nowhere", status=2)
 
 
-def an_index_links_every_page():
+def an_index_links_every_report():
     shutil.copytree(FOLDER, "my out/deeper/no #2")
     index = pathlib.Path(call("report", "my out").stdout.strip()).read_text()
     assert (
@@ -101,7 +101,7 @@ def an_index_links_every_page():
     assert len(summary_of("my out")) == 2
 
 
-def a_page_of_a_history_marks_its_witness():
+def a_report_of_a_history_marks_its_witness():
     call("check", CORPUS, "--out", "corpus", "--junit", "corpus.xml")
     assert ElementTree.parse("corpus.xml").getroot().get("failures") == "0"
     invalid = [summary for summary in summary_of("corpus") if summary["anomaly"]]
@@ -141,10 +141,10 @@ with tempfile.TemporaryDirectory() as scratch:
     call("run", UNCLEAN, "--no-shrink", "--out", "my out")
     for test in (
         every_text_file_has_a_head,
-        a_mailed_page_repeats_its_run,
+        a_mailed_report_replays_its_run,
         all_formats_tell_the_same,
-        an_index_links_every_page,
-        a_page_of_a_history_marks_its_witness,
+        an_index_links_every_report,
+        a_report_of_a_history_marks_its_witness,
         ci_gets_what_the_exit_status_says,
     ):
         test()

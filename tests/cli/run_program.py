@@ -24,7 +24,7 @@ fault = [{ at = "900ms", kind = "power_loss", restart_after = "50ms" }]
 """
 )
 STUCK = FAULT_FREE + 'cluster.config = { "max.connections" = 1 }\nliveness.bound = "1s"\n'
-GONE = r"[1-9]\d* of \d+ acknowledged records are gone"
+LOST = r"[1-9]\d* of \d+ acknowledged records are lost"
 
 
 class Run(unittest.TestCase):
@@ -72,7 +72,7 @@ class Run(unittest.TestCase):
             result = json.loads(self.call(1, "copy.toml", "--json", *options).stdout)
             self.assertEqual([run["seed"] for run in result["seeds"]], [seed])
 
-    def test_the_json_names_the_violation_and_its_page(self):
+    def test_the_json_names_the_violation_and_its_report(self):
         self.assertFalse(json.loads(self.call(0, "mine/good.toml", "--json").stdout)["violated"])
         result = json.loads(self.call(1, "mine", "--json", "--out", "out").stdout)
         self.assertTrue(result["violated"])
@@ -87,7 +87,7 @@ class Run(unittest.TestCase):
             "liveness violated: no-progress in 1 of 1 seed",
         )
         lines = self.screen(1, "mine/bad/losing.toml", "--seeds", "2..4", "--out", "out")
-        self.assertRegex(lines[0], f"^safety violated: .*{GONE}, in 3 of 3 seeds$")
+        self.assertRegex(lines[0], f"^safety violated: .*{LOST}, in 3 of 3 seeds$")
         self.assertRegex(lines[1], "^Why ")
         self.assertEqual(
             shlex.split(lines[-1]), [PROGRAM, "run", "mine/bad/losing.toml", "--seed", "2"]
@@ -99,7 +99,7 @@ class Run(unittest.TestCase):
             "NOT as expected: lost-write in 0 of 1 seed, at least 1 expected",
         )
         self.assertRegex(
-            self.screen(0, "unclean-election")[0], f"^safety violated, as expected: {GONE}$"
+            self.screen(0, "unclean-election")[0], f"^safety violated, as expected: {LOST}$"
         )
 
     def test_a_passing_run_gives_its_numbers(self):
@@ -130,7 +130,7 @@ class Run(unittest.TestCase):
             rf"\n  write outage  median .* s, p90 .* s, worst .* s \(seed {worst['seed']}\)\n",
         )
 
-    def test_a_campaign_gets_a_page_with_what_held_and_what_was_never_exercised(self):
+    def test_a_campaign_gets_a_report_with_what_held_and_what_was_never_exercised(self):
         self.assertIn(
             "  campaign      out/index.html",
             self.screen(0, "mine/good.toml", "--seeds", "1..2", "--out", "out"),

@@ -130,7 +130,7 @@ class ReportOfProgram(InFolder):
             os.close(master)
             os.close(terminal)
 
-    def test_a_page_never_switches_isolation_off_and_cannot_hide_its_command(self):
+    def test_a_report_never_switches_isolation_off_and_cannot_hide_its_command(self):
         page = (self.folder / "report/report.html").read_text()
         data = re.search(r'id="summary-data">(.*?)</script>', page, re.S)
         program = 'command = ["touch", "marker", "\\u001b[2K"], writes = ["t"], real_time = true'

@@ -39,8 +39,8 @@ CHAINS = {
     ),
     "kafka-10101": "was killed with.*unsynced.*counted the log as durable.*lost power",
     "kafka-10778": "could not sync.*went on after the failed sync.*counted .* as synced",
-    "kafka-12751": "to change the in-sync set.*was not let back",
-    "kafka-13916": "joined the in-sync set.*although it was fenced",
+    "kafka-12751": "to change the ISR.*was not let back",
+    "kafka-13916": "joined the ISR.*although it was fenced",
     "kafka-14154": "still led in term.*FENCED_LEADER_EPOCH",
     "kafka-14402": "held back.*PrepareAbort.*a late TxnOffsetCommit request.*opened a transaction",
     "kafka-15489": "cut off from all voters.*still led in term.*was killed",
@@ -63,7 +63,7 @@ CHAINS = {
     "kafka-9801": "was killed.*restarted static member.*began generation",
     "kip-101": "its own high watermark.*began to lead.*without .* committed",
     "kip-279": "began to lead.*began to lead.*cut .* off its log",
-    "kip-903": "lost its disk.*joined the in-sync set[^;]*without .* committed",
+    "kip-903": "lost its disk.*joined the ISR[^;]*without .* committed",
     "kip-966": "only replica.*lost power with.*unsynced.*began to lead[^;]*without .* committed",
     "late-marker": (
         "lost packets(?=.*aborted the transaction).*a late WriteTxnMarkers request.*a commit marker"
@@ -147,18 +147,14 @@ with tempfile.TemporaryDirectory() as name:
         r"(?s)necessary +0/\d+ +disk full.*necessary +0/\d+ +bug.*<- decided here.*Why ", said
     ), said
     assert (
-        json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["fault_free"]["runs"]
+        json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["fault_free"][
+            "runs"
+        ]
         == 5
     )
     call(1, "why", *failure, "--set", "bug=[]")
     call(1, "why", folder, "--rule", "G1a")
     call(2, "why", "nowhere")
-    assert (
-        "--branches"
-        in subprocess.run(
-            [program, "why", folder, "--futures", "5"], capture_output=True, text=True
-        ).stderr
-    )
 
     # With --shrink the page is of the scenario that the search ended with.
     call(1, "run", *failure, "--shrink", "--out", "small")

@@ -43,7 +43,7 @@ class Wrappers(unittest.TestCase):
     def test_pytest_shows_a_failure_and_keeps_it_as_a_test(self):
         output = self.pytest(1, "test_app.py")
         self.assertIn("GuaranteeBroken: at-least-once is broken", output)
-        page = pathlib.Path(re.search(r"Page: (\S+)", output)[1])
+        page = pathlib.Path(re.search(r"Report: (\S+)", output)[1])
         self.assertIn("never reached", page.read_text())
 
         kept = pathlib.Path(re.search(r"E +(/.*\.faultline\.toml)", output)[1])
@@ -57,7 +57,7 @@ class Wrappers(unittest.TestCase):
     def test_the_cluster_of_pytest_survives_a_kill(self):
         self.assertIn("1 passed", self.pytest(0, "test_cluster.py"))
 
-    def test_the_action_puts_the_verdict_and_the_page_into_the_summary(self):
+    def test_the_action_puts_the_verdict_and_the_report_into_the_summary(self):
         summary = self.folder / "summary"
         self.python(
             1,

@@ -292,7 +292,7 @@ TESTS = {
     ),
     "app-outages": EcosystemTest(
         applications.outages,
-        "`faultline app` names the known mistakes that need an outage, and their fixed versions hold",
+        "`faultline app` names the known mistakes that need an outage, and their fixes hold",
         nodes=(),
     ),
     "app-streams": EcosystemTest(

@@ -1,5 +1,5 @@
-"""Tests services with databases and mock servers under `faultline app`: our examples, Debezium and the
-OpenTelemetry Collector."""
+"""Tests services with databases and mock servers under `faultline app`: our examples, Debezium and
+the OpenTelemetry Collector."""
 
 import os
 import shutil
@@ -53,7 +53,7 @@ def both_versions(name, program, folder):
     (folder / "correct.txt").write_text(correct["text"])
     expect(correct["status"] == 0 and correct["deterministic"], correct["text"])
     return (
-        f"found in {faulty['wall_seconds']:.0f} s; the fixed version held in {correct['runs']} runs, "
+        f"found in {faulty['wall_seconds']:.0f} s; the fix held in {correct['runs']} runs, "
         f"{correct['wall_seconds']:.0f} s"
     )
 

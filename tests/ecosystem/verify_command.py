@@ -20,7 +20,7 @@ def start(fixture, *options):
         "--duration",
         "10m",
         "--json",
-        "--config",
+        "--set",
         "min.insync.replicas=2",
         *options,
     )
@@ -53,9 +53,8 @@ def holds(fixture):
     report = finish(fixture, process, 0)
     expect(report["leader_changes"], "verify has seen no new leader")
     outage = report["service"]["write_outage_ns"] / 1e9
-    return (
-        f"{report['impact']['acks_all']['records']:,} records, at most {outage:.1f} s without writes"
-    )
+    records = report["impact"]["acks_all"]["records"]
+    return f"{records:,} records, at most {outage:.1f} s without writes"
 
 
 def loses(fixture):
@@ -69,5 +68,5 @@ def loses(fixture):
     fixture.cluster.start_again(killed)
     fixture.cluster.wait_until_all_respond()
     loss = finish(fixture, process, 1)["impact"]["acks_1"]
-    expect(loss["gone"] > 0, "verify has failed, but not for lost records")
-    return f"{loss['gone']} of {loss['records']:,} records are gone"
+    expect(loss["lost"] > 0, "verify has failed, but not for lost records")
+    return f"{loss['lost']} of {loss['records']:,} records are lost"

@@ -24,13 +24,16 @@ foreach(suite verify_OneBroker verify_ThreeBrokers histories_Brokers histories_Z
     TIMEOUT 300)
 endforeach()
 
-# The clients of requirements.txt, in the virtual environment that `./dev test` makes. What
-# test_confluent asks of Debian's confluent-kafka, it asks of the newest too.
+# The clients of requirements.txt, in a virtual environment. What test_confluent asks of Debian's
+# confluent-kafka, it asks of the newest too.
+add_test(NAME install_newest COMMAND ${PROJECT_SOURCE_DIR}/tests/clients/install_newest.sh)
+set_tests_properties(install_newest PROPERTIES FIXTURES_SETUP newest_clients LABELS program)
 add_test(NAME interop_newest
   COMMAND ${PROJECT_SOURCE_DIR}/build/newest-clients/bin/python -m unittest -v test_newest
     test_confluent
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(interop_newest PROPERTIES
+  FIXTURES_REQUIRED newest_clients
   ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;PYTHONDONTWRITEBYTECODE=1"
   LABELS program
   TIMEOUT 300)

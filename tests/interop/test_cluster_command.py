@@ -76,7 +76,7 @@ class Cluster(unittest.TestCase):
         return address
 
     def test_a_cluster_comes_up_serves_and_goes_down_without_a_trace(self):
-        address = self.up("--config", "num.partitions=3")
+        address = self.up("--set", "num.partitions=3")
         create_topic(address)
         self.assertEqual(self.topics(address), "t\t3\n")
         node = self.node()
@@ -175,11 +175,11 @@ class Cluster(unittest.TestCase):
             "up",
             "--brokers",
             "3",
-            "--config",
+            "--set",
             "broker.session.timeout.ms=1500",
-            "--config",
+            "--set",
             "broker.heartbeat.interval.ms=300",
-            "--config",
+            "--set",
             "follower.replication.throttled.rate=500000",
         )
         client = ["-b", addresses.strip()]
@@ -218,9 +218,7 @@ class Cluster(unittest.TestCase):
 
     def test_a_cluster_stopped_as_a_whole_and_the_last_without_a_majority_do_not_wait_in_vain(self):
         # `down` kills what has not stopped after 30 s, and says so with its status.
-        self.run_command(
-            "up", "--brokers", "3", "--config", "controlled.shutdown.max.wait.ms=100000"
-        )
+        self.run_command("up", "--brokers", "3", "--set", "controlled.shutdown.max.wait.ms=100000")
         self.assertEqual(
             sorted(self.run_command("down").splitlines()),
             [f"node {number} stopped" for number in (1, 2, 3)],
@@ -276,14 +274,11 @@ class Cluster(unittest.TestCase):
 
     def test_settings_that_do_not_go_together_leave_nothing_behind(self):
         said = self.run_command(
-            "up", "--brokers", "1", "--config", "broker.session.timeout.ms=200", status=USAGE
+            "up", "--brokers", "1", "--set", "broker.session.timeout.ms=200", status=USAGE
         )
         self.assertIn("broker.heartbeat.interval.ms", said)
         self.up(
-            "--config",
-            "broker.session.timeout.ms=1500",
-            "--config",
-            "broker.heartbeat.interval.ms=300",
+            "--set", "broker.session.timeout.ms=1500", "--set", "broker.heartbeat.interval.ms=300"
         )
 
     def test_a_cluster_keeps_no_file_of_its_caller_open(self):
@@ -336,9 +331,9 @@ class Cluster(unittest.TestCase):
             "up",
             "--brokers",
             "3",
-            "--config",
+            "--set",
             "broker.session.timeout.ms=1500",
-            "--config",
+            "--set",
             "broker.heartbeat.interval.ms=300",
         ).strip()
         create_topic(addresses)
@@ -389,9 +384,9 @@ class Cluster(unittest.TestCase):
             "up",
             "--brokers",
             "1",
-            "--config",
+            "--set",
             "broker.session.timeout.ms=1500",
-            "--config",
+            "--set",
             "broker.heartbeat.interval.ms=300",
         )
         os.mkdir(os.path.join(self.folder, "node-2"))
@@ -418,11 +413,10 @@ class Cluster(unittest.TestCase):
         self.assertIn("there is no cluster", self.run_command("status", status=USAGE))
         self.assertIn(
             "num.partitions",
-            self.run_command("up", "--brokers", "1", "--config", "num.partition=1", status=USAGE),
+            self.run_command("up", "--brokers", "1", "--set", "num.partition=1", status=USAGE),
         )
         self.assertIn(
-            "node.id",
-            self.run_command("up", "--brokers", "1", "--config", "node.id=4", status=USAGE),
+            "node.id", self.run_command("up", "--brokers", "1", "--set", "node.id=4", status=USAGE)
         )
         self.assertFalse(os.path.exists(os.path.join(self.folder, "cluster.json")))
         self.up()

@@ -54,7 +54,7 @@ class Commands(unittest.TestCase):
             "5",
             "--config",
             "segment.bytes=4096",
-            "--remove-config",
+            "--unset",
             "retention.ms",
         )
         described = self.run_command("topic", "describe", "life")

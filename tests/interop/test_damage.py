@@ -174,7 +174,7 @@ class Damage(unittest.TestCase):
                 cluster.run("kill", str(node))
             wait_until(
                 lambda: Client(addresses[1]).partition("t")["isr"] == [1],
-                "the others to leave the in-sync set",
+                "the others to leave the ISR",
             )
             cluster.run("kill", "1")
             shutil.rmtree(data_of(cluster, 1) / "t-0")

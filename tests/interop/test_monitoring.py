@@ -308,7 +308,7 @@ class Failures(unittest.TestCase):
                 self.assertEqual(found[problem]["nodes"], [first])
             self.assertRegex(
                 faultline(address, "health", status=1),
-                rf"^critical: (?s:.*)to do: +bring back .* broker {first}",
+                rf"^critical: (?s:.*)fix: +bring back .* broker {first}",
             )
 
             cluster.run("kill", str(second))

@@ -84,14 +84,14 @@ class Action(unittest.TestCase):
         self.assertEqual(self.outputs["exit-status"], str(status))
         return log
 
-    def test_a_failure_has_its_table_in_the_summary_and_its_page_in_the_artifact(self):
+    def test_a_failure_has_its_table_in_the_summary_and_its_report_in_the_artifact(self):
         self.assertIn("\n::error", self.step(1))
         self.assertRegex(self.summary, r"kill +the program is killed +\d+ +\d+ lost")
         self.assertIn("-&gt; app-0 was killed", self.summary)
         self.assertNotIn("::error", self.summary)
 
         report = pathlib.Path(self.outputs["report"])
-        page = report / re.search(r"has the page `(.*)`", self.summary)[1]
+        page = report / re.search(r"has the report `(.*)`", self.summary)[1]
         self.assertIn("never reached", page.read_text())
         self.assertEqual(json.loads((report / "result.json").read_text())["exit_code"], 1)
 

@@ -193,7 +193,7 @@ class Example(unittest.TestCase):
         maven(self.project, "test", f"-Dtest={SAVED_FAILURE}")
         self.assertEqual(outcomes(self.project)["survivesTheSavedFailure"], "passed")
 
-    def test_a_clean_root_gets_from_the_jar_to_a_failing_test_with_its_page(self):
+    def test_a_clean_root_gets_from_the_jar_to_a_failing_test_with_its_report(self):
         with copy_of(root_with("default-jdk-headless", "maven")) as root:
             project = copy_example(root.path / "root/project")
             shutil.copy(built_jar(), project)

@@ -229,7 +229,7 @@ class Wheel(unittest.TestCase):
         output = run(target / "bin/faultline", env={"PYTHONPATH": target}, status=2)
         self.assertRegex(output, "has no program.*docs/installing.md")
 
-    def test_a_clean_root_gets_from_the_wheel_to_a_failing_test_with_its_page(self):
+    def test_a_clean_root_gets_from_the_wheel_to_a_failing_test_with_its_report(self):
         with copy_of(root_with("python3-venv")) as root:
             shutil.copytree(self.wheels, root.path / "opt/wheels")
             shutil.copytree(EXAMPLE, root.path / "home/user/project")
@@ -249,5 +249,5 @@ class Wheel(unittest.TestCase):
                 print(f"{time.monotonic() - started:.0f} s ... ", end="", file=sys.stderr)
 
             self.assertRegex(output, CAUSE)
-            page = root.path / re.search(r"Page: /(\S+)", output)[1]
+            page = root.path / re.search(r"Report: /(\S+)", output)[1]
             self.assertIn("never reached", page.read_text())

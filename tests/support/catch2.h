@@ -1,5 +1,5 @@
-// Includes Catch2, in either of the major versions that distributions have: Debian 12 has version 2,
-// and Debian 13 and Ubuntu 24.04 have version 3. Tests use the names of version 3.
+// Includes Catch2, in either of the major versions that distributions have: Debian 12 has version
+// 2, and Debian 13 and Ubuntu 24.04 have version 3. Tests use the names of version 3.
 #pragma once
 
 #if __has_include(<catch2/catch_test_macros.hpp>)

@@ -45,7 +45,7 @@ bool Service::is_serving() const {
 
 std::string Service::why_not_ready() const {
   const std::string conflict = replica.node().history_conflict();
-  if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_fix);
+  if (!conflict.empty()) return conflict + ". Fix: " + std::string(raft::history_fix);
   if (std::string refusal = replica.node().refusal(); !refusal.empty()) return refusal;
   if (!quorum::live_leader(replica.core(), now())) return "the ensemble has no leader";
   if (!sessions.lease()) return "the server has not caught up with the leader";

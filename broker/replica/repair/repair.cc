@@ -114,10 +114,9 @@ void Repair::report_failure(const LogDamage& damage, const Error& cause) {
       first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return;
   const std::string why = to_string(cause);
-  env_.trace.emit(repair_failed, {{"partition", partition_.name()},
-                                  {"offset", *offset},
-                                  {"why", why},
-                                  {"fix", salvage_fix}});
+  env_.trace.emit(
+      repair_failed,
+      {{"partition", partition_.name()}, {"offset", *offset}, {"why", why}, {"fix", salvage_fix}});
   partition_.repairs().failed_at(damage.begin, damage.end);
 }
 

@@ -1,5 +1,5 @@
-"""Books each priced order once. The faulty version identifies a record by its offset, so it treats a
-duplicate as a new order."""
+"""Books each priced order once. The faulty version identifies a record by its offset, so it treats
+a duplicate as a new order."""
 
 import json
 import sys

@@ -1,5 +1,5 @@
-"""Takes orders over HTTP, stores each as a row, and publishes an event for it. The faulty version has
-no outbox."""
+"""Takes orders over HTTP, stores each as a row, and publishes an event for it. The faulty version
+has no outbox."""
 
 import http.server
 import json

@@ -1,5 +1,5 @@
-"""Charges each order through a payment API. The faulty version makes a fresh idempotency key when it
-gets an order again."""
+"""Charges each order through a payment API. The faulty version makes a fresh idempotency key when
+it gets an order again."""
 
 import json
 import sys

@@ -76,7 +76,7 @@ std::optional<Error> Application::failure() const {
 
     Error error = *node.error();
     if (error == Errc::unsupported || error == Errc::timed_out)
-      error.detail += ". With --real-time it runs without the supervisor";
+      error.detail += ". Pass --real-time to run it without the simulator";
     return error;
   }
   return seen_.failure;
@@ -254,8 +254,9 @@ bool Application::read_all_rows(Env& env) {
     if (!rows) seen_.unreadable_output = rows.error();
     if (!rows) continue;
 
-    const bool has_keys = program_.guarantee == checkers::Guarantee::last_value &&
-                          context_.dependencies.mock_server_named(IoChannel(output).prefix) == nullptr;
+    const bool has_keys =
+        program_.guarantee == checkers::Guarantee::last_value &&
+        context_.dependencies.mock_server_named(IoChannel(output).prefix) == nullptr;
     if (has_keys && baseline_ != nullptr) adopt_serial_numbers(*rows, baseline_->written, output);
     const std::optional<std::string> repeated =
         has_keys ? join_rows_of_one_key(*rows) : std::nullopt;

@@ -7,11 +7,11 @@
 
 #include <list>
 #include "harness/programs/application/completion.h"
+#include "harness/programs/application/dependencies/application_network.h"
 #include "harness/programs/application/findings/diagnosis.h"
 #include "harness/programs/application/kafka/cluster_health.h"
 #include "harness/programs/application/progress.h"
 #include "harness/programs/application/records/input.h"
-#include "harness/programs/application/dependencies/application_network.h"
 
 namespace faultline::harness {
 

@@ -8,12 +8,12 @@
 #include <set>
 
 #include "harness/faults/words.h"
+#include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/deployment.h"
 #include "harness/programs/application/findings/diagnosis.h"
 #include "harness/programs/application/kafka/hints.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/comparison.h"
-#include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/service_manager.h"
 
@@ -51,12 +51,13 @@ std::string obstacles_in(const Observation& seen) {
   std::string text;
   if (!seen.missing_addresses.empty())
     text += " " + missing_addresses_text(seen.missing_addresses) + ".";
-  if (!seen.refused_requests.empty()) text += " --input-template gives the requests another body.";
+  if (!seen.refused_requests.empty())
+    text += " Use --input-template to change the body of the requests.";
   if (!seen.last_server_error.empty()) text += " " + seen.last_server_error + ".";
   if (RE2::PartialMatch(seen.last_server_error, R"((role|database) ".*" does not exist)"))
-    text += " --with postgres://USER@HOST/DATABASE creates it.";
+    text += " Use --with postgres://USER@HOST/DATABASE to create it.";
   if (RE2::PartialMatch(seen.last_server_error, "(relation|Table) .* exist"))
-    text += " --setup creates tables.";
+    text += " Use --setup to create the tables.";
   return text;
 }
 
@@ -65,16 +66,16 @@ std::string why_nothing(const Program& program, const Observation& seen) {
   if (std::string hint = hint_from_brokers(program, seen); !hint.empty()) return hint;
   if (seen.has_finished && !program.reads.empty() &&
       seen.starts.back().ended < seen.input_ended.value_or(no_deadline))
-    return "It ended before its input was there; --input-time 0s writes the input before the "
+    return "It exited before its input arrived. Pass --input-time 0s to write the input before the "
            "program starts.";
   if (!program.id.empty() && std::ranges::count(program.writes, standard_output) > 0)
     return "Check that --id matches its lines.";
   if (!seen.written_before.empty()) return "The rows were the same before its start.";
   if (!seen.written.empty() && program.confirms.empty())
-    return "It wrote only dead letters; --input-template gives its input another form.";
+    return "It wrote only dead letters; use --input-template to change the format of its input.";
   if (seen.input.empty()) return "If it needs input, name the topic with --reads.";
-  return "If it needs input of a certain form, give it with --input or --input-template. It must "
-         "write within five minutes of its input, in real time within 35 s.";
+  return "If it needs a particular input format, use --input or --input-template. It must write "
+         "within five minutes of its input, in real time within 35 s.";
 }
 
 /// Describes the program's unfinished work. Returns an empty string if the program has finished.
@@ -130,25 +131,25 @@ Result<> check_finished(const Program& program, const Observation& seen) {
     return Error(
         Errc::closed,
         crashes + (got_plain_input
-                       ? "\nIf it needs JSON or another form, give it --input or --input-template."
+                       ? "\nIf it needs JSON or another format, use --input or --input-template."
                        : ""));
   }
 
   const std::string details = obstacles + last_words_of(seen.starts.back());
   if (fails_requests)
-    return Error(Errc::invalid_argument,
-                 fmt::format("without any fault, the input {}.{}", seen.request_failure, details));
+    return Error(Errc::invalid_argument, fmt::format("in the fault-free baseline, the input {}.{}",
+                                                     seen.request_failure, details));
   if (seen.unreadable_output)
     return Error(Errc::invalid_argument, seen.unreadable_output->detail +
                                              (obstacles.empty() ? "" : "\n" + obstacles.substr(1)));
   if (is_empty) {
     return Error(Errc::truncated,
-                 fmt::format("without any fault, the program wrote nothing to {}. {}{}",
+                 fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",
                              channels_text(program.writes), why_nothing(program, seen), details));
   }
   if (work_left.empty()) return {};
   return Error(Errc::timed_out,
-               fmt::format("without any fault, the program {}.{}", work_left, details));
+               fmt::format("in the fault-free baseline, the program {}.{}", work_left, details));
 }
 
 /// Calls `check` with each application and its index. If there are several applications, an error
@@ -233,9 +234,10 @@ Result<> check_confirmations(const Observation& seen) {
     if (written.contains(id)) continue;
     return Error(
         Errc::malformed,
-        fmt::format("without any fault, the program confirms {}, and no record has that id: the "
-                    "first one has {}. Let the group of --confirms and --id find the same text",
-                    quoted_bytes(id), quoted_bytes(seen.output.front().id)));
+        fmt::format(
+            "in the fault-free baseline, the program confirms {}, and no record has that id: the "
+            "first one has {}. Let the group of --confirms and --id find the same text",
+            quoted_bytes(id), quoted_bytes(seen.output.front().id)));
   }
   return {};
 }
@@ -264,8 +266,8 @@ std::string advice_on_difference(const Program& program) {
   if (!program.id.empty())
     return "Check that --id finds a part that stays the same. Where it finds nothing, the whole "
            "value counts";
-  return "Say with --id which part identifies a record: a pattern such as 'order (\\d+)', a JSON "
-         "pointer such as /order/id, key, or input";
+  return "Use --id to select the part that identifies a record: a pattern such as 'order (\\d+)', "
+         "a JSON pointer such as /order/id, key, or input";
 }
 
 Result<> check_same_output(const Program& program, const Observation& first,
@@ -286,8 +288,8 @@ Result<> check_same_output(const Program& program, const Observation& first,
   const std::string advice = advice_on_difference(program);
   if (!difference.wrong_last.empty()) {
     what = fmt::format(
-        "the key {} ends with different values. If a value has a time or a random part, say with "
-        "--id which part counts",
+        "the key {} ends with different values. If a value has a time or a random part, use --id "
+        "to select the part to compare",
         quoted_bytes(second.output[difference.wrong_last.front()].key));
   } else if (!difference.lost.empty()) {
     const std::string other =
@@ -303,7 +305,7 @@ Result<> check_same_output(const Program& program, const Observation& first,
     what = fmt::format("the second has {} more often. {}", quoted_bytes(second.output[extra].id),
                        advice);
   }
-  return Error(Errc::malformed, "two runs without faults give different output: " + what);
+  return Error(Errc::malformed, "two fault-free runs give different output: " + what);
 }
 
 Result<> compare_runs(const Program& program, Observation& first, Observation& second,
@@ -379,9 +381,10 @@ Result<Baseline> baseline_of_irregular_input(const Scenario& fault_free) {
   const bool may_skip = begins_at_end(seen) || !program.confirms.empty();
   if (seen.depends_on_offsets && !is_last_value && !may_skip &&
       seen.output.size() < plain->output.size()) {
-    return Error(Errc::malformed,
-                 fmt::format("without any fault, the program writes {} records instead of {}",
-                             seen.output.size(), plain->output.size()));
+    return Error(
+        Errc::malformed,
+        fmt::format("in the fault-free baseline, the program writes {} records instead of {}",
+                    seen.output.size(), plain->output.size()));
   }
   if (seen.depends_on_offsets || may_skip) return all;
 
@@ -432,7 +435,7 @@ std::string crashes_in(const Observation& baseline) {
   const auto first = std::ranges::find_if(baseline.starts, &ProgramStart::has_crashed);
   if (first == baseline.starts.end()) return {};
   const std::int64_t crashes = std::ranges::count_if(baseline.starts, &ProgramStart::has_crashed);
-  return fmt::format("without any fault, the program crashed {}: it {}.{}",
+  return fmt::format("in the fault-free baseline, the program crashed {}: it {}.{}",
                      counted(crashes, "time"), how_it_ended(*first), last_words_of(*first));
 }
 

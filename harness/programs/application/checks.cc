@@ -4,11 +4,11 @@
 #include <array>
 
 #include "base/text.h"
+#include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/kafka/error_codes.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/identity.h"
-#include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/template.h"
 #include "harness/programs/url.h"
@@ -74,7 +74,8 @@ class ProgramChecker {
 
   void check() {
     require(program_.role() != Role::final, "role",
-            "with applications, a command in `writes` reads what is left");
+            "role = \"final\" is not supported here. To read the final state, add sh:COMMAND to "
+            "`writes`");
     check_addresses("addresses", program_.addresses);
     check_addresses("broker_addresses", program_.broker_addresses);
     for (const auto& [name, value] : program_.exports) check_template("exports", value.text);
@@ -175,8 +176,9 @@ class ProgramChecker {
       return one.guarantee == checkers::Guarantee::last_value;
     };
     if (channel.kind == IoChannel::Kind::http) {
-      require(is_input, key,
-              "name the calls of a mock server as NAME:METHOD /PATH, after --with http://NAME:PORT");
+      require(
+          is_input, key,
+          "name the calls of a mock server as NAME:METHOD /PATH, after --with http://NAME:PORT");
       require(parse_url(channel.text) && channel.text.starts_with("http:"), key,
               "expected http://HOST:PORT/PATH");
       require(program_.input_time != Duration{}, "input_time",

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include "harness/programs/application/application.h"
+#include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/findings/diagnosis.h"
 #include "harness/programs/application/findings/expected_output.h"
-#include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/system.h"
 
 namespace faultline::harness {

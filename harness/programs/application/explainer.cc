@@ -1,4 +1,4 @@
-// Builds the causal chain and the report page of a run with applications. Both show the
+// Builds the causal chain and the report of a run with applications. Both show the
 // applications' requests in all protocols.
 #include "harness/systems/kafka/explain/explainer.h"
 #include <algorithm>

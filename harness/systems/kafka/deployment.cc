@@ -372,7 +372,8 @@ class ClusterDeployment final : public KafkaDeployment {
     world_.schedule(world_.now(), [this] { cluster_monitor_.check(running_servers(hosts_)); });
   }
 
-  /// Requires: `name` names a broker. A scenario in which such a fault targets a client is rejected.
+  /// Requires: `name` names a broker. A scenario in which such a fault targets a client is
+  /// rejected.
   BrokerHost& host_of(const std::string& name) const {
     const auto host = std::find_if(hosts_.begin(), hosts_.end(),
                                    [&](const auto& one) { return one->name() == name; });

@@ -37,7 +37,7 @@ reports::Content content_of(const M& message, std::int64_t term) {
   if constexpr (requires { message.entries; }) content.routine = message.entries.empty();
   if constexpr (requires { message.is_command; }) {
     content.routine = !message.is_command;
-    content.gist = message.is_command ? "commands" : "signs of life";
+    content.gist = message.is_command ? "commands" : "heartbeats";
   }
   if constexpr (requires { message.granted; }) content.gist += message.granted ? ", yes" : ", no";
   if constexpr (requires { message.kind; }) content.gist += message.kind == 0 ? " (pre-vote)" : "";

@@ -1,4 +1,4 @@
-// Adds ZooKeeper data to a failure's report page: the lifetime of each session and znode, and their
+// Adds ZooKeeper data to a failure's report: the lifetime of each session and znode, and their
 // counts over time.
 #pragma once
 

@@ -344,7 +344,7 @@ class Drawing {
       if (width < 170) continue;
       this.labels.centred(
         this.front,
-        "the page omits these events",
+        "the report omits these events",
         "tick omitted",
         x + width / 2,
         this.bottom - 5,

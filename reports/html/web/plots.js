@@ -14,7 +14,7 @@ function probabilityPlots() {
   ]);
   const plot = {
     title: "Probability of the violation",
-    unit: "% of runs that go on from each instant with new random numbers",
+    unit: "% of runs that continue from each point with new random numbers",
     series: ["with no further fault", "with the remaining faults"],
     options: {
       valueRange: [0, 101],

@@ -15,8 +15,8 @@ const TRANSACTIONS = {
 
 const isMarker = batch => batch.kind === "commit" || batch.kind === "abort";
 const existsAt = (batch, at) => batch.appended <= at && !(batch.removed <= at);
-const toldText = batch =>
-  ({ok: "committed", fail: "aborted", indefinite: "outcome unknown"})[batch.told];
+const outcomeText = batch =>
+  ({ok: "committed", fail: "aborted", indefinite: "outcome unknown"})[batch.outcome];
 
 function standingAt(batch, at) {
   if (batch.kind !== "transactional") return batch.kind;
@@ -117,7 +117,7 @@ class TransactionPanel {
   }
 
   drawHead() {
-    ["offsets", "written by", "its client was told"].forEach((text, line) =>
+    ["offsets", "written by", "its client received"].forEach((text, line) =>
       add(
         this.svg,
         "text",
@@ -136,8 +136,8 @@ class TransactionPanel {
       const sender = this.senderOf(batch);
       write(batch.sender ? [`${sender}, op ${batch.operation}`, sender] : [sender], "", 1);
       const deceived =
-        batch.marker && batch.told === (batch.marker.kind === "commit" ? "fail" : "ok");
-      if (batch.told) write([toldText(batch), "unknown"], deceived ? "deceived" : "", 2);
+        batch.marker && batch.outcome === (batch.marker.kind === "commit" ? "fail" : "ok");
+      if (batch.outcome) write([outcomeText(batch), "unknown"], deceived ? "deceived" : "", 2);
     }
   }
 

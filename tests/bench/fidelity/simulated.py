@@ -67,5 +67,5 @@ def run_seed(beginning, experiment, seed, delay_ms):
     return Outcome(
         writes,
         reads,
-        sum(loss["gone"] for kind, loss in result["impact"].items() if kind.startswith("acks")),
+        sum(loss["lost"] for kind, loss in result["impact"].items() if kind.startswith("acks")),
     )

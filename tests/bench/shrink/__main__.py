@@ -35,7 +35,7 @@ def measure(program, bug, limit):
             row["seed"],
             "--rule",
             bug.rule,
-            "--for",
+            "--budget",
             limit,
             "--out",
             out.name,
@@ -66,7 +66,11 @@ def main():
     parser = argparse.ArgumentParser(prog="./dev bench shrink", description=__doc__)
     parser.add_argument("--program", required=True)
     parser.add_argument(
-        "--for", dest="limit", default="55s", metavar="TIME", help="for each search, at most (55s)"
+        "--budget",
+        dest="limit",
+        default="55s",
+        metavar="TIME",
+        help="for each search, at most (55s)",
     )
     parser.add_argument("--json", action="store_true")
     parser.add_argument("names", nargs="*", metavar="NAME", help="known bugs; default: all")

@@ -17,6 +17,7 @@ COMMAND_SECONDS = 1200
 DEV = """#!/bin/sh
 case $1 in
   faultline) shift ;;
+  demo) exec examples/demo.sh build/release/cli/faultline build/demo ;;
   app | run | shrink | hunt) ;;
   *) echo "./dev $1 would build: skip it in tests/ecosystem/tutorials/pages.py"; exit 2 ;;
 esac

@@ -145,7 +145,9 @@ class Identities:
         self.assertEqual(self.names(self.live), {"first", "live"})
         self.live.wait_until_healthy()
         for node in NODES:
-            self.assertNotRegex(self.live.log(node), r"quorum\.(other_history|\w*refused|\w*copied)")
+            self.assertNotRegex(
+                self.live.log(node), r"quorum\.(other_history|\w*refused|\w*copied)"
+            )
 
     def test_all_nodes_move_and_never_dial_their_old_addresses(self):
         # The directories are those of running nodes, so the metadata still have live brokers.

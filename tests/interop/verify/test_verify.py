@@ -45,7 +45,7 @@ class VerifyCase(unittest.TestCase):
             f"-e; {script}"
         )
         return self.verify(
-            status, cluster.address, "--margin", "200ms", "--fault", script, *words
+            status, cluster.address, "--margin", "200ms", "--fault-command", script, *words
         ).stdout
 
     def interrupted(self, status, cluster, cue, *words, by=signal.SIGINT):
@@ -92,12 +92,12 @@ class ThreeBrokers(VerifyCase):
             )
             told = self.drill(0, cluster, script, "--acks", "1").splitlines()
         self.assertRegex(
-            told[0], r"^valid, with loss: \d+ of \d+ acknowledged records are gone \(acks=1\)$"
+            told[0], r"^valid, with loss: \d+ of \d+ acknowledged records are lost \(acks=1\)$"
         )
         again = shlex.split(told[-1])[1:]
         self.assertIn(told[0], self.call(0, *again).stdout)
         self.call(INVALID, *again, "--guarantee", "no-loss")
-        self.assertIn("acknowledged records are gone", (self.out / "report.html").read_text())
+        self.assertIn("acknowledged records are lost", (self.out / "report.html").read_text())
 
 
 class OneBroker(VerifyCase):
@@ -113,12 +113,17 @@ class OneBroker(VerifyCase):
                 "command starts",
                 "--margin",
                 "0s",
-                "--fault",
+                "--fault-command",
                 "exec sleep 100",
             )
             self.assertIn("and was interrupted", told)
             told = self.interrupted(
-                INTERRUPTED, cluster, "all clients are running", "--fault", "true", by=signal.SIGHUP
+                INTERRUPTED,
+                cluster,
+                "all clients are running",
+                "--fault-command",
+                "true",
+                by=signal.SIGHUP,
             )
             self.assertRegex(told, "^unknown: interrupted before the fault command began")
             self.assertTrue((self.out / "report.html").exists())
@@ -141,9 +146,10 @@ class OneBroker(VerifyCase):
             "cannot reach the cluster", self.verify(UNKNOWN, address, "--timeout", 200).stderr
         )
         self.assertTrue((self.out / "report.html").exists())
-        self.assertIn("empty", self.verify(USAGE, address, "--fault", "").stderr)
+        self.assertIn("empty", self.verify(USAGE, address, "--fault-command", "").stderr)
         self.assertIn(
-            "--acks 0", self.verify(USAGE, address, "--acks", "0", "--guarantee", "writes=1s").stderr
+            "--acks 0",
+            self.verify(USAGE, address, "--acks", "0", "--guarantee", "writes=1s").stderr,
         )
         self.assertIn("--guarantee", self.verify(USAGE, address, "--guarantee", "no-los").stderr)
 
@@ -151,7 +157,7 @@ class OneBroker(VerifyCase):
         with Cluster(1, *QUICK) as cluster:
             limit = (
                 f"{shlex.quote(FAULTLINE)} topic alter -b {cluster.address} $FAULTLINE_TOPIC-copy "
-                "--config max.message.bytes="
+                "--set max.message.bytes="
             )
             # A record of the final read still fits, but the batch of a backlog does not.
             told = self.drill(

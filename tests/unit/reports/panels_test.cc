@@ -4,8 +4,8 @@
 #include "catch2.h"
 #include "checkers/cycle.h"
 #include "reports/html/group_timeline.h"
-#include "reports/html/report.h"
 #include "reports/html/plots.h"
+#include "reports/html/report.h"
 #include "reports/html/transaction_timeline.h"
 
 namespace faultline::reports {

@@ -56,13 +56,13 @@ std::string call_text(const Observation& seen, const ServerCall& call) {
   if (what.find(id) == std::string::npos) what += " for " + id;
 
   if (call.kind == nullptr)
-    return fmt::format("got the input {}, which {}", what,
+    return fmt::format("received the input {}, which {}", what,
                        call.error.empty() ? "succeeded" : call.error);
   if (!call.error.empty())
-    return fmt::format("sent {} to {}, and was told {}", what, call.server, call.error);
+    return fmt::format("sent {} to {}, and received {}", what, call.server, call.error);
   if (!call.has_left) return fmt::format("was about to send {} to {}", what, call.server);
   return fmt::format("sent {} to {}{}", what, call.server,
-                     call.responded ? "" : ", and got no response");
+                     call.responded ? "" : ", and received no response");
 }
 
 }  // namespace
@@ -167,8 +167,9 @@ std::optional<Explanation> explain_repeated_call(const Observation& seen,
 
   const ServerCall& first = *writes.front();
   const ProgramStart& start = seen.starts[first.start];
-  std::string between = first.error.empty() ? "got the same input once more" : "got " + first.error;
-  if (!first.responded) between = "got no response";
+  std::string between =
+      first.error.empty() ? "received the same input again" : "got " + first.error;
+  if (!first.responded) between = "received no response";
   if (start.ended && start.ended <= writes.back()->sent)
     between = how_it_ended(start) +
               (seen.wire.committed.empty() ? "" : " before it had committed its input");

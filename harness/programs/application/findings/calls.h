@@ -1,5 +1,5 @@
-// Pure functions that explain a finding from a program's calls to databases and mock servers, and from the
-// requests that it received.
+// Pure functions that explain a finding from a program's calls to databases and mock servers, and
+// from the requests that it received.
 #pragma once
 
 #include <optional>

@@ -318,8 +318,8 @@ class GuaranteeChecker {
     return channels_text({outputs.begin(), outputs.end()});
   }
 
-  /// If the record was written to a database or a mock server, recommends idempotent writes instead of a
-  /// Kafka transaction, which would not cover that write.
+  /// If the record was written to a database or a mock server, recommends idempotent writes instead
+  /// of a Kafka transaction, which would not cover that write.
   static Explanation with_fix_for(const OutputRecord& record, Explanation explanation) {
     const bool is_of_server = !record.topic.empty() && !is_topic(record.topic);
     if (is_of_server && explanation.mistake == mistakes::no_transaction.id)
@@ -381,16 +381,16 @@ std::span<const checkers::Rule> program_rules::all() {
       {rewound, safety, "program",
        "the program neither fetches nor commits an offset below the committed one", source},
       {send_failed, safety, "program",
-       "the program repeats each send until the cluster has acknowledged it", source},
+       "the program retries each send until the cluster has acknowledged it", source},
       {crashed, safety, "program", "the program does not exit with an error", source},
       {stalled, liveness, "program",
-       "while the cluster can serve, the program makes progress within its client's timeouts",
+       "while the cluster is available, the program makes progress within its client's timeouts",
        source},
       {standstill, liveness, "program",
-       "while the cluster can serve, the program makes progress within a session timeout plus a "
+       "while the cluster is available, the program makes progress within a session timeout plus a "
        "request timeout",
        source},
-      {hung, liveness, "program", "the program ends within 30 s of SIGTERM", source},
+      {hung, liveness, "program", "the program exits within 30 s of SIGTERM", source},
       {commits_stopped, liveness, "program", "the program commits the input that it has processed",
        source}};
   return rules;
@@ -433,7 +433,7 @@ bool ProgramEvidence::is_stall() const {
 
 std::string standstill_text(const Standstill& standstill) {
   const Duration length = std::chrono::round<std::chrono::seconds>(standstill.length);
-  return fmt::format("the program made no progress for {}, although the cluster could serve",
+  return fmt::format("the program made no progress for {}, although the cluster was available",
                      in_seconds(length));
 }
 

@@ -16,8 +16,8 @@ struct Mistake {
 };
 
 inline constexpr std::string_view library_fix =
-    "The mistake is in the client library, and not in the program. Try its newest release, or "
-    "report it with the page.";
+    "The bug is in the client library, not in your program. Try its newest release, or file a bug "
+    "and attach the report.";
 
 // These mistakes lose records.
 inline constexpr Mistake early_commit{
@@ -26,8 +26,8 @@ inline constexpr Mistake early_commit{
     "and commit after the work, or turn off enable.auto.offset.store and store the offset then."};
 inline constexpr Mistake no_flush{
     "no-flush",
-    "Commit, confirm or exit only after the broker has acknowledged the output: send it, call "
-    "flush(), check the deliveries, and then commit."};
+    "Wait for the broker to acknowledge your output before you commit, confirm or exit: call "
+    "flush(), check the delivery reports, and then commit."};
 inline constexpr Mistake timed_commit{
     "auto-commit",
     "The program commits on a timer, which does not wait for its output. If that is "
@@ -49,7 +49,7 @@ inline constexpr Mistake parallel_commit{
 inline constexpr Mistake reset_to_latest{
     "reset-to-latest",
     "Set auto.offset.reset=earliest. With latest, a consumer that restarts before its first commit "
-    "skips what has come since."};
+    "skips the records that arrived in the meantime."};
 inline constexpr Mistake commit_on_close{
     "commit-on-close",
     "The program commits unfinished work when it shuts down. If enable.auto.commit is on, close() "
@@ -66,8 +66,8 @@ inline constexpr Mistake reused_sequence{"sequence-reused", library_fix};
 inline constexpr Mistake skipped_sequence{"sequence-skipped", library_fix};
 inline constexpr Mistake commit_after_failure{
     "failed-send-committed",
-    "The mistake is in the client library, which must refuse such a commit. Until it does, wait "
-    "for the result of each send before you commit, and abort if one has failed."};
+    "The bug is in the client library, which must refuse such a commit. Until it does, wait for "
+    "the result of each send before you commit, and abort if one has failed."};
 inline constexpr Mistake commit_after_abort{"new-epoch-in-transaction", library_fix};
 
 // These mistakes duplicate or reorder records.
@@ -90,12 +90,12 @@ inline constexpr Mistake offsets_outside{
     "other way. If enable.auto.commit is on, turn it off."};
 inline constexpr Mistake unfenced_transaction{
     "transaction-without-generation",
-    "Give send_offsets_to_transaction() the consumer's group metadata (KIP-447), so that the "
-    "broker refuses a member that has lost "
-    "its partitions. If the library cannot do that, end the program when it loses partitions."};
+    "Pass the consumer's group metadata to send_offsets_to_transaction() (KIP-447), so that the "
+    "broker refuses a member that has lost its partitions. If the library cannot do that, end the "
+    "program when it loses partitions."};
 inline constexpr Mistake changed_group{
     "group-id-changed",
-    "Keep group.id the same in each start, or the committed offsets are not found."};
+    "Use the same group.id after a restart, or the consumer does not find its committed offsets."};
 inline constexpr Mistake read_uncommitted{"read-uncommitted",
                                           "Set isolation.level=read_committed on the consumer."};
 inline constexpr Mistake work_after_revoke{
@@ -105,9 +105,9 @@ inline constexpr Mistake work_after_revoke{
     "processing idempotent."};
 inline constexpr Mistake no_transaction{
     "no-transaction",
-    "Work that was not committed is done again. For exactly once, write the output and the offsets "
-    "in one transaction (in Kafka Streams: processing.guarantee=exactly_once_v2). Otherwise make "
-    "the processing idempotent."};
+    "Records that were not committed are processed again. For exactly-once, write the output and "
+    "the offsets in one transaction (in Kafka Streams: processing.guarantee=exactly_once_v2). "
+    "Otherwise make the processing idempotent."};
 inline constexpr Mistake aborted_delivered{"aborted-records-delivered", library_fix};
 inline constexpr Mistake abort_after_commit{"abort-after-commit", library_fix};
 
@@ -140,8 +140,8 @@ inline constexpr Mistake no_idempotency_key{
     "derived from the record, so that it is the same in each attempt and after a restart."};
 inline constexpr Mistake duplicate_input{
     "duplicate-input",
-    "The service before this one may write a record twice. Recognise a record by its id, or let "
-    "that service use transactions."};
+    "The upstream service may write a record twice. Deduplicate records by their id, or let that "
+    "service use transactions."};
 
 // These mistakes prevent progress.
 inline constexpr Mistake slow_poll{
@@ -150,8 +150,8 @@ inline constexpr Mistake slow_poll{
     "than max.poll.interval.ms. Raise that setting, or lower max.poll.records."};
 inline constexpr Mistake lost_offset_fetch{
     "offset-fetch-not-retried",
-    "The mistake is in the client library. No record is lost, and a restart ends the stall, so "
-    "watch the group's lag. For librdkafka it is issue 5586."};
+    "The bug is in the client library. No record is lost, and a restart ends the stall, so watch "
+    "the group's lag. For librdkafka it is issue 5586."};
 inline constexpr Mistake no_recovery{"no-recovery",
                                      "After an error that the client cannot retry, create a new "
                                      "client, or end the program so that it is started again."};

@@ -16,17 +16,16 @@ namespace faultline::harness {
 namespace {
 
 constexpr WarningInfo all_warnings[] = {
-    {Warning::crash, program_rules::crashed,
-     "the program exited with an error, and was started again"},
+    {Warning::crash, program_rules::crashed, "the program exited with an error and was restarted"},
     {Warning::rewind, program_rules::rewound,
-     "it read again what was committed, or its committed offset went back"},
+     "it re-read committed records, or its committed offset moved backwards"},
     {Warning::standstill, program_rules::standstill,
-     "it made no progress for minutes, although the cluster could serve"},
-    {Warning::hang, program_rules::hung, "it had not ended 30 s after SIGTERM"},
+     "it made no progress for minutes, although the cluster was available"},
+    {Warning::hang, program_rules::hung, "it had not exited 30 s after SIGTERM"},
     {Warning::stopped_commits, program_rules::commits_stopped,
      "it wrote all its output, but did not commit its last input"},
     {Warning::failed_sends, program_rules::send_failed,
-     "it gave up records that the cluster had not acknowledged"},
+     "it stopped retrying sends that the cluster had not acknowledged"},
     {Warning::aborted_input, program_rules::from_aborted,
      "it processed records of aborted transactions"},
 };
@@ -82,7 +81,7 @@ class WarningFinder {
     });
     if (hung == seen_.starts.end()) return;
     found_.push_back({Warning::hang,
-                      "the program did not end after SIGTERM",
+                      "the program did not exit after SIGTERM",
                       {"it was killed 30 s later" + last_line_of(*hung)}});
   }
 
@@ -119,7 +118,7 @@ class WarningFinder {
     const std::string response =
         first.exchange->responded ? std::string(to_string(first.batch->error)) : "no response";
     const Explanation as_seen{
-        fmt::format("it sent {} to {}, got {}, and never sent it again",
+        fmt::format("it sent {} to {}, received {}, and never sent it again",
                     quoted_bytes(first.record->id), first.batch->partition, response),
         {},
         {first.exchange}};

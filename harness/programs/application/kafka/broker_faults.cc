@@ -37,7 +37,8 @@ class BrokerFormMaker : private FaultMaker {
       case FaultCategory::cut_off: return cut_offs();
       case FaultCategory::outage: return outages();
       case FaultCategory::broker_down: return crashes();
-      case FaultCategory::disk_full: return {{lasting(FaultKind::disk_full, subject, short_fault_time)}};
+      case FaultCategory::disk_full:
+        return {{lasting(FaultKind::disk_full, subject, short_fault_time)}};
       case FaultCategory::metadata: return missing_metadata();
       case FaultCategory::network: return network_faults();
       default: return {};
@@ -162,7 +163,8 @@ class BrokerFormMaker : private FaultMaker {
 
 }  // namespace
 
-std::vector<FaultForm> broker_forms_of(FaultCategory category, const Moment& moment, const FaultSetting& setting) {
+std::vector<FaultForm> broker_forms_of(FaultCategory category, const Moment& moment,
+                                       const FaultSetting& setting) {
   return BrokerFormMaker(moment, setting).forms_of(category);
 }
 

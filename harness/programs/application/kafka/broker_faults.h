@@ -11,6 +11,7 @@ inline Duration beyond_session(const Observation& baseline) {
 }
 
 /// Like forms_of(). Requires: `moment` belongs to a request to a broker.
-std::vector<FaultForm> broker_forms_of(FaultCategory category, const Moment& moment, const FaultSetting& setting);
+std::vector<FaultForm> broker_forms_of(FaultCategory category, const Moment& moment,
+                                       const FaultSetting& setting);
 
 }  // namespace faultline::harness

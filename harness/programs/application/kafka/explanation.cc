@@ -174,10 +174,10 @@ Explanation explain_duplicate(const Observation& seen, const OutputRecord& recor
       sends.size() >= 2 && first.start == second.start && !first.is_acknowledged();
   if (is_retry && !first.traits.is_transactional && witness.size() < 2) {
     const ProducedBatch& batch = *batch_with(first, record);
-    return {fmt::format(
-                "it sent {} to {}, got {}, and sent it again; the broker had written it both times",
-                quoted_bytes(record.id), batch.partition,
-                first.responded ? to_string(first.error) : "no response"),
+    return {fmt::format("it sent {} to {}, received {}, and sent it again; the broker had written "
+                        "it both times",
+                        quoted_bytes(record.id), batch.partition,
+                        first.responded ? to_string(first.error) : "no response"),
             mistake_of_retry(seen, first, second, record),
             {&first, &second}};
   }
@@ -233,7 +233,7 @@ Explanation explain_stall(const Observation& seen, Time since) {
       seen.starts, [&](const ProgramStart& start) { return start.began > since; });
   if (restarts > 2) {
     const ProgramStart& ended = last.ended ? last : seen.starts[seen.starts.size() - 2];
-    return {.text = fmt::format("it ended and was started again {} times{}", restarts,
+    return {.text = fmt::format("it exited and was restarted {} times{}", restarts,
                                 last_line_of(ended))};
   }
 
@@ -258,14 +258,14 @@ Explanation explain_stall(const Observation& seen, Time since) {
 
   const Exchange* failed = last_error_before(seen, no_deadline);
   if (failed != nullptr && ends_client(failed->error)) {
-    return {fmt::format("it runs, and has stopped working since it was told {}{}",
+    return {fmt::format("it is running, but has made no progress since it received {}{}",
                         to_string(failed->error), last_line_of(last)),
             mistakes::no_recovery.id,
             {failed}};
   }
 
   Explanation explanation = explain_standstill(seen, {since, Duration::max()});
-  explanation.text = "it runs, and has stopped working" + last_line_of(last);
+  explanation.text = "it is running, but has stopped working" + last_line_of(last);
   return explanation;
 }
 
@@ -362,7 +362,7 @@ std::string action_in(const Exchange& exchange) {
       break;
     case ApiKey::list_offsets:
       action =
-          fmt::format("asked where its input {}: {}", exchange.asks_for_end ? "ends" : "begins",
+          fmt::format("looked up where its input {}: {}", exchange.asks_for_end ? "ends" : "begins",
                       offsets_text(exchange.offsets));
       break;
     case ApiKey::offset_fetch: action = "asked for its committed offsets"; break;
@@ -373,8 +373,8 @@ std::string action_in(const Exchange& exchange) {
   }
 
   if (exchange.error != ErrorCode::none)
-    return fmt::format("{}, and was told {}", action, to_string(exchange.error));
-  return exchange.is_acknowledged() ? action : action + ", and got no response";
+    return fmt::format("{}, and received {}", action, to_string(exchange.error));
+  return exchange.is_acknowledged() ? action : action + ", and received no response";
 }
 
 reports::Operation operation_of(const Observation& seen, const Exchange& exchange) {

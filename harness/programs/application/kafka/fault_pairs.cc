@@ -24,8 +24,8 @@ constexpr Duration long_holding_time = 130s;
 constexpr Duration recovery_delay = 20us;
 constexpr Duration recovery_margin = 15s;
 
-/// Returns the requests that a program sends to recover after a fault of kind `category` has hit the
-/// request `hit`.
+/// Returns the requests that a program sends to recover after a fault of kind `category` has hit
+/// the request `hit`.
 std::vector<ApiKey> recovery_requests(FaultCategory category, ApiKey hit) {
   using enum ApiKey;
   if (category == FaultCategory::kill)
@@ -40,14 +40,18 @@ class PairPlanner {
  public:
   PairPlanner(const FaultSetting& setting, std::span<const Moment> moments,
               std::span<const FaultCategory> categories)
-      : setting_(setting), baseline_(setting.baseline), moments_(moments), categories_(categories) {}
+      : setting_(setting),
+        baseline_(setting.baseline),
+        moments_(moments),
+        categories_(categories) {}
 
   FaultPairs make() && {
     add_held_back();
     add_long_holds();
     add_absent_servers();
     const auto held_back = std::ssize(pairs_.further);
-    for (const FaultCategory category : {FaultCategory::kill, FaultCategory::sigterm, FaultCategory::move, FaultCategory::lost_response})
+    for (const FaultCategory category : {FaultCategory::kill, FaultCategory::sigterm,
+                                         FaultCategory::move, FaultCategory::lost_response})
       add_recoveries(category);
 
     // A short search should still try some pairs of each sort.
@@ -59,9 +63,10 @@ class PairPlanner {
   }
 
  private:
-  /// Returns the first form of the fault kind `category`, or nullopt if that kind is not selected or has
-  /// no form at `moment`.
-  std::optional<FaultSpec> fault_at(FaultCategory category, const Moment& moment, Duration armed) const {
+  /// Returns the first form of the fault kind `category`, or nullopt if that kind is not selected
+  /// or has no form at `moment`.
+  std::optional<FaultSpec> fault_at(FaultCategory category, const Moment& moment,
+                                    Duration armed) const {
     const std::vector<FaultForm> forms = forms_of(category, moment, setting_);
     if (forms.empty() || std::ranges::count(categories_, category) == 0) return std::nullopt;
     FaultSpec fault = forms.front().front();
@@ -79,8 +84,9 @@ class PairPlanner {
   // Adds pairs whose first fault holds back the program's output, and whose second fault ends the
   // program.
   void add_held_back() {
-    for (const FaultCategory holder : {FaultCategory::cut_off, FaultCategory::outage, FaultCategory::late_response, FaultCategory::metadata,
-                             FaultCategory::disk_full, FaultCategory::network}) {
+    for (const FaultCategory holder :
+         {FaultCategory::cut_off, FaultCategory::outage, FaultCategory::late_response,
+          FaultCategory::metadata, FaultCategory::disk_full, FaultCategory::network}) {
       const Moment* send = find_moment(ApiKey::produce, holder == FaultCategory::late_response);
       if (send == nullptr) continue;
       const InjectionTime time = time_of(Occurrence::busiest, *send, baseline_);
@@ -88,7 +94,8 @@ class PairPlanner {
       if (!first) continue;
       if (first->lasts) first->lasts = {{holding_time, holding_time}};
 
-      for (const FaultCategory ender : {FaultCategory::kill, FaultCategory::sigterm}) add_ends(*first, ender, *send, time);
+      for (const FaultCategory ender : {FaultCategory::kill, FaultCategory::sigterm})
+        add_ends(*first, ender, *send, time);
     }
   }
 
@@ -102,18 +109,20 @@ class PairPlanner {
 
     const InjectionTime time = time_of(Occurrence::busiest, *send, baseline_);
     std::optional<FaultSpec> hold = fault_at(FaultCategory::metadata, *send, time.armed);
-    const std::optional<FaultSpec> kill = fault_at(FaultCategory::kill, *commit, time.reached + commit_delay);
+    const std::optional<FaultSpec> kill =
+        fault_at(FaultCategory::kill, *commit, time.reached + commit_delay);
     if (!hold || !kill) return;
 
     hold->lasts = {{long_holding_time, long_holding_time}};
     for (const std::string& topic : setting_.program.writes) {
       hold->topic = topic;
-      if (is_topic(topic)) pairs_.required.push_back({FaultCategory::pairs, {*hold, *kill}, holding_time});
+      if (is_topic(topic))
+        pairs_.required.push_back({FaultCategory::pairs, {*hold, *kill}, holding_time});
     }
   }
 
-  /// Adds pairs that take a database or mock server down, and kill the program after its next commit. A
-  /// program that commits on a timer may do so while it is still retrying the write.
+  /// Adds pairs that take a database or mock server down, and kill the program after its next
+  /// commit. A program that commits on a timer may do so while it is still retrying the write.
   void add_absent_servers() {
     const Moment* commit = find_moment(ApiKey::offset_commit, true);
     std::set<std::string> servers{""};
@@ -135,7 +144,8 @@ class PairPlanner {
 
   // Pairs `first` with the fault `ender`, which ends the program either after its next commit or
   // after a delay.
-  void add_ends(const FaultSpec& first, FaultCategory ender, const Moment& send, const InjectionTime& time) {
+  void add_ends(const FaultSpec& first, FaultCategory ender, const Moment& send,
+                const InjectionTime& time) {
     std::vector<std::optional<FaultSpec>> seconds;
     if (const Moment* commit = find_moment(ApiKey::offset_commit, true))
       seconds.push_back(fault_at(ender, *commit, time.reached + commit_delay));
@@ -156,8 +166,8 @@ class PairPlanner {
       if (!moment.server.empty()) continue;
       const ApiKey hit = probes_named(moment.probe().name)->api;
 
-      // A restart is the same at every moment, so one moment is enough. An `FaultCategory::move` fault should
-      // come before a request, so that the request reaches the affected broker.
+      // A restart is the same at every moment, so one moment is enough. An `FaultCategory::move`
+      // fault should come before a request, so that the request reaches the affected broker.
       const bool has_before = find_moment(hit, false) != nullptr;
       if (restarts && &moment != &*std::ranges::find(moments_, "", &Moment::server)) continue;
       if (category == FaultCategory::move && moment.is_after && has_before) continue;
@@ -183,15 +193,18 @@ class PairPlanner {
     if (!may_come) return;
 
     for (const FaultCategory category :
-         {FaultCategory::move, FaultCategory::kill, FaultCategory::lost_response, FaultCategory::late_response, FaultCategory::error_response}) {
-      std::optional<FaultSpec> second = fault_at(category, {probes_of(api), category != FaultCategory::move}, armed);
+         {FaultCategory::move, FaultCategory::kill, FaultCategory::lost_response,
+          FaultCategory::late_response, FaultCategory::error_response}) {
+      std::optional<FaultSpec> second =
+          fault_at(category, {probes_of(api), category != FaultCategory::move}, armed);
       if (!second) second = fault_at(category, {probes_of(api), false}, armed);
       if (second) pairs_.further.push_back({FaultCategory::pairs, {first, *second}, slack});
     }
 
     // Use a crash, because a broker that shuts down cleanly still responds to the request in
     // flight.
-    std::optional<FaultSpec> crash = fault_at(FaultCategory::broker_down, {probes_of(api), false}, armed);
+    std::optional<FaultSpec> crash =
+        fault_at(FaultCategory::broker_down, {probes_of(api), false}, armed);
     if (!crash) return;
     crash->restart_after = {{holding_time, holding_time}};
     pairs_.further.push_back({FaultCategory::pairs, {first, *crash}, slack});

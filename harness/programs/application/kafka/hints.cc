@@ -7,24 +7,24 @@
 namespace faultline::harness {
 
 std::string hint_from_brokers(const Program& program, const Observation& seen) {
-  if (seen.uses_security)
-    return "It asks the brokers for TLS or SASL; --tls and --login provide those.";
+  if (seen.uses_security) return "It tries to use TLS or SASL; enable them with --tls and --login.";
 
   for (const Exchange& exchange : seen.wire.exchanges) {
     for (const ProducedBatch& batch : exchange.batches) {
       if (batch.records.empty()) continue;
       const std::string& topic = batch.records.front().topic;
       if (std::ranges::count(program.dead_letter, topic) > 0)
-        return "It wrote only dead letters; --input-template gives its input another form.";
+        return "It wrote only dead letters; use --input-template to change the format of its "
+               "input.";
       if (std::ranges::count(program.writes, topic) == 0)
-        return "It wrote to '" + topic + "'; name that with --writes.";
+        return "It wrote to '" + topic + "'; add that to --writes.";
       if (!program.confirms.empty()) return "No line that it printed matches --confirms.";
     }
   }
 
   const bool reads_topics = std::ranges::any_of(program.reads, is_topic);
   if (seen.wire.traits.empty() && (reads_topics || seen.calls.empty()))
-    return "It sent no request to Kafka; give it $KAFKA_BOOTSTRAP_SERVERS or localhost:9092.";
+    return "It sent no request to Kafka; point it at $KAFKA_BOOTSTRAP_SERVERS or localhost:9092.";
   return reads_topics && seen.wire.positions.empty() && !seen.has_finished
              ? "It fetched from no topic; check the name in --reads."
              : "";

@@ -52,7 +52,7 @@ std::optional<Explanation> find_abort_after_commit(const Observation& seen) {
     if (!exchange.commits && commit != nullptr) {
       return Explanation{
           seen.wire.library_text() +
-              " aborted a transaction whose commit had taken effect, and did not repeat the commit",
+              " aborted a transaction whose commit had taken effect, and did not retry the commit",
           mistakes::abort_after_commit.id,
           {commit, &exchange}};
     }

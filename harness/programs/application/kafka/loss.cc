@@ -275,10 +275,11 @@ class LossExplainer {
   Explanation after_acknowledgement(const Exchange& send) {
     const ProducedBatch& batch = *batch_with(send, record_);
     if (send.acks != -1) {
-      return with(mistakes::weak_acks,
-                  fmt::format("it sent {} to {} with acks={}, and no other replica had got it when "
-                              "the leader changed",
-                              quoted_bytes(record_.id), batch.partition, send.acks));
+      return with(
+          mistakes::weak_acks,
+          fmt::format(
+              "it sent {} to {} with acks={}, and no other replica had it when the leader changed",
+              quoted_bytes(record_.id), batch.partition, send.acks));
     }
 
     const Exchange* end = end_of_transaction(seen_, send);
@@ -378,7 +379,7 @@ class LossExplainer {
     if (std::optional<Explanation> marked = after_mark(attempt.missing_step)) return *marked;
     if (!start.ended)
       return with(mistakes::ignored_failure,
-                  fmt::format("{}, and went on without having written {}", commit_text(), them()));
+                  fmt::format("{}, and continued without writing {}", commit_text(), them()));
     return with(mistakes::early_commit, fmt::format("{}, and {} before {}", commit_text(),
                                                     how_it_ended(start), attempt.missing_step));
   }
@@ -452,7 +453,7 @@ class LossExplainer {
       return with(mistakes::no_flush, fmt::format("it {} before the cluster had acknowledged {}",
                                                   how_it_ended(*ended), them()));
     return with(mistake_of_failed_send(),
-                "it went on, although the cluster had not acknowledged " + them());
+                "it continued, although the cluster had not acknowledged " + them());
   }
 
   const Observation& seen_;

@@ -12,18 +12,18 @@ namespace {
 constexpr CategoryInfo all_fault_categories[] = {
     {FaultCategory::kill, "kill", "the program is killed"},
     {FaultCategory::lost_response, "lost-response", "a connection breaks before a response"},
-    {FaultCategory::server_down, "server-down", "a database or mock server restarts or is away"},
-    {FaultCategory::cut_off, "cut-off", "a leader or coordinator is cut off"},
+    {FaultCategory::server_down, "server-down", "a database or mock server is down"},
+    {FaultCategory::cut_off, "cut-off", "a leader or coordinator is isolated"},
     {FaultCategory::sigterm, "sigterm", "the program gets SIGTERM"},
     {FaultCategory::error_response, "error-response", "a response has an error code"},
     {FaultCategory::move, "move", "a leader or coordinator moves"},
-    {FaultCategory::late_response, "late-response", "a response comes after the timeouts"},
-    {FaultCategory::pause, "pause", "the program is paused beyond its session"},
+    {FaultCategory::late_response, "late-response", "a response arrives after the timeout"},
+    {FaultCategory::pause, "pause", "the program pauses past session timeout"},
     {FaultCategory::metadata, "metadata", "a leader, partition or topic is missing"},
-    {FaultCategory::network, "network", "a half-sent request, a throttle, no DNS"},
+    {FaultCategory::network, "network", "partial request, throttling, DNS failure"},
     {FaultCategory::disk_full, "disk-full", "a broker's disk is full"},
-    {FaultCategory::outage, "outage", "brokers are away beyond the timeouts"},
-    {FaultCategory::broker_down, "broker-down", "a broker crashes, and may stay away"},
+    {FaultCategory::outage, "outage", "brokers are down past client timeouts"},
+    {FaultCategory::broker_down, "broker-down", "a broker crashes, and may stay down"},
     {FaultCategory::pairs, "pairs", "two of these, one after the other"},
     {FaultCategory::random, "random", "several of these, at random moments"},
 };
@@ -55,8 +55,8 @@ std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
   return forms;
 }
 
-// Returns the HTTP errors to inject. Before a request, the mock server refuses it (503, 429). After a
-// request, the error comes although the request was carried out (504, 500).
+// Returns the HTTP errors to inject. Before a request, the mock server refuses it (503, 429). After
+// a request, the error comes although the request was carried out (504, 500).
 std::vector<FaultForm> http_errors(const Moment& moment) {
   if (!is_http(*moment.request)) return {};
 
@@ -84,9 +84,12 @@ std::vector<FaultForm> faults_of_process(FaultCategory category, const FaultMake
 
 std::span<const CategoryInfo> fault_categories() { return all_fault_categories; }
 
-std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment, const FaultSetting& setting) {
+std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
+                                const FaultSetting& setting) {
   const FaultMaker make(moment);
-  const bool targets_process = category == FaultCategory::kill || category == FaultCategory::sigterm || category == FaultCategory::pause;
+  const bool targets_process = category == FaultCategory::kill ||
+                               category == FaultCategory::sigterm ||
+                               category == FaultCategory::pause;
   if (targets_process && moment.request->purpose != Purpose::lookup)
     return faults_of_process(category, make, setting);
   if (category == FaultCategory::lost_response && moment.is_after)
@@ -96,7 +99,7 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment, co
 
   if (moment.server.empty())
     return category == FaultCategory::server_down ? restarts_of_silent_servers(moment, setting)
-                                   : broker_forms_of(category, moment, setting);
+                                                  : broker_forms_of(category, moment, setting);
   if (category == FaultCategory::server_down) return restarts_of(moment.server, moment);
   return category == FaultCategory::error_response ? http_errors(moment) : std::vector<FaultForm>();
 }

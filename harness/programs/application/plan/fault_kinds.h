@@ -92,9 +92,10 @@ class FaultMaker {
   std::string_view when_;
 };
 
-/// Returns the forms of `category` that apply at `moment`, the most informative first. The faults' start
-/// times are not set yet.
-std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment, const FaultSetting& setting);
+/// Returns the forms of `category` that apply at `moment`, the most informative first. The faults'
+/// start times are not set yet.
+std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
+                                const FaultSetting& setting);
 
 /// Returns how long a fault prevents the program from working.
 Duration length_of(const FaultSpec& fault);

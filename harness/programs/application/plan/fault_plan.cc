@@ -21,18 +21,23 @@ using Queues = std::map<std::optional<FaultCategory>, std::vector<PlannedRun>>;
 
 /// Returns whether this fault kind is best injected just after a request, like faults in the
 /// program. Broker faults reveal more just before a request.
-bool prefers_after(FaultCategory category) { return category == FaultCategory::sigterm || category == FaultCategory::error_response; }
+bool prefers_after(FaultCategory category) {
+  return category == FaultCategory::sigterm || category == FaultCategory::error_response;
+}
 
 /// Returns whether the required runs inject this kind both before and after the request.
 bool needs_both_sides(FaultCategory category, const Moment& moment) {
   if (moment.request->purpose == Purpose::lookup) return false;
-  return category == FaultCategory::kill || category == FaultCategory::outage || category == FaultCategory::server_down ||
+  return category == FaultCategory::kill || category == FaultCategory::outage ||
+         category == FaultCategory::server_down ||
          (category == FaultCategory::error_response && is_http(*moment.request));
 }
 
 /// The forms of these kinds are different faults rather than variants of one fault, so the required
 /// runs cycle through the forms.
-bool rotates_forms(FaultCategory category) { return category == FaultCategory::metadata || category == FaultCategory::network; }
+bool rotates_forms(FaultCategory category) {
+  return category == FaultCategory::metadata || category == FaultCategory::network;
+}
 
 /// Returns false for faults that are unsafe to combine with others. In combination they could make
 /// even a correct program lose records, or leave a group without partitions.
@@ -51,14 +56,19 @@ void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rou
       by_turn.emplace(in_rounds ? i : i * scale / queue.size(), &queue[i]);
   }
   for (const auto& [turn, run] : by_turn) {
-    if (run->category == FaultCategory::random || std::ranges::count(runs, *run) == 0) runs.push_back(*run);
+    if (run->category == FaultCategory::random || std::ranges::count(runs, *run) == 0)
+      runs.push_back(*run);
   }
 }
 
 class Planner {
  public:
-  Planner(const FaultSetting& setting, const Observation* irregular, std::span<const FaultCategory> categories)
-      : setting_(setting), baseline_(setting.baseline), irregular_(irregular), categories_(categories) {
+  Planner(const FaultSetting& setting, const Observation* irregular,
+          std::span<const FaultCategory> categories)
+      : setting_(setting),
+        baseline_(setting.baseline),
+        irregular_(irregular),
+        categories_(categories) {
     std::set<std::string> servers;
     for (const auto& [moment, times] : baseline_.moments) servers.insert(moment.second);
 
@@ -91,7 +101,8 @@ class Planner {
     queues_[FaultCategory::pairs] = pairs.further;
     std::size_t targeted = 0;
     for (const auto& [category, queue] : queues_) targeted += queue.size();
-    queues_[FaultCategory::random].resize(targeted / targeted_runs_per_random, {FaultCategory::random});
+    queues_[FaultCategory::random].resize(targeted / targeted_runs_per_random,
+                                          {FaultCategory::random});
     take_turns(plan.runs, queues_, false);
     return plan;
   }
@@ -111,16 +122,18 @@ class Planner {
     if (moment.times_in(baseline) == nullptr) return;
     const InjectionTime time = time_of(occurrence, moment, baseline);
     for (FaultSpec& fault : form) fault.at = {time.armed, time.armed};
-    queues_[category].push_back({category, std::move(form), time.reached - time.armed, has_irregular_input});
+    queues_[category].push_back(
+        {category, std::move(form), time.reached - time.armed, has_irregular_input});
   }
 
   /// Adds up to `count` forms at each of the moments.
-  void add_round(FaultCategory category, std::span<const Moment> moments, Occurrence occurrence, std::size_t count,
-                 bool has_irregular_input = false) {
+  void add_round(FaultCategory category, std::span<const Moment> moments, Occurrence occurrence,
+                 std::size_t count, bool has_irregular_input = false) {
     for (const Moment& moment : moments) {
       std::vector<FaultForm> forms = forms_of(category, moment, setting_);
       forms.resize(std::min(forms.size(), count));
-      for (const FaultForm& form : forms) add(category, form, moment, occurrence, has_irregular_input);
+      for (const FaultForm& form : forms)
+        add(category, form, moment, occurrence, has_irregular_input);
     }
   }
 
@@ -131,7 +144,7 @@ class Planner {
     return irregular_ != nullptr && !has_irregular_finding() && !irregular_->depends_on_offsets;
   }
 
-  // A baseline run has no verdict and no report page, so a baseline that showed a problem is
+  // A baseline run has no verdict and no report, so a baseline that showed a problem is
   // repeated as an ordinary run.
   void add_findings_of_baselines() {
     const bool has_failed_assertion = std::ranges::any_of(
@@ -158,7 +171,8 @@ class Planner {
   std::vector<Moment> required_moments(FaultCategory category) const {
     std::vector<Moment> moments;
     for (const Moment& moment : data_moments_.empty() ? others_ : data_moments_) {
-      if (forms_of(category, moment, setting_).empty() || is_covered_by_commit(category, moment)) continue;
+      if (forms_of(category, moment, setting_).empty() || is_covered_by_commit(category, moment))
+        continue;
       const bool has_request = !moments.empty() && moments.back().request == moment.request &&
                                moments.back().server == moment.server;
       if (!has_request || needs_both_sides(category, moment)) {
@@ -175,9 +189,11 @@ class Planner {
     if (moments.empty()) return;
     for (std::size_t i = 0; i < moments.size(); ++i) {
       const std::vector<FaultForm> forms = forms_of(category, moments[i], setting_);
-      add(category, forms[rotates_forms(category) ? i % forms.size() : 0], moments[i], Occurrence::busiest);
+      add(category, forms[rotates_forms(category) ? i % forms.size() : 0], moments[i],
+          Occurrence::busiest);
     }
-    if (category == FaultCategory::cut_off) add_round(category, moments, Occurrence::busiest, SIZE_MAX);
+    if (category == FaultCategory::cut_off)
+      add_round(category, moments, Occurrence::busiest, SIZE_MAX);
     if (category != FaultCategory::kill) return;
 
     // Add a kill at the first fetch, because a program that has not committed yet restarts from its
@@ -198,7 +214,8 @@ class Planner {
     for (const auto& [moments, occurrence] :
          {std::pair(&others_, Occurrence::first), {&data_moments_, Occurrence::busiest}}) {
       for (const Moment& moment : *moments) {
-        const std::vector<FaultForm> forms = forms_of(FaultCategory::error_response, moment, setting_);
+        const std::vector<FaultForm> forms =
+            forms_of(FaultCategory::error_response, moment, setting_);
         for (std::size_t i = 0; i < forms.size(); ++i)
           by_round.emplace(i, std::tuple(forms[i], moment, occurrence));
       }
@@ -219,7 +236,8 @@ class Planner {
     add_round(category, data_moments_, Occurrence::first, 1);
     add_round(category, others_, Occurrence::first, 1);
     if (can_compare_irregular())
-      add_round(category, data_moments_, Occurrence::middle, /*count=*/1, /*has_irregular_input=*/true);
+      add_round(category, data_moments_, Occurrence::middle, /*count=*/1,
+                /*has_irregular_input=*/true);
     add_round(category, data_moments_, Occurrence::last, 1);
     add_round(category, data_moments_, Occurrence::middle, 1);
     add_round(category, others_, Occurrence::middle, 1);

@@ -18,7 +18,8 @@
 namespace faultline::harness {
 
 struct PlannedRun {
-  std::optional<FaultCategory> category;  // If unset, the run has no fault and reports a baseline's finding.
+  std::optional<FaultCategory>
+      category;  // If unset, the run has no fault and reports a baseline's finding.
   std::vector<FaultSpec> faults{};
   Duration wait{};  // The longest time for which a fault may have to wait for its probe.
   bool has_irregular_input = false;  // The input has transactions and gaps.

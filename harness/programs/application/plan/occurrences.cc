@@ -10,7 +10,7 @@ namespace {
 /// Returns the occurrences that a fault can target. These are the early ones, because a run with
 /// faults later gets different input from the baseline.
 std::span<const Reached> eligible_times(const std::vector<Reached>& times,
-                                       const Observation& baseline) {
+                                        const Observation& baseline) {
   const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
   const auto count = static_cast<std::size_t>(
       std::ranges::find_if(times, [&](const Reached& one) { return one.at >= end; }) -

@@ -8,7 +8,7 @@
 namespace faultline::harness {
 namespace {
 
-// A report page shows 200 bytes. The extra byte tells it that the value was truncated.
+// A report shows 200 bytes. The extra byte tells it that the value was truncated.
 constexpr std::size_t value_bytes_kept = 201;
 
 std::optional<JsonValue> member_at(const JsonValue& json, const std::string& pointer) {

@@ -97,7 +97,7 @@ Result<std::string> RequestSender::send_http(const InputRecord& input, ServerCal
   const Result<HttpMessage> response =
       exchange_http(*stream, request, env_.clock.now() + http_input_timeout);
   if (!response && response.error() == Errc::cancelled) return response.error();
-  if (!response) return std::string("got no response");
+  if (!response) return std::string("received no response");
 
   const bool is_starting = !has_served_ && response->status == 503 && run_.faults_begun() == 0;
   if (is_starting && run_.world.now() < seen_.began + start_time_max) {
@@ -111,7 +111,7 @@ Result<std::string> RequestSender::send_http(const InputRecord& input, ServerCal
     return std::string();
 
   if (response->status < 500) seen_.refused_requests.insert(input.number);
-  return fmt::format("got the status {} ({})", response->status,
+  return fmt::format("received the status {} ({})", response->status,
                      one_line(seen_.identity.secrets().masked(response->body), input_bytes_shown));
 }
 

@@ -5,8 +5,8 @@
 // longer after each failure, so that some input is left when the application has recovered.
 #pragma once
 
-#include "harness/programs/application/records/input.h"
 #include "harness/programs/application/dependencies/dependencies.h"
+#include "harness/programs/application/records/input.h"
 
 namespace faultline::harness {
 

@@ -159,7 +159,7 @@ Result<> FixSearch::prefetch(const Cell& cell, std::span<const std::vector<Chang
 // Returns whether `changes` fix the cell. The worst seed runs first, because it rules out most
 // candidates.
 Result<bool> FixSearch::holds(const Cell& cell, std::span<const Change> changes,
-                                 std::size_t seeds) {
+                              std::size_t seeds) {
   if (!is_accepted(setup_, changes)) return false;
   const Setup changed = with_changes(setup_, changes);
   for (const std::size_t count : {std::size_t{1}, seeds}) {

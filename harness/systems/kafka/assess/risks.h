@@ -13,7 +13,7 @@
 namespace faultline::harness::assess {
 
 struct Risk {
-  std::string what;              // Describes the risk, beginning with the setting and its value.
+  std::string what;           // Describes the risk, beginning with the setting and its value.
   std::optional<Change> fix;  // If there is no fix, the text in `what` gives the advice.
 };
 

@@ -48,7 +48,7 @@ Measured measured_in(const RunResult& result) {
   const checkers::Impact& impact = result.log.impact;
   const checkers::Service service = result.service.value_or(checkers::Service());
   const auto count = [](std::uint64_t records) { return static_cast<std::int64_t>(records); };
-  measured.values = {count(impact.gone()),
+  measured.values = {count(impact.lost()),
                      count(service.duplicated),
                      count(service.reordered),
                      count(service.redelivered),

@@ -48,7 +48,7 @@ std::vector<StandardFault> make_standard_faults() {
       {"power-controller", "controller loses power", single, {{power_loss, controller}}},
       {"pause-controller", "controller paused", single, {{pause, controller}}, true},
       {"isolate-controller", "controller isolated", single, {{partition, controller}}},
-      {"rack", "a rack goes dark", rack, {{power_loss, ""}}},
+      {"rack", "a rack loses power", rack, {{power_loss, ""}}},
       {"power-all", "all lose power", all, {{power_loss, "all servers"}}},
       {"lost-disk", "leader loses its disk", single, {{wipe, leader}}},
       // KIP-966 addresses this case.

@@ -28,7 +28,7 @@ std::string_view disk_impact_of(sim::FaultKind kind) {
     case sim::FaultKind::write_error: return "could not write ";
     case sim::FaultKind::sync_error: return "could not sync ";
     case sim::FaultKind::no_space: return "had no room for ";
-    case sim::FaultKind::lying_sync: return "was falsely told that it had synced ";
+    case sim::FaultKind::lying_sync: return "got a false acknowledgement for a sync of ";
     case sim::FaultKind::lost_write: return "silently lost a write to ";
     case sim::FaultKind::misdirected_write: return "had a write land at the wrong position in ";
     case sim::FaultKind::latent_error: return "got a bad sector in ";

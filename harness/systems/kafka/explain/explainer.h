@@ -1,4 +1,4 @@
-// KafkaExplainer: builds causal chains and report pages that cover replicas, the quorum, groups and
+// KafkaExplainer: builds causal chains and reports that cover replicas, the quorum, groups and
 // transactions.
 #pragma once
 

@@ -152,8 +152,7 @@ void PartitionEvents::check_decision(Timeline& timeline, const metadata::Partiti
 
   for (const std::int32_t id : before.isr) {
     if (!among(record.isr, id))
-      say("isr.left", routine, timeline, broker_called(id),
-          "left the in-sync set of " + timeline.name);
+      say("isr.left", routine, timeline, broker_called(id), "left the ISR of " + timeline.name);
   }
   for (const std::int32_t id : record.isr) {
     if (among(before.isr, id)) continue;
@@ -161,7 +160,7 @@ void PartitionEvents::check_decision(Timeline& timeline, const metadata::Partiti
         lacking(timeline.committed - timeline.replicas[broker_called(id)].copy.end) +
         (image.active(id) ? "" : ", although it was fenced");
     say("isr.joined", oddity.empty() ? routine : alarming, timeline, broker_called(id),
-        "joined the in-sync set of " + timeline.name + oddity);
+        "joined the ISR of " + timeline.name + oddity);
   }
 }
 
@@ -284,8 +283,7 @@ void PartitionEvents::check_follower(Timeline& timeline, std::int32_t broker, co
   const bool stays_out = !in_sync && replica.copy.epoch == before.epoch;
   if (keeps_up && replica.shut_out.is_due(stays_out, now) && end >= timeline.committed) {
     say("follower.shut_out", notable, timeline, node,
-        fmt::format("had caught up on {}, and was not let back into the in-sync set",
-                    timeline.name),
+        fmt::format("had caught up on {}, and was not let back into the ISR", timeline.name),
         RunEvent::Role::stall);
   }
 }

@@ -53,11 +53,10 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
 
   if (const auto isr = event_in<IsrResponded>(traced)) {
     const bool accepted = isr->response == "NONE";
-    return of_partition(
-        isr->partition, !accepted || isr->repeated,
-        fmt::format("had asked{} to change the in-sync set of {}, and got the response {}",
-                    isr->repeated ? " more than once" : "", isr->partition,
-                    accepted ? "that it was done" : isr->response));
+    return of_partition(isr->partition, !accepted || isr->repeated,
+                        fmt::format("had asked{} to change the ISR of {}, and got the response {}",
+                                    isr->repeated ? " more than once" : "", isr->partition,
+                                    accepted ? "that it was done" : isr->response));
   }
 
   if (const auto fetch = event_in<FetchRefused>(traced)) {

@@ -51,7 +51,7 @@ std::string action_of(const checkers::LogHistory& history, const LogOperation& o
     case OperationKind::poll: return "read " + harness::counted(operation.record_count, "record");
     case OperationKind::rebalance: return "was given " + share + generation;
     case OperationKind::commit: return "committed " + share + generation + outcome;
-    case OperationKind::offset_fetch: return "was told that its group had committed " + share;
+    case OperationKind::offset_fetch: return "fetched its group's committed offsets: " + share;
     case OperationKind::txn:
       return fmt::format("{} the transaction that it had begun at {}",
                          by_outcome("committed", "aborted", "left in doubt"),

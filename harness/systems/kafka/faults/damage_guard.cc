@@ -75,7 +75,8 @@ bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
 
 /// Allows damage to only one file of a redundant pair. The first call decides which file that is.
 bool DamageGuard::keeps_other_copy(const BrokerHost& host, std::string_view pair, bool first) {
-  return damaged_copies_.try_emplace({host.node_id(), std::string(pair)}, first).first->second == first;
+  return damaged_copies_.try_emplace({host.node_id(), std::string(pair)}, first).first->second ==
+         first;
 }
 
 // A log has its leader epochs twice: in the epoch file and in the batches. If both lose the end of

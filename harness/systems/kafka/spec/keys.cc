@@ -134,7 +134,6 @@ static void describe(Fields& fields, Cluster& cluster) {
   // Dedicated controllers are servers, which the shrinker removes one by one.
   fields.add("voters", cluster.voters, {.max = 9, .fixed = cluster.dedicated_controllers.high});
   fields.add("dedicated_controllers", cluster.dedicated_controllers);
-  fields.renamed("controllers_apart", "dedicated_controllers");
   fields.add("racks", cluster.racks, {.min = 0, .max = 100});
   fields.add("secure", cluster.secure, fixed);
   fields.add("directories", cluster.directories, {.min = 1, .max = 2});

@@ -64,9 +64,9 @@ void check_properties(const Scenario& scenario, Problems& problems) {
     if (property.at_most && !most) complain(".at_most", expected);
     if (property.at_least && !least) complain(".at_least", expected);
     if (!property.at_most && (!property.at_least || least == 0))
-      complain("", "the property promises nothing: expected 'at_most', or 'at_least' above 0");
+      complain("", "the property has no bound: expected 'at_most', or 'at_least' above 0");
     if (most && least && *least > *most) complain(".at_least", "the value is above 'at_most'");
-    if (property.share.numerator == 0) complain(".share", "a share of 0 promises nothing");
+    if (property.share.numerator == 0) complain(".share", "a share of 0 checks nothing");
 
     const Duration span =
         std::min(property.until.value_or(scenario.duration), scenario.duration) - property.from;

@@ -12,7 +12,7 @@ namespace {
 constexpr int request_timeouts_per_delivery = 3;
 // After a seek a consumer waits this long for the fetch that is under way.
 constexpr Duration fetch_wait = 100ms;
-// These sizes were measured at peak memory use, which occurs when the report page is written.
+// These sizes were measured at peak memory use, which occurs when the report is written.
 constexpr std::uint64_t bytes_per_operation = 700;
 constexpr std::uint64_t bytes_of_a_record = 200;
 

@@ -71,7 +71,7 @@ class Recording final : public ClientHistory {
   /// Counts an error of the client called `name`. Returns: its text.
   std::string note(const std::string& name, const client::ClientError& error);
 
-  /// Estimates the memory needed for the history, its check and its report page.
+  /// Estimates the memory needed for the history, its check and its report.
   std::uint64_t memory_bytes() const;
 
   // These members never change.

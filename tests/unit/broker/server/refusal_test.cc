@@ -198,8 +198,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "refusal: a follower that cannot write leaves the in-sync set within two seconds, and comes "
-    "back") {
+    "refusal: a follower that cannot write leaves the ISR within two seconds, and comes back") {
   const bool has_reserve = GENERATE(true, false);
   const bool has_log = GENERATE(true, false);
   CAPTURE(has_reserve, has_log);

@@ -30,8 +30,8 @@ TEST_CASE("loss: lost acks=1 records are counted, and are a failure unless toler
   script.final_poll(3, {{0, 10}, {1, 20}}, 2);
   const Verdict verdict = check_run_log(script.history());
   CHECK(verdict.outcome == Verdict::Outcome::valid);
-  CHECK(verdict.impact == Impact{.acks_all = {.records = 1}, .acks_1 = {.records = 3, .gone = 2}});
-  CHECK(impact_text(verdict.impact) == "2 of 4 acknowledged records are gone (acks=1)");
+  CHECK(verdict.impact == Impact{.acks_all = {.records = 1}, .acks_1 = {.records = 3, .lost = 2}});
+  CHECK(impact_text(verdict.impact) == "2 of 4 acknowledged records are lost (acks=1)");
   CHECK(verdict.vacuity.acknowledged == 4);
   CHECK(verdict.vacuity.acknowledged_read == 2);
   CHECK(verdict.vacuity.indefinite == 1);
@@ -55,8 +55,8 @@ TEST_CASE("loss: acks=0 records are counted separately from acknowledged records
   CHECK(verdict.vacuity.acknowledged == 3);
   CHECK(verdict.vacuity.sent_acks_0 == 2);
   CHECK(impact_text(verdict.impact) ==
-        "2 of 3 acknowledged records are gone (1 with acks=1), and 1 of 2 records sent with acks=0 "
-        "is gone");
+        "2 of 3 acknowledged records are lost (1 with acks=1), and 1 of 2 records sent with acks=0 "
+        "is lost");
 }
 
 TEST_CASE(
@@ -68,7 +68,7 @@ TEST_CASE(
   const Verdict verdict = check_run_log(script.history());
   CHECK(verdict.count(anomaly::lost_write) == 2);
   CHECK(verdict.count(anomaly::unseen) == 1);
-  CHECK(impact_text(verdict.impact) == "3 of 4 acknowledged records are gone");
+  CHECK(impact_text(verdict.impact) == "3 of 4 acknowledged records are lost");
   CHECK(check_run_log(script.history(), {}, {}).impact == verdict.impact);
 }
 
@@ -83,7 +83,7 @@ TEST_CASE(
   SECTION("no consumer saw them") {
     script.final_poll(3, {{3, 20}}, 4);
     CHECK_FALSE(check_run_log(script.history(), deleting_below(3)).impact.any());
-    CHECK(check_run_log(script.history()).impact.acks_1.gone == 2);
+    CHECK(check_run_log(script.history()).impact.acks_1.lost == 2);
   }
   SECTION(
       "another record took an offset, and one was sent when the log had grown beyond the "
@@ -92,8 +92,8 @@ TEST_CASE(
     send_with(Acks::none, script, {{no_offset, 13}});
     script.final_poll(3, {{3, 20}}, 4);
     const Impact impact = check_run_log(script.history(), deleting_below(3)).impact;
-    CHECK(impact.acks_1 == Loss{.records = 2, .gone = 1, .unknown = 1});
-    CHECK(impact.acks_0 == Loss{.records = 2, .gone = 1, .unknown = 1});
+    CHECK(impact.acks_1 == Loss{.records = 2, .lost = 1, .unknown = 1});
+    CHECK(impact.acks_0 == Loss{.records = 2, .lost = 1, .unknown = 1});
     CHECK(impact_text(impact).starts_with("at least 1 of 4 acknowledged"));
   }
 }
@@ -112,7 +112,7 @@ TEST_CASE("loss: compaction loses a record only by removing the last one of a ke
   LogPromises promises;
   promises.retention.push_back({.compact = true});
   CHECK(check_run_log(script.history(), promises).impact.acks_all ==
-        Loss{.records = 2, .gone = keeps_last ? 0u : 1u});
+        Loss{.records = 2, .lost = keeps_last ? 0u : 1u});
 }
 
 TEST_CASE("loss: a record beyond the last stable offset is gone only if a later one was read") {

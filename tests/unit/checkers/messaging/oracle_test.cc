@@ -153,7 +153,7 @@ TEST_CASE(
         REQUIRE(found(report, anomaly::lost_message) == lost);
         REQUIRE(found(report, anomaly::unexpected_message) == unexpected);
         REQUIRE(found(report, anomaly::duplicated_message) == duplicated);
-        REQUIRE(report.verdict.impact.gone() == static_cast<std::uint64_t>(lost));
+        REQUIRE(report.verdict.impact.lost() == static_cast<std::uint64_t>(lost));
         REQUIRE((report.verdict.outcome == Decided::invalid) == (lost + unexpected > 0));
         REQUIRE((missing == 0 || report.verdict.outcome != Decided::valid));
       });

@@ -1,9 +1,9 @@
 // Tests the parsers for protocols other than Kafka's, and the built-in HTTP servers.
 
 #include "catch2.h"
-#include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/dependencies/mock_server.h"
 #include "harness/programs/application/dependencies/schema_registry.h"
+#include "harness/programs/application/protocols/wire_protocol.h"
 
 namespace faultline::harness {
 

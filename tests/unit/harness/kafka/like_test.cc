@@ -105,7 +105,7 @@ TEST_CASE(
            mode + "' }]",
        "chaos.kill={ node = 'member of g', every = '3s' }"});
   CAPTURE(mode);
-  CHECK((result.log.impact.by_groups.gone > 0) == is_early);
+  CHECK((result.log.impact.by_groups.lost > 0) == is_early);
   CHECK(result.log.impact.by_groups.records > 0);
 }
 

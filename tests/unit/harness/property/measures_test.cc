@@ -61,8 +61,8 @@ TEST_CASE("measures: a share, a span and topics narrow what is promised") {
 
 TEST_CASE("measures: a bound that cannot fail, or is of the wrong kind, is refused") {
   const auto [property, problem] = GENERATE(table<std::string, std::string>({
-      {"measure = 'throughput'", "promises nothing"},
-      {"measure = 'throughput', at_least = 1, share = 0", "promises nothing"},
+      {"measure = 'throughput'", "has no bound"},
+      {"measure = 'throughput', at_least = 1, share = 0", "checks nothing"},
       {"measure = 'throughput', at_least = '1s'", "expected a number"},
       {"measure = 'produce_latency', at_most = 5", "expected a duration"},
       {"measure = 'throughput', at_least = 2, at_most = 1", "above 'at_most'"},
