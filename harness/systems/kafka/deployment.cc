@@ -25,6 +25,7 @@
 #include "harness/systems/kafka/monitors/retention_monitor.h"
 #include "harness/systems/kafka/monitors/rule_sets.h"
 #include "harness/systems/kafka/monitors/snapshot.h"
+#include "harness/systems/kafka/monitors/served_log.h"
 #include "harness/systems/kafka/monitors/stability.h"
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -94,6 +95,9 @@ class ClusterDeployment final : public KafkaDeployment {
       last = current;
       last.is_settled = has_recovered || current.is_settled;
       return current;
+    };
+    state_.served_logs = [this](const TopicPartition& partition) {
+      return served_logs(partition, running_servers(hosts_));
     };
 
     add_servers();

@@ -10,6 +10,7 @@
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/monitors/served_log.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/final_checks.h"
 #include "harness/systems/kafka/workloads/payload.h"
@@ -166,6 +167,7 @@ class FinalReader {
     const client::ClientResult<std::int64_t> end = end_of(partition);
     if (!end) return give_up(end.error());
 
+    const std::vector<ServedLog> log_at_start = state_.served_logs(partition);
     consumer_.assign({partition});
     consumer_.seek(partition, client::Position::earliest());
     PolledRecords given;
@@ -201,6 +203,10 @@ class FinalReader {
                            : client::ClientError(Error(Errc::timed_out, "no record came")));
       }
     }
+
+    // The rules of compaction hold for one copy of a log: served_log.h.
+    if (compacts(state_.scenario, partition.topic) && state_.served_logs(partition) != log_at_start)
+      return give_up(Error(Errc::closed, "the compacted log was replaced during the read"));
 
     state_.complete_poll(operation, given);
     if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
