@@ -56,7 +56,8 @@ function(faultline_install)
   configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/FaultlineConfig.cmake.in ${config}.cmake
     INSTALL_DESTINATION ${destination} PATH_VARS CMAKE_INSTALL_INCLUDEDIR CMAKE_INSTALL_LIBDIR)
   write_basic_package_version_file(${config}Version.cmake COMPATIBILITY SameMinorVersion)
-  install(FILES ${config}.cmake ${config}Version.cmake DESTINATION ${destination})
+  install(FILES ${config}.cmake ${config}Version.cmake ${PROJECT_SOURCE_DIR}/cmake/Findre2.cmake
+    DESTINATION ${destination})
   install(TARGETS faultline)
 endfunction()
 

@@ -83,9 +83,6 @@ if(missing)
     "On Debian 12, Debian 13 and Ubuntu 24.04, `./dev setup` installs them.")
 endif()
 
-# RE2's -pthread changes nothing with this C library, but would not match the precompiled headers.
-set_target_properties(PkgConfig::re2 PROPERTIES INTERFACE_COMPILE_OPTIONS "")
-
 # The profile and the light build use options of clang.
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(FAULTLINE_LIGHT OFF)

@@ -6,7 +6,7 @@ faultline_component(kafka harness/systems/kafka
     spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node
     server capture html reports formats checkers process programs
-  PRIVATE_LIBS fmt::fmt PkgConfig::re2)
+  PRIVATE_LIBS fmt::fmt re2::re2)
 
 faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT "(procedures|zookeeper)/")
 faultline_built_in_scripts(scripts/files.cc)
