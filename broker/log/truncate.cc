@@ -57,6 +57,9 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   const SegmentPtr last = segments_.holding(offset);
   if (offset < last->next_offset) {
     const Segment::Location location = TRY(last->find(context_.disk, timeout(), offset));
+    // A batch that begins below `offset` is dropped whole. A damaged header can claim offsets that
+    // the batch does not have, and the cut would then drop records that the caller wants to keep.
+    if (location.header.base_offset < offset) TRY(last->verify(context_.disk, timeout(), location));
     // The log may start inside this batch.
     offset = std::max(location.header.base_offset, log_start_);
   }

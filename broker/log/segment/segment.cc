@@ -133,6 +133,12 @@ Result<Segment::Location> Segment::find(Disk& disk, DiskTimeout timeout, std::in
   return *location;
 }
 
+Result<> Segment::verify(Disk& disk, DiskTimeout timeout, const Location& location) {
+  const auto stop = [](std::uint64_t, const BatchHeader&) { return false; };
+  return walk(disk, timeout, location.position, location.header.base_offset, stop,
+              BatchWalker::Depth::checksums);
+}
+
 Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t offset,
                                  const ReadLimits& limits) {
   ENSURE(offset >= base_offset);

@@ -141,6 +141,9 @@ class Segment {
   /// Returns the file position and header of the batch that holds `offset`.
   /// Errors: corrupt; otherwise as File::read_at.
   Result<Location> find(Disk& disk, DiskTimeout timeout, std::int64_t offset);
+  /// Checks the checksum of a batch that find() has returned: find() reads only headers.
+  /// Errors: corrupt; otherwise as File::read_at.
+  Result<> verify(Disk& disk, DiskTimeout timeout, const Location& location);
 
  private:
   template <class Visit>

@@ -193,3 +193,16 @@ TEST_CASE_METHOD(RepairFixture, "repair: a check goes on past what the disk cann
   disk.fail_next(DiskCall::read, Errc::io_error);
   in_fiber([&] { CHECK(log->scrub(1, 1).value() == 3); });
 }
+
+TEST_CASE_METHOD(RepairFixture,
+                 "truncate: a damaged header does not move the cut to an earlier batch") {
+  constexpr std::size_t low_byte_of_last_offset_delta = 26;
+  fill();
+  rot(3, low_byte_of_last_offset_delta);  // Batch 3 now claims the offsets 3 to 7.
+
+  Result<> cut;
+  in_fiber([&] { cut = log->truncate_to(4); });
+  REQUIRE(!cut);
+  CHECK(cut.error() == Errc::corrupt);
+  CHECK(log->log_end() == 6);
+}
