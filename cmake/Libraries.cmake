@@ -11,7 +11,14 @@ else()
 endif()
 if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS minimum)
   string(APPEND missing "  clang 19 or g++ 12, or newer (${CMAKE_CXX_COMPILER} is version "
-    "${CMAKE_CXX_COMPILER_VERSION})\n")
+    "${CMAKE_CXX_COMPILER_VERSION}); then delete ${CMAKE_BINARY_DIR}\n")
+endif()
+if(FAULTLINE_SANITIZE OR FAULTLINE_TSAN OR FAULTLINE_COVERAGE OR CMAKE_CROSSCOMPILING
+  OR FAULTLINE_PROFILE STREQUAL "record")
+  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    string(APPEND missing "  clang 19 or newer, which this preset needs; then unset CXX, "
+      "and delete ${CMAKE_BINARY_DIR}\n")
+  endif()
 endif()
 
 find_package(Threads REQUIRED)
@@ -42,10 +49,19 @@ macro(faultline_find_library name minimum method)
       find_package(${name} QUIET)
     endif()
     set(found ${${name}_FOUND})
-    set(version ${${name}_VERSION})
+    # FindOpenSSL and FindZLIB of CMake 3.25 use other names for the version.
+    string(TOUPPER ${name} upper)
+    foreach(variable ${upper}_VERSION_STRING ${upper}_VERSION ${name}_VERSION)
+      if(${variable})
+        set(version ${${variable}})
+      endif()
+    endforeach()
   endif()
   if(version AND NOT "${minimum}" STREQUAL "any" AND version VERSION_LESS ${minimum})
     set(found FALSE)
+    if("${method}" STREQUAL "pkg-config")
+      unset(${prefix}_FOUND CACHE)  # The next attempt must look again.
+    endif()
   endif()
 endmacro()
 

@@ -136,7 +136,12 @@ missing_programs() {
       postgresql) has_version 15 psql || echo "PostgreSQL 15 or newer" ;;
       mariadb-server) has_version 10.11 {,/usr/sbin/}mariadbd || echo "MariaDB 10.11 or newer" ;;
       redis-server) has_version 7 redis-server || echo "Redis 7 or newer" ;;
-      kcat | chromium | parallel | openssl | prometheus | shellcheck | git | valgrind | clang-*-19)
+      chromium) type -P chromium chromium-browser | grep -q . || echo chromium ;;
+      etcd-server) command -v etcd >/dev/null || echo etcd ;;
+      iproute2) command -v ip >/dev/null || echo iproute2 ;;
+      llvm-19) command -v llvm-profdata-19 >/dev/null || echo "LLVM 19's tools" ;;
+      rabbitmq-server | munge | slurmd | slurmctld | kcat | parallel | openssl | prometheus | \
+        shellcheck | git | valgrind | clang-*-19)
         command -v "$package" >/dev/null || echo "$package"
         ;;
     esac

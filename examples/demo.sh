@@ -13,7 +13,7 @@ printf '\n%s\n%s\n\n' \
   "2. The same broker with a known bug switched on: Kafka's log truncation before KIP-101." \
   "   This run is expected to lose records."
 # The scenario names the bug and the finding that it expects, so `run` fails if nothing is lost.
-"$program" run kip-101 --out "$folder"
+"$program" run kip-101 --shrink --out "$folder"
 
 printf '\n%s\n  %s\n' "That failure was expected. Open its report in a browser:" \
   "$folder/kip-101-seed-1/report.html"

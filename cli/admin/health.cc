@@ -155,7 +155,8 @@ ExitCode check_cluster_health(const HealthOptions& options, ClientSession& sessi
 
   const std::string brokers =
       options.client.bootstrap.empty() ? "the bootstrap servers" : options.client.bootstrap;
-  const std::string why = fmt::format("no metadata from {}: {}", brokers, to_string(seen.error()));
+  const std::string why =
+      fmt::format("cannot get metadata from {}: {}", brokers, to_string(seen.error()));
   if (report.problems.empty()) return health_is_unknown(options, why);
   report.counts = {{"brokers", 0}, {"topics", 0}, {"partitions", 0}};
   report.not_checked["the cluster"] = why;

@@ -210,7 +210,7 @@ class AppTest {
   }
 
   // Shrinks the failed run and writes its report. Runs in real time are not reproducible, so
-  // they get no page.
+  // they get no report.
   void explain(const FailedRun& failed) {
     result_.finding = first_finding(failed.report);
     if (options_.tested.real_time) return;

@@ -151,7 +151,7 @@ std::string warnings_text(const KindResult& kind, const AppResult& result) {
 std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (!kind.is_planned)
     return "skipped: the application sent no request that this fault applies to";
-  if (kind.runs == 0) return kind.is_chosen ? "not tried" : "not selected";
+  if (kind.runs == 0) return kind.is_chosen ? "not tried" : "skipped";
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
 
   std::string text = "held";

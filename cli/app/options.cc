@@ -1,10 +1,13 @@
 // Defines the options and the help of `app` and `doctor`.
+#include <fmt/format.h>
+
 #include <CLI/CLI.hpp>
 
 #include "cli/app/app.h"
 #include "cli/app/doctor.h"
 #include "cli/commands.h"
 #include "cli/common/shared_options.h"
+#include "harness/programs/application/findings/warnings.h"
 #include "harness/programs/application/plan/fault_kinds.h"
 
 namespace faultline::cli {
@@ -48,13 +51,14 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   sub->add_flag("--ordered", tested.ordered,
                 "Also check that the records of each key stay in order");
   std::string warnings;
-  for (const auto& [warning, name] : names_of(harness::Warning{}))
-    warnings += (warnings.empty() ? "" : ", ") + std::string(name);
+  for (const harness::WarningInfo& info : harness::warning_infos())
+    warnings += fmt::format("\n  {:<17}{}", name_of(info.warning), info.meaning);
   add_list("--fail-on", options.fail_on, "WARNING",
-           "Warnings to treat as failures, separated by commas. Possible values:\n" + warnings);
-  sub->add_option("--id", tested.id,
-                  "How to identify an output record: a regular expression on its value, a JSON\n"
-                  "pointer, `key`, or `input` (the id of its input, also in Avro and Protobuf)")
+           "Warnings to treat as failures, separated by commas. Possible values:" + warnings);
+  sub->add_option(
+         "--id", tested.id,
+         "How to identify an output record: a regular expression on its value, a JSON\n"
+         "pointer, `key`, or `input` (the {{id}} of its input record, also in Avro and Protobuf)")
       ->type_name("WHAT");
   sub->add_option("--confirms", tested.confirms,
                   "For a producer: expect only the records that it logs in a line matching PATTERN")
@@ -125,19 +129,15 @@ void add_app_command(CLI::App& app, CommandLine& line) {
 
   std::string kinds;
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
-    const std::string_view separator =
-        kind.category == harness::FaultCategory::late_response ? ",\n" : ", ";
-    if (!kind.is_combination())
-      kinds += std::string(kinds.empty() ? "" : separator) + std::string(kind.name);
+    if (!kind.is_combination()) kinds += fmt::format("\n  {:<17}{}", kind.name, kind.what);
   }
   add_list("--faults", options.faults, "KIND",
-           "Faults to inject, separated by commas (default: all). Possible values:\n" + kinds);
+           "Faults to inject, separated by commas (default: all). Possible values:" + kinds);
   sub->add_flag("--fatal-faults", options.fatal_faults,
-                "Also inject faults that a correct program need not survive: fatal error codes, "
-                "and lost files");
-  sub->add_option(
-         "--budget", options.budget_ns,
-         "How long to search; default: 1m, or until every fault has been tried at every request")
+                "Also inject faults that a correct program need not survive: fatal error codes,\n"
+                "and the loss of the application's files");
+  sub->add_option("--budget", options.budget_ns,
+                  "How long to search; default: 1m, or longer if that is needed to try every fault")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
   sub->add_option("--runs", options.runs, "Stop after this many runs with faults")

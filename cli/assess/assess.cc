@@ -132,7 +132,7 @@ class AssessCommand {
   static ExitCode give_up(const Error& error, ExitCode code) {
     const bool is_interrupted = error == Errc::cancelled;
     fmt::print(stderr, "faultline assess: {}\n",
-               is_interrupted ? "interrupted before the table was complete" : error.detail);
+               is_interrupted ? "interrupted before all faults were simulated" : error.detail);
     return is_interrupted ? ExitCode::interrupted : code;
   }
 

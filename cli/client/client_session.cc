@@ -70,7 +70,8 @@ ExitCode ClientSession::fail(std::string_view message) const {
 
 std::string ClientSession::explain(const client::ClientError& error) const {
   const bool refused = error.is_transport() && error.transport == Errc::connection_refused;
-  if (refused) return to_string(error) + "; give the brokers' addresses with -b";
+  if (refused)
+    return to_string(error) + "; check that the brokers are running, and their addresses (-b)";
   const bool may_lack_security =
       error.is_transport() &&
       (error.transport == Errc::closed || error.transport == Errc::timed_out) &&

@@ -3,9 +3,11 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstddef>
 #include <cstring>
 #include <random>
 
@@ -33,6 +35,23 @@ int try_port(std::uint16_t port) {
   return error;
 }
 
+/// Keeps other `cluster up` commands from choosing the port before its node has bound it. Returns
+/// false if one of them has chosen it. The claim is an abstract socket, which stays open until this
+/// process exits.
+bool claim_port(std::uint16_t port) {
+  const std::string name = "faultline-port-" + std::to_string(port);
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  name.copy(address.sun_path + 1, name.size());
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
+
+  const int socket = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (bind(socket, reinterpret_cast<sockaddr*>(&address), size) == 0) return true;
+  const bool is_claimed = errno == EADDRINUSE;
+  if (socket >= 0) close(socket);
+  return !is_claimed;
+}
+
 }  // namespace
 
 Result<std::uint16_t> FreePorts::next() {
@@ -40,7 +59,7 @@ Result<std::uint16_t> FreePorts::next() {
   int error = EADDRINUSE;
   for (int attempt = 0; attempt < port_attempts && error == EADDRINUSE; ++attempt) {
     const std::uint16_t port = std::uniform_int_distribution(lowest_port, highest_port)(random);
-    if (!taken_.insert(port).second) continue;
+    if (!taken_.insert(port).second || !claim_port(port)) continue;
     error = try_port(port);
     if (error == 0) return port;
   }

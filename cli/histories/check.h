@@ -29,8 +29,8 @@ struct CheckOptions {
   std::optional<std::string> initial;
   bool json = false;
   std::string dot;
-  std::string out;      // The folder for the reports, or empty to write no pages.
-  std::string command;  // The original command line, which the pages show.
+  std::string out;      // The folder for the reports, or empty to write no reports.
+  std::string command;  // The original command line, which the reports show.
   CiOptions ci;
   std::uint64_t memory_bytes = std::uint64_t{2} << 30;
   std::int64_t timeout_ms = 0;  // The value 0 means no time limit.

@@ -28,8 +28,8 @@ struct FileTask {
   std::uint64_t memory_bytes = 0;
   std::int64_t timeout_ns = 0;  // The value 0 means no time limit.
   bool picture = false;
-  std::string out;      // The folder for the report, or empty to write no page.
-  std::string command;  // The command line that the page shows.
+  std::string out;      // The folder for the report, or empty to write no report.
+  std::string command;  // The command line that the report shows.
   bool show_progress = false;
 
   /// Returns the file name for messages, such as "a.jsonl" or "a.jsonl and 2 more".

@@ -11,7 +11,7 @@ namespace {
 
 void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
-      "check", "Check recorded histories in Faultline's, Jepsen's, Porcupine's or PolySI's format");
+      "check", "Check a history (a log of client operations), such as Jepsen's, for anomalies");
   sub->add_option(
          "FILE", options.files,
          "History files, folders of them, a manifest.json with expected verdicts, or - for stdin")

@@ -1,7 +1,7 @@
 // Reads a FAILURE argument from the command line: an artifact's folder, its report.html, or a
 // scenario with --seed.
 //
-// A report embeds its scenario, seed and build, so the page alone is enough to repeat the run.
+// A report embeds its scenario, seed and build, so the report alone is enough to replay the run.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ namespace faultline::cli {
 struct FailureArgument {
   TestProgram program{};
   std::string path{};
-  std::optional<std::uint64_t> seed{};  // Defaults to the page's seed, or to 1 for a scenario file.
+  std::optional<std::uint64_t>
+      seed{};  // Defaults to the report's seed, or to 1 for a scenario file.
   std::vector<std::string> settings{};  // KEY=VALUE
   std::vector<std::string> bugs{};      // These are added to the scenario's bugs.
   bool allows_commands = false;  // Whether the user has passed the option that consent.h describes.
@@ -33,7 +34,7 @@ std::string failure_file(const std::string& path);
 /// Reads the failure. The hash and explanation from a report are kept only if `argument`
 /// leaves the seed, settings and bugs unchanged.
 ///
-/// Errors: those of load_scenario(); invalid_argument: the page carries no run. The detail is a
+/// Errors: those of load_scenario(); invalid_argument: the report carries no run. The detail is a
 /// message for the user.
 Result<harness::Failure> read_failure(const FailureArgument& argument);
 

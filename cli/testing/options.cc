@@ -95,10 +95,10 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   set_heading(*sub, "Output", {"--verbose", "--live", "--trace"});
   add_output_options(*sub, options.json, options.ci);
   sub->footer(
-      "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing "
-      "tested, 2 bad usage or file,\n"
-      "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 "
-      "interrupted with no failure so far.");
+      "Exit status: 0 as expected, 1 safety violated, an expected failure did not occur, or "
+      "nothing tested, 2 bad usage or file,\n"
+      "3 liveness violated (no progress), 4 not deterministic, 5 internal error (a crash among "
+      "them), 130 interrupted with no failure so far.");
   sub->callback([&] {
     if (options.scenarios.empty() && !options.list) throw CLI::RequiredError("SCENARIO");
     command = [&] { return run(options); };
@@ -173,7 +173,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
 void add_report(CLI::App& app, ReportOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
       "report",
-      "Write a failure's report as HTML, text, JSON, JUnit XML or SVG, or index a folder");
+      "Write a report as HTML, text, JSON, JUnit XML or SVG, or an index of a folder of reports");
   add_failure(*sub, options.failure,
               "A report.html, its folder, or a scenario; or a folder of such folders");
   sub->add_option("--format", options.format,

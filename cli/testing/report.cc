@@ -1,5 +1,5 @@
-// Every format is generated from the HTML report. If the page already exists, its run is not
-// repeated, so the output reflects the build that produced the page.
+// Every format is generated from the HTML report. If the report already exists, its run is not
+// repeated, so the output reflects the build that produced the report.
 #include "cli/testing/report.h"
 
 #include <fmt/format.h>
@@ -31,7 +31,7 @@ bool overrides_run(const FailureArgument& argument) {
 }
 
 /// Returns the existing report if the argument does not change its run. Otherwise runs the
-/// scenario to generate a page.
+/// scenario to generate a report.
 Result<std::string> html_of(const FailureArgument& argument) {
   InputFile input = TRY(read_input(argument.program, failure_file(argument.path)));
   if (reports::is_html(input.text) && !overrides_run(argument)) return std::move(input.text);
@@ -101,7 +101,7 @@ Result<> write_report(const ReportOptions& options) {
   const bool many =
       std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
   std::string text = TRY(many ? index_report(options) : single_report(options));
-  // Replace control characters, because a malicious page could use them to hide part of a command
+  // Replace control characters, because a malicious report could use them to hide part of a command
   // in the terminal.
   std::ranges::replace_if(
       text, [](unsigned char letter) { return letter < ' ' && letter != '\n' && letter != '\t'; },

@@ -299,7 +299,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
     json["reproduced"] = is_repeated;
     if (!is_repeated)
       output.notes.push_back(
-          {"not repeated", "a second run of this seed differed; --twice shows where"});
+          {"diverged", "a second run of this seed differed; --twice shows where"});
   }
 
   if (options.json && !failure.explanation.chain.empty())

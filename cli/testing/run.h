@@ -33,7 +33,7 @@ struct RunOptions {
   CiOptions ci;
   std::vector<std::string> settings;  // KEY=VALUE
   std::vector<std::string> bugs;      // Names of known bugs to add to the scenario's bugs.
-  bool allows_commands = false;       // Allow the commands in pages and reports to run (consent.h).
+  bool allows_commands = false;       // Allow the commands in reports to run (consent.h).
   bool check_only = false;            // Only read the file and report whether it is valid.
 };
 

@@ -61,7 +61,7 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   options.command = line.text;
   CLI::App* sub = app.add_subcommand(
       "verify",
-      "Produce and consume on a running Kafka cluster during a drill, and check the result");
+      "Check a running Kafka cluster for lost records while you restart or break brokers");
   const auto add_time = [&](const char* name, std::int64_t& time_ns, const char* help) {
     return sub->add_option(name, time_ns, help)->transform(as_nanoseconds())->type_name("TIME");
   };

@@ -16,7 +16,7 @@
 namespace faultline::harness {
 
 /// The pseudo-rule for a run that has stopped advancing. Its scenario is saved, but it gets no
-/// report, because a page needs a finished run.
+/// report, because a report needs a finished run.
 inline constexpr std::string_view endless_run = "endless-run";
 
 /// A group of failures that have the same cause, as far as their findings show.

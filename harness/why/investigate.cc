@@ -43,9 +43,10 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
 Failure after_shrinking(const Failure& found, const Shrunk& shrunk) {
   const std::string left = fmt::format(": {} of {} faults are left", shrunk.scenario.faults.size(),
                                        shrunk.faults_before);
-  const std::string origin = fmt::format("Shrunk from seed {} of {}{}{}.", found.seed,
-                                         found.scenario.name, shrunk.faults_before == 0 ? "" : left,
-                                         shrunk.minimal ? "" : ", and the search was not finished");
+  const std::string origin =
+      fmt::format("Shrunk from seed {} of {}{}{}.", found.seed, found.scenario.name,
+                  shrunk.faults_before == 0 ? "" : left,
+                  shrunk.minimal ? "" : "; `faultline shrink` may remove more");
   return {.scenario = shrunk.scenario,
           .seed = shrunk.seed,
           .rule = shrunk.rule,

@@ -144,8 +144,8 @@ class Servers(unittest.TestCase):
         real = command(
             0, ["sh", "-c", f"cat /proc/sys/kernel/random/uuid; exec {' '.join(SERVER)}"]
         )
-        self.assertIn("not repeated", self.journal(1, *real))
-        self.assertNotIn("not repeated", self.journal(1))
+        self.assertIn("diverged", self.journal(1, *real))
+        self.assertNotIn("diverged", self.journal(1))
 
     def test_a_client_that_prints_no_history_tests_nothing(self):
         silent = (*command(1, ["true"]), *command(2, ["true"]), "--set", "program[2].role=client")

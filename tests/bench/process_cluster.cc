@@ -24,7 +24,7 @@ Result<ProcessCluster> ProcessCluster::start(std::int32_t brokers,
       faultline_program()};
   command.insert(command.end(), {"cluster", "up", "--dir", cluster.directory_.path(), "--brokers",
                                  std::to_string(brokers)});
-  for (const std::string& setting : settings) command.push_back("--config=" + setting);
+  for (const std::string& setting : settings) command.push_back("--set=" + setting);
   ChildProcess up = TRY(ChildProcess::start(command));
   TRY(up.wait());
   TRY(cluster.find_nodes());

@@ -7,9 +7,12 @@ Source: https://chromedevtools.github.io/devtools-protocol/
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import tempfile
+
+CHROMIUM = shutil.which("chromium") or "chromium-browser"
 
 
 class Browser:
@@ -18,7 +21,7 @@ class Browser:
         # Chromium reads commands from descriptor 3 and responds on 4. Its sandbox does not start
         # for root, as in a container.
         command = (
-            "exec chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage "
+            f"exec {CHROMIUM} --headless --no-sandbox --disable-gpu --disable-dev-shm-usage "
             "--disable-extensions "
             '--hide-scrollbars --remote-debugging-pipe --user-data-dir="$0" about:blank 3<&0 4>&1 '
             ">/dev/null 2>&1"
@@ -88,6 +91,8 @@ class Browser:
         """Since the page was opened: exceptions, lines in the console, and requests for anything
         but the page."""
         said = self.seen("Runtime.exceptionThrown", "Runtime.consoleAPICalled", "Log.entryAdded")
+        # Debian 13's dygraphs has debugging code, which warns of the points that a zoom hides.
+        said = [event for event in said if "points out of X bounds" not in str(event)]
         return said + self.seen("Network.requestWillBeSent")[1:]
 
     def evaluate(self, expression):

@@ -16,7 +16,7 @@ class Setup(unittest.TestCase):
         """Runs the command with a PATH that has only the basic tools, and a program for each of the
         `versions`, which prints that version."""
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for tool in ("sed", "sort"):
+        for tool in ("grep", "sed", "sort"):
             (folder / tool).symlink_to(shutil.which(tool))
         for name, version in versions.items():
             (folder / name).write_text(f"#!/bin/sh\necho {name} version {version}\n")

@@ -29,7 +29,7 @@ CHAINS = {
     "compaction-past-last-stable": (
         "a commit marker.*appended offset.*compacted offset [^;]* has the same key"
     ),
-    "coordinator-answers-early": "was cut off.*committed offset.*became the coordinator.*was told",
+    "coordinator-answers-early": "cut off.*committed offset.*became the coordinator.*fetched its",
     "duplicate-acknowledged-early": "as a duplicate.*not committed yet.*lost power with.*unsynced",
     "epoch-led-twice": "lost power with.*unsynced.*the same epoch as before",
     "follower-misses-tombstone": "lost power.*compacted offset.*purged the tombstone",
@@ -51,7 +51,7 @@ CHAINS = {
         "lost packets.*a late EndTxn request.*an abort marker.*asked to end.*committed the "
         "transaction"
     ),
-    "kafka-5600": r"was killed.*read it up to offset (\d+) of (?!\1;).*was told",
+    "kafka-5600": r"was killed.*read it up to offset (\d+) of (?!\1;).*fetched its",
     "kafka-6119": (
         r"too long.*PrepareAbort in producer epoch (\d+).*PrepareCommit in producer epoch \1;"
     ),
@@ -81,7 +81,7 @@ CHAINS = {
     "sync-credited-with-later-writes": "lost power.*counted .* as synced",
     "tombstone-dropped-early": "sent .*purged the tombstone",
     "unstable-offset-served": (
-        "sent offsets.*expelled.*was told.*committed the transaction.*committed the transaction"
+        "sent offsets.*expelled.*fetched its(.*committed the transaction){2}"
     ),
 }
 

@@ -94,7 +94,7 @@ class Fixture:
         )
 
     def create(self, *topics, partitions=3, settings=()):
-        options = [f"--config={setting}" for setting in ("min.insync.replicas=2", *settings)]
+        options = [f"--set={setting}" for setting in ("min.insync.replicas=2", *settings)]
         for topic in topics:
             self.cluster.admin("topic", "create", topic, "--partitions", partitions, *options)
         self.cluster.settle(topics[-1])

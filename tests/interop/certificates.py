@@ -28,7 +28,7 @@ class Identity:
                 "basicConstraints=CA:FALSE",
             ]
             if issuer
-            else []
+            else ["-addext", "keyUsage=critical,keyCertSign"]  # Python 3.13 requires it of a CA.
         )
         openssl(
             "req",

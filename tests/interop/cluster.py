@@ -22,7 +22,7 @@ class Cluster:
         self.directory = tempfile.mkdtemp(prefix="faultline-cluster-")
 
     def __enter__(self):
-        options = [option for setting in self.settings for option in ("--config", setting)]
+        options = [option for setting in self.settings for option in ("--set", setting)]
         try:
             self.run("up", "--brokers", str(self.brokers), *options, *self.options)
         except BaseException:

@@ -86,7 +86,7 @@ class Quotas(unittest.TestCase):
         )
         self.assertEqual(self.described(), [of_ip])
         for arguments, status, why in (
-            (["producer_byte_rate=1"], 2, b"whose quota"),
+            (["producer_byte_rate=1"], 2, b"select the quota"),
             (["--user", "ann", "producer_byte_rate=fast"], 2, b"expected a number"),
             (["--user", "ann", "producer_byte_rate=1.5"], 1, b"whole number"),
             (["--user", "ann", "connection_creation_rate=1"], 1, b"quota of an ip"),

@@ -83,8 +83,8 @@ class Files(unittest.TestCase):
             self.assertLessEqual({"malloc", "calloc", "realloc", "free"}, defined)
 
     def test_each_library_of_the_build_has_its_licence(self):
-        packages = re.search(r"^BUILD_PACKAGES=\((.*?)\)", (ROOT / "dev").read_text(), re.M | re.S)
-        libraries = re.findall(r"\S+-dev\b|libjs-\S+", packages[1])
+        script = 'ROOT=$0; . "$ROOT/cmake/packages.sh"; local_names $(library_packages program)'
+        libraries = run("bash", "-c", script, ROOT).split()
         sources = run("dpkg-query", "--show", "--showformat=${source:Package} ", *libraries).split()
         for top in unpacked.values():
             self.assertIn("Apache License", (top / "LICENSE").read_text())

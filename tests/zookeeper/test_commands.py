@@ -86,7 +86,7 @@ class Server(Commands):
 
         def complaint(lines):
             (data / "zoo.cfg").write_text(f"dataDir={data}\n{lines}\n")
-            return self.run_command("zookeeper", "--set", data / "zoo.cfg", status=USAGE)
+            return self.run_command("zookeeper", "--config", data / "zoo.cfg", status=USAGE)
 
         for lines, part in (
             ("tickTime=soon", "tickTime: expected a number"),
@@ -104,7 +104,7 @@ class Server(Commands):
         self.assertIn("no line server.7", complaint(servers))
         self.assertIn(
             "missing.cfg",
-            self.run_command("zookeeper", "--set", data / "missing.cfg", status=USAGE),
+            self.run_command("zookeeper", "--config", data / "missing.cfg", status=USAGE),
         )
         self.assertIn("--data", self.run_command("zookeeper", status=USAGE))
 

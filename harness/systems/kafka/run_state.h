@@ -125,6 +125,7 @@ struct RunState final : ClientHistory {
   /// Returns the id of the topic with this name, once only one incarnation can accept writes.
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
   std::function<Stability()> stability;
+  /// This function is empty if the brokers are a program.
   std::function<std::vector<ServedLog>(const TopicPartition&)> served_logs;
 
   // These members change, and exist only in memory.

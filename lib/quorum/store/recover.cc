@@ -99,9 +99,9 @@ Result<std::optional<Promises>> Store::read_promises() {
   if (promises) return std::optional(*promises);
   if (!content_is_lost(promises.error())) return promises.error();
   if (promises.error() != Errc::not_found)
-    env_.trace.emit(
-        file_damaged,
-        {{"file", "promises"}, {"detail", to_string(promises.error())}, {"fix", "written again"}});
+    env_.trace.emit(file_damaged, {{"file", "promises"},
+                                   {"detail", to_string(promises.error())},
+                                   {"action", "written again"}});
   return std::optional<Promises>();
 }
 
@@ -110,9 +110,9 @@ Result<raft::HardState> Store::recover_vote(const std::optional<Promises>& promi
   Result<raft::HardState> vote = file ? decode_vote(*file) : file.error();
   if (vote) return vote;
   if (promises && content_is_lost(vote.error())) {
-    env_.trace.emit(
-        file_damaged,
-        {{"file", "vote"}, {"detail", to_string(vote.error())}, {"fix", "restored from its copy"}});
+    env_.trace.emit(file_damaged, {{"file", "vote"},
+                                   {"detail", to_string(vote.error())},
+                                   {"action", "restored from its copy"}});
     return promises->hard_state;
   }
 
@@ -182,9 +182,9 @@ Result<raft::Recovered> Store::recover() {
   Slice log_file;
   if (const Result<> read = read_entries(recovered, snapshot_file, log_file); !read) {
     if (!promises || !options_.has_peers || !content_is_lost(read.error())) return read.error();
-    env_.trace.emit(
-        file_damaged,
-        {{"file", "log or snapshot"}, {"detail", to_string(read.error())}, {"fix", "set aside"}});
+    env_.trace.emit(file_damaged, {{"file", "log or snapshot"},
+                                   {"detail", to_string(read.error())},
+                                   {"action", "set aside"}});
     TRY(set_entries_aside());
     recovered.snapshot = {};
     snapshot_file = {};
@@ -197,7 +197,7 @@ Result<raft::Recovered> Store::recover() {
     if (!options_.has_peers)
       return Error(Errc::corrupt, loss + "; to go on without them, remove " + path("promises"));
     env_.trace.emit(file_damaged,
-                    {{"file", "log"}, {"detail", loss}, {"fix", "the leader sends them again"}});
+                    {{"file", "log"}, {"detail", loss}, {"action", "the leader sends them again"}});
     recovered.lost_end = lost_end_ = promises->log_end;
   }
 

@@ -145,7 +145,7 @@ class Faultline(Cluster):
             *options,
             "--brokers",
             len(self.nodes),
-            *(f"--config={setting}" for setting in self.settings),
+            *(f"--set={setting}" for setting in self.settings),
         )
         self._find_processes()
 

@@ -23,16 +23,7 @@ def in_service(name):
 COMPILES = "it compiles"
 
 PAGES = {
-    "readme": Page(
-        "README.md",
-        skipped={"./dev build": COMPILES, "./dev test": COMPILES},
-        typed_as={
-            "HISTORY.edn": "cp checkers/corpus/list-G1c.edn HISTORY.edn && {}",
-            "cluster up --brokers": "B=$({})",
-            "HOST:PORT": "line='{}'; ${line/HOST:PORT/$B} --duration 5s",
-        },
-        fail=("HISTORY.edn", "hunt --bug", "journal/power-loss.toml"),
-    ),
+    "readme": Page("README.md", skipped={"./dev test": COMPILES}),
     "applications": Page("docs/applications/tutorial.md", downloads=True),
     "services": Page(
         "docs/applications/services.md",

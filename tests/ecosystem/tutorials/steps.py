@@ -1,16 +1,14 @@
 """Reads the steps of a page: its commands with the output that it shows, and the files to save.
 
 A code block without a language, or in a shell's, holds commands. If it has prompts, its other lines
-are output. A block after "Save ... as `NAME`:" is a file. A table's cell that begins with `./dev`
-is a command too.
+are output. A block after "Save ... as `NAME`:" is a file.
 """
 
 import re
 from dataclasses import dataclass, field
 
 PARTS = re.compile(
-    r"(?:Save\s[\w\s]*as\s`(?P<file>[^`]+)`:\s+)?^```(?P<language>\w*)\n(?P<block>.*?)^```"
-    r"|\| `(?P<cell>\./dev [^`]+)` \|",
+    r"(?:Save\s[\w\s]*as\s`(?P<file>[^`]+)`:\s+)?^```(?P<language>\w*)\n(?P<block>.*?)^```",
     re.DOTALL | re.MULTILINE,
 )
 SHELLS = ("", "sh", "bash", "console")
@@ -38,9 +36,7 @@ def steps_of_block(block):
 
 def steps_of(text):
     for part in PARTS.finditer(text):
-        if part["cell"]:
-            yield Step(part["cell"])
-        elif part["file"]:
+        if part["file"]:
             yield Step(f"cat > {part['file']} <<'END_OF_FILE'\n{part['block']}END_OF_FILE")
         elif part["language"] in SHELLS:
             yield from steps_of_block(part["block"])

@@ -157,7 +157,7 @@ class OneBroker(VerifyCase):
         with Cluster(1, *QUICK) as cluster:
             limit = (
                 f"{shlex.quote(FAULTLINE)} topic alter -b {cluster.address} $FAULTLINE_TOPIC-copy "
-                "--set max.message.bytes="
+                "--config max.message.bytes="
             )
             # A record of the final read still fits, but the batch of a backlog does not.
             told = self.drill(

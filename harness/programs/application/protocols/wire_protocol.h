@@ -2,7 +2,7 @@
 // Pure.
 //
 // It only observes. Bytes that it cannot parse, such as TLS, yield no requests. It is used only to
-// target faults and to write explanations, so no verdict depends on it.
+// place faults and to write explanations, so no verdict depends on it.
 #pragma once
 
 #include <memory>

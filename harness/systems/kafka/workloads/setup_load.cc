@@ -152,6 +152,13 @@ class FinalReader {
                                       " at offset " + std::to_string(last_stable));
   }
 
+  // Identifies the log that is being read, because the rules of compaction hold for one copy of it.
+  // Returns nothing for other topics, and for brokers that are a program.
+  std::vector<ServedLog> compacted_copy(const TopicPartition& partition) const {
+    if (!state_.served_logs || !compacts(state_.scenario, partition.topic)) return {};
+    return state_.served_logs(partition);
+  }
+
   // Reads the whole partition as a single poll in the history. The end offset is determined during
   // that poll.
   bool read(const TopicPartition& partition) {
@@ -167,7 +174,7 @@ class FinalReader {
     const client::ClientResult<std::int64_t> end = end_of(partition);
     if (!end) return give_up(end.error());
 
-    const std::vector<ServedLog> log_at_start = state_.served_logs(partition);
+    const std::vector<ServedLog> log_at_start = compacted_copy(partition);
     consumer_.assign({partition});
     consumer_.seek(partition, client::Position::earliest());
     PolledRecords given;
@@ -204,8 +211,7 @@ class FinalReader {
       }
     }
 
-    // The rules of compaction hold for one copy of a log: served_log.h.
-    if (compacts(state_.scenario, partition.topic) && state_.served_logs(partition) != log_at_start)
+    if (compacted_copy(partition) != log_at_start)
       return give_up(Error(Errc::closed, "the compacted log was replaced during the read"));
 
     state_.complete_poll(operation, given);

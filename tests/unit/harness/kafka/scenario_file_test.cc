@@ -1,7 +1,7 @@
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 
-TEST_CASE("scenario file: acks may be a number, and an old key names the new one") {
+TEST_CASE("scenario file: acks may be a number") {
   const auto problem_of = [](const std::string& text) {
     const ReadScenario read = read_scenario(kafka_system(), text, "old");
     return read.problems.empty() ? "" : read.problems.front().message;
