@@ -29,7 +29,8 @@ std::vector<Finding> TransactionWatch::observe_stability(
   std::vector<Finding> findings;
   auto before = std::exchange(first_seen_, {});
   for (const CoordinatedTransaction& transaction : coordinated) {
-    const std::tuple key(transaction.producer_id, transaction.started_ms, transaction.prepared);
+    const std::tuple key(transaction.producer_id, transaction.started_ms, transaction.prepared,
+                         transaction.coordinator_epoch);
     const Time since = before.try_emplace(key, now).first->second;
     if (now - since <=
         (transaction.prepared ? marker_time_max : transaction.timeout + timeout_slack)) {

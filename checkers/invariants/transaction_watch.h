@@ -26,6 +26,9 @@ struct CoordinatedTransaction {
   Duration timeout{};
   bool prepared = false;
   std::vector<TopicPartition> partitions;
+  /// The timeout starts again when this value changes. Set it only if wall clocks can be wrong,
+  /// because a new coordinator then cannot know how old the transaction is.
+  std::int32_t coordinator_epoch = -1;
 };
 
 /// A partition leader's view of a transaction that has no marker yet.
@@ -53,8 +56,9 @@ class TransactionWatch {
   void observe_instability() { first_seen_.clear(); }
 
  private:
-  /// The key consists of the producer, the transaction's start and its phase.
-  std::map<std::tuple<std::int64_t, std::int64_t, bool>, Time> first_seen_;
+  /// The key consists of the producer, the transaction's start, its phase and the coordinator
+  /// epoch.
+  std::map<std::tuple<std::int64_t, std::int64_t, bool, std::int32_t>, Time> first_seen_;
 };
 
 }  // namespace faultline::checkers

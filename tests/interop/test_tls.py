@@ -292,7 +292,7 @@ class OneBroker(Case):
         old.sendall(API_VERSIONS)
         self.assertTrue(old.recv(4096))
 
-    def test_an_idle_connection_takes_less_than_40_kb(self):
+    def test_an_idle_connection_takes_less_than_40_or_48_kb(self):
         count = int(os.environ.get("TLS_CONNECTIONS", 500))
         resource.setrlimit(
             resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2
@@ -308,8 +308,10 @@ class OneBroker(Case):
         before = broker.resident_bytes()
         for _ in range(count):
             self.connect(context)
+        # With OpenSSL 3.5, a connection was measured at 45 KB.
+        limit = 40_000 if ssl.OPENSSL_VERSION_INFO < (3, 1) else 48_000
         wait_until(
-            lambda: broker.resident_bytes() - before < count * 40_000, "idle stacks to be trimmed"
+            lambda: broker.resident_bytes() - before < count * limit, "idle stacks to be trimmed"
         )
 
 

@@ -76,6 +76,13 @@ bool disks_keep_promises(const Scenario& scenario) {
   return none_breaks_promises(scenario, FaultKind::bit_rot);
 }
 
+bool has_wrong_clocks(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
+    return fault.kind == FaultKind::clock_step || fault.kind == FaultKind::clock_drift ||
+           fault.kind == FaultKind::clock_freeze;
+  });
+}
+
 bool metadata_keep_promises(const Scenario& scenario) {
   return none_breaks_promises(scenario, FaultKind::latent_sector_error);
 }

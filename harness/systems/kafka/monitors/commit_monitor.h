@@ -41,6 +41,8 @@ struct DecidedViews {
 /// cluster, the other brokers know that a wiped broker is a new member. If the only broker is
 /// wiped, nothing is left.
 bool disks_keep_promises(const Scenario& scenario);
+/// Returns whether a fault of the scenario makes a wall clock wrong.
+bool has_wrong_clocks(const Scenario& scenario);
 /// Like disks_keep_promises(), for the metadata log, which detects corruption by its checksums.
 bool metadata_keep_promises(const Scenario& scenario);
 

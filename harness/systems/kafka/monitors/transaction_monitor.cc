@@ -4,6 +4,7 @@
 
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/topic_name.h"
+#include "harness/systems/kafka/monitors/commit_monitor.h"
 
 namespace faultline::harness {
 namespace {
@@ -11,18 +12,20 @@ namespace {
 /// The unfinished transactions at one moment, as the coordinators and the partition leaders see
 /// them.
 struct TransactionSnapshot {
+  bool trusts_clocks = true;
   std::vector<checkers::CoordinatedTransaction> coordinated;
   std::vector<checkers::OpenTransaction> open;
   std::size_t shards = 0;
   bool whole = true;  // Whether every partition has a leader and all replicas are in sync.
 
-  void add_shard(const coordinator::Shard& shard) {
+  void add_shard(const coordinator::Shard& shard, std::int32_t leader_epoch) {
     ++shards;
     for (const auto& [id, entry] : shard.machine<transaction::TransactionMachine>().entries()) {
       const transaction::Transaction& known = entry.transaction;
       if (known.state != transaction::State::ongoing && !known.is_prepared()) continue;
       coordinated.push_back({id, known.producer.id, known.started_ms, known.timeout_ms * 1ms,
-                             known.is_prepared(), known.partitions});
+                             known.is_prepared(), known.partitions,
+                             trusts_clocks ? -1 : leader_epoch});
     }
   }
 
@@ -42,7 +45,7 @@ struct TransactionSnapshot {
       whole = whole && record.isr.size() == record.replicas.size();
       if (topic.name != metadata::transactions_topic) return add_open(**partition);
       if (const auto shard = server.broker->transactions().shards().of_partition(record.partition))
-        add_shard(**shard);
+        add_shard(**shard, record.leader_epoch);
       return;
     }
     whole = false;
@@ -67,6 +70,7 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
   applied_ = image->applied();
 
   TransactionSnapshot sight;
+  sight.trusts_clocks = !has_wrong_clocks(state.scenario);
   for (const auto& [id, topic] : image->topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions)
       sight.add_partition(servers, topic, record);

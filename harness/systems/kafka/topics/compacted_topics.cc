@@ -5,17 +5,11 @@
 
 #include "broker/log/partition_log.h"
 #include "broker/protocol/record.h"
+#include "harness/systems/kafka/monitors/commit_monitor.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
 namespace {
-
-bool has_wrong_clocks(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
-    return fault.kind == FaultKind::clock_step || fault.kind == FaultKind::clock_drift ||
-           fault.kind == FaultKind::clock_freeze;
-  });
-}
 
 // The checker computes record ages at the invocation of a final read, but records keep ageing until
 // the read completes.

@@ -36,4 +36,17 @@ TEST_CASE(
   CHECK(watch.observe_stability(Time(24s), known).size() == 1);
 }
 
+TEST_CASE("transactions: with wrong clocks, a new coordinator gets the whole timeout") {
+  TransactionWatch watch;
+  std::vector<CoordinatedTransaction> known(1);
+  known[0].timeout = 3s;
+  known[0].coordinator_epoch = 12;
+  CHECK(watch.observe_stability(Time(0s), known).empty());
+
+  known[0].coordinator_epoch = 13;
+  CHECK(watch.observe_stability(Time(2s), known).empty());
+  CHECK(watch.observe_stability(Time(5s), known).empty());
+  CHECK(watch.observe_stability(Time(6s), known).size() == 1);
+}
+
 }  // namespace faultline::checkers
