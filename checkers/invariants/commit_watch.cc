@@ -142,8 +142,8 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view,
     if (!must_have_all(view, replica)) continue;
     if (replica.safe_end < committed.end) {
       add(findings, anomaly::member_lacks_committed, view.partition,
-          "everything below offset {} was {}; yet {} {} in leader epoch {} with a log that is "
-          "complete only below offset {}",
+          "everything below offset {} was {}; yet {} {} in leader epoch {} with only the records "
+          "below offset {}",
           part::Offset{committed.end},
           committed.node < 0 ? "acknowledged"
                              : say("committed according to {}", part::Node{committed.node}),
