@@ -28,6 +28,11 @@ class Ledger {
 
   /// From now on, each of `targets` must acknowledge a write at least once in every `bound`.
   void expect_service(const std::vector<std::string>& targets, Duration bound = outage_max);
+  /// Starts each bound again, because a machine has just failed. Each failover takes its own time,
+  /// and the next machine can fail before a client has found the new leader.
+  void allow_failover() {
+    for (auto& [target, served_at] : served_at_) served_at = now();
+  }
   /// Allows an outage until the next call of expect_service().
   void allow_outage() { served_at_.clear(); }
   /// Reports an outage that has exceeded its bound. Returns: whether there is none.

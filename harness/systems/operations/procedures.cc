@@ -55,6 +55,7 @@ Result<> Operator::replace_machine(std::int32_t id) {
   Member& lost = member(id);
   note("operator.machine_lost", "lost its power and its disk", lost.machine);
   lost.machine->lose_power();
+  ledger_.allow_failover();
   TRY(pause(10ms));
 
   if (spec_.cluster.host_names.low) {
