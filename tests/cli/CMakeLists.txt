@@ -72,7 +72,7 @@ set_tests_properties(known_bugs PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE" COST
 
 # A short hunt with the simulated operator, for brokers and for ZooKeeper.
 add_test(NAME operations COMMAND faultline hunt --focus operations --runs 60 --seed 1 --no-reports
-  --strategy swarm --out ${CMAKE_CURRENT_BINARY_DIR}/operations)
+  --strategy swarm --out ${CMAKE_CURRENT_BINARY_DIR}/operations-hunt)
 
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
 set_tests_properties(demo fidelity known_bugs operations check_corpus
