@@ -101,10 +101,7 @@ class Commands(unittest.TestCase):
             timeout=60,
         )
         self.assertEqual(absent.returncode, UNREACHABLE, absent.stderr)
-        self.assertRegex(
-            absent.stderr,
-            "Connection refused; check that the brokers are running",
-        )
+        self.assertRegex(absent.stderr, "Connection refused; check that the brokers are running")
         self.assertEqual(
             subprocess.run(
                 [FAULTLINE, "config", "get", "broker", "default", "-b", self.broker.address],
