@@ -39,15 +39,18 @@ std::vector<raft::ReplicaKey> waiting_for_vote(const raft::Core& core, const Mem
 }
 
 /// Returns the address for the server's entry in the log, if the server answers at its address in
-/// the configuration or in this server's file. Those differ after the ensemble has moved. Suspends.
+/// the configuration. This server's file only fills in for a wildcard, because the file may be
+/// older than a reconfig. Suspends.
 std::optional<std::string> confirmed_address(quorum::Node& node, const raft::ReplicaKey& key,
                                              const Endpoint& member) {
   const quorum::NodeConfig& config = node.config();
-  if (!is_wildcard(member) && node.check_address(key, member))
+  if (!is_wildcard(member)) {
+    if (!node.check_address(key, member)) return std::nullopt;
     return config.settings_confirm_moves ? "" : to_string(member);
+  }
 
   const auto own_line = config.bootstrap.find(key.node);
-  if (own_line == config.bootstrap.end() || own_line->second == member) return std::nullopt;
+  if (own_line == config.bootstrap.end()) return std::nullopt;
   return node.check_address(key, own_line->second) ? std::optional<std::string>("") : std::nullopt;
 }
 
@@ -78,12 +81,48 @@ bool admit(Replica& replica, const Members& members, Time heard_since) {
 
 }  // namespace
 
+Members at_current_addresses(const Members& members, const raft::VoterSet& voters,
+                             const Members& in_file) {
+  Members current = members;
+  const auto take_line_from_file = [&](std::int32_t id) {
+    current[id] = in_file.at(id);
+    current[id].is_observer = members.at(id).is_observer;
+  };
+
+  bool has_voter_stayed = false;
+  for (const raft::Voter& voter : voters) {
+    const std::int32_t id = voter.key.node.value();
+    const Result<Endpoint> logged = parse_endpoint(voter.endpoint);
+    if (!logged || is_wildcard(*logged) || !members.contains(id)) continue;
+    if (*logged == members.at(id).address) {
+      has_voter_stayed = true;
+    } else if (in_file.contains(id) && in_file.at(id).address == *logged) {
+      take_line_from_file(id);
+    } else {
+      current[id].address = *logged;
+    }
+  }
+  if (has_voter_stayed || current == members) return current;
+
+  // The whole ensemble has moved, so the file is newer than the configuration.
+  for (const auto& [id, member] : members) {
+    if (voters.find(raft::NodeId(id)) == nullptr && in_file.contains(id)) take_line_from_file(id);
+  }
+  return current;
+}
+
 void reconcile_members(Replica& replica, const ServerConfig& config, const Clock& clock) {
   if (config.members.empty()) return;
   const Members members = replica.state().configuration().members;
   // If reconfig is enabled, the configuration files define only the initial members.
+  Members wanted = members;
   if (members.empty() || (!config.is_reconfig_enabled && differs(members, config.members))) {
-    const std::string text = to_string(Configuration{config.members});
+    wanted = config.members;
+  } else if (config.is_reconfig_enabled) {
+    wanted = at_current_addresses(members, replica.core().voters_at_commit(), config.members);
+  }
+  if (wanted != members) {
+    const std::string text = to_string(Configuration{wanted});
     return replica.propose_once({{.kind = Command::Kind::configure,
                                   .time_ms = to_unix_ms(clock.wall_now()),
                                   .text = text}});

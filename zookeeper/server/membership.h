@@ -12,6 +12,12 @@ namespace faultline::zookeeper {
 /// Requires: replica.is_active_leader().
 void reconcile_members(Replica& replica, const ServerConfig& config, const Clock& clock);
 
+/// Returns `members` with the addresses that the quorum's log has for the voters, which differ
+/// after a move or a restore on other machines. If no voter is left at its old address, the members
+/// without a vote get their lines from `in_file`, the leader's zoo.cfg. Pure.
+Members at_current_addresses(const Members& members, const raft::VoterSet& voters,
+                             const Members& in_file);
+
 /// Whether this server is a participant that the leader has not made a voter yet.
 bool waits_for_vote(const Replica& replica, const ServerConfig& config);
 
