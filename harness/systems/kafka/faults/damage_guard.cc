@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/log/checkpoint/log_checkpoint.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/partition_directories.h"
@@ -34,7 +35,8 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
   const std::string_view directory = parent_path(path);
   if (const std::optional<TopicPartition> partition = parse_partition_directory(directory)) {
     if (guards && !has_other_copy(host, *partition)) return false;
-    if (guards && !keeps_epochs(host, *partition, path.substr(directory.size() + 1))) return false;
+    if (guards && !keeps_redundant_file(host, *partition, path.substr(directory.size() + 1)))
+      return false;
     state_.damage.logs[*partition].insert(host.node_id());
   } else if (directory == "quorum") {
     const bool is_promises = path.starts_with("quorum/promises");
@@ -45,6 +47,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     }
     state_.damage.quorum.insert(host.node_id());
   } else if (path == extents_file) {
+    if (guards && !keeps_other_copy(host, extents_file, true)) return false;
     state_.damage.extents.insert(host.node_id());
   } else if (guards && (path.starts_with(meta_file) || path.starts_with(meta_copy_file))) {
     // On a new disk, the copy may not be written yet.
@@ -79,12 +82,14 @@ bool DamageGuard::keeps_other_copy(const BrokerHost& host, std::string_view pair
          first;
 }
 
-// A log has its leader epochs twice: in the epoch file and in the batches. If both lose the end of
-// an epoch, the log may be beyond repair. That matters only if no other replica can lead instead.
-bool DamageGuard::keeps_epochs(const BrokerHost& host, const TopicPartition& partition,
-                               std::string_view file) {
+// A log has its leader epochs twice: in the epoch file and in the batches. It also has its durable
+// end twice: in its checkpoint and in the node's extents file. If both copies are damaged, the log
+// may be beyond repair. That matters only if no other replica can lead instead.
+bool DamageGuard::keeps_redundant_file(const BrokerHost& host, const TopicPartition& partition,
+                                       std::string_view file) {
   if (commits_on_two(partition.topic)) return true;
   if (file.ends_with(draft_suffix)) file.remove_suffix(draft_suffix.size());
+  if (file.starts_with(checkpoint_file)) return keeps_other_copy(host, extents_file, false);
   const bool is_epoch_file = file.starts_with(epoch_file);
   if (!is_epoch_file && !SegmentName::parse(file)) return true;
   return keeps_other_copy(host, to_string(partition), is_epoch_file);

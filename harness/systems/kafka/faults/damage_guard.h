@@ -5,7 +5,8 @@
 //
 // - A partition's files may be damaged on only one replica per run. Another replica must have every
 //   record that the damaged replica could commit. If the replica may commit records alone, either
-//   its segments or its epoch file may be damaged, but not both.
+//   its segments or its epoch file may be damaged, but not both. The same holds for its
+//   checkpoint and the node's extents file.
 // - The quorum's files may be damaged on observers, and on one of at least three voters. A node's
 //   `promises` file is never damaged together with another quorum file.
 // - A node's identity may be damaged in one of its two copies.
@@ -34,7 +35,8 @@ class DamageGuard {
 
  private:
   bool has_other_copy(const BrokerHost& host, const TopicPartition& partition) const;
-  bool keeps_epochs(const BrokerHost& host, const TopicPartition& partition, std::string_view file);
+  bool keeps_redundant_file(const BrokerHost& host, const TopicPartition& partition,
+                            std::string_view file);
   bool commits_on_two(const std::string& topic) const;
   bool has_promises(const BrokerHost& host) const;
   bool quorum_survives(const BrokerHost& host) const;
