@@ -9,8 +9,9 @@ import sys
 import tempfile
 
 import runtimes
+from generated import runner as generated
 from mistakes import MISTAKES, app, test_copier
-from published import runner
+from published import runner as published
 
 RUNTIMES = (
     runtimes.c,
@@ -74,12 +75,14 @@ def measure_minute(program, folder, runtime):
 
 
 def main():
-    # The part `published` has options of its own. `./dev` puts --program and its value before the
-    # part.
-    if sys.argv[3:4] == ["published"]:
-        sys.exit(runner.main(sys.argv[1:3] + sys.argv[4:]))
+    # These parts have options of their own. `./dev` puts --program and its value before the part.
+    for name, runner in (("generated", generated), ("published", published)):
+        if sys.argv[3:4] == [name]:
+            sys.exit(runner.main(sys.argv[1:3] + sys.argv[4:]))
     parser = argparse.ArgumentParser(
-        prog="./dev bench app", description=__doc__, epilog="See also: ./dev bench app published -h"
+        prog="./dev bench app",
+        description=__doc__,
+        epilog="See also: ./dev bench app generated -h, and ./dev bench app published -h",
     )
     parser.add_argument("part", nargs="?", choices=("mistakes", "runtimes"), help="default: both")
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)

@@ -1,0 +1,144 @@
+"""The choices of the generated program, and what follows from them. Nothing here calls Faultline.
+
+A combination is faulty if and only if flaws() names a flaw in its construction.
+"""
+
+import dataclasses
+import itertools
+import json
+import random
+
+# A value that is listed twice is drawn twice as often. Runs with a database cost three times more.
+VALUES = {
+    "read": ("one", "many"),
+    "start": ("earliest", "latest"),
+    "work": ("inline", "pool", "batch-size", "batch-timer", "filter", "aggregate"),
+    "cache": ("none", "none", "after", "before"),
+    "write": ("topic", "topic", "topic", "http", "http", "insert", "update", "delete"),
+    "idempotent": (False, True),
+    "errors": ("exit", "drop", "retry", "retry-topic", "sweeper", "dead-letter"),
+    "commit": ("before", "after", "timer-fetched", "timer-finished", "transaction"),
+    "timer_ms": (100, 1_000, 5_000, 60_000, 240_000, 600_000, 1_800_000),
+    "guarantee": ("at-least-once", "exactly-once"),
+}
+FLAWS = (
+    "starts at the end",
+    "commits unfinished work",
+    "drops failed writes",
+    "marks before the work",
+    "repeats work",
+)
+QUERIES = {"update": "select * from orders", "delete": "select * from tickets"}
+
+
+@dataclasses.dataclass(frozen=True)
+class Choices:
+    read: str  # how many records a poll returns
+    start: str  # where it starts without a committed offset
+    work: str
+    cache: str  # when it adds an id to its file of seen ids: before or after the write
+    write: str
+    idempotent: bool  # a unique column, an Idempotency-Key, or totals that are kept in a file
+    errors: str
+    commit: str
+    timer_ms: int  # of batches, retries, the sweeper and commits
+    guarantee: str  # the one that is tested
+
+    def flaws(self):
+        is_atomic = self.idempotent or self.commit == "transaction"
+        needs_atomic = self.guarantee == "exactly-once" or self.work == "aggregate"
+        applies = (
+            self.start == "latest",
+            self.commit in ("before", "timer-fetched"),
+            self.errors == "drop",
+            self.cache == "before",
+            needs_atomic and not is_atomic,
+        )
+        return list(itertools.compress(FLAWS, applies))
+
+    def is_possible(self):
+        """Returns whether the program can do this, and the truth does not depend on the input."""
+        is_total, to_topic = self.work == "aggregate", self.write == "topic"
+        in_kafka_transaction = to_topic and self.commit == "transaction"
+        conflicts = (
+            is_total and self.write not in ("topic", "update"),
+            # A later total repairs a missing one, and a late one is stale.
+            is_total
+            and to_topic
+            and (self.errors not in ("exit", "retry") or self.cache != "none"),
+            self.idempotent and self.write in ("update", "delete"),
+            self.idempotent and to_topic and not is_total,
+            # An insert that is tried again later could follow its own delete.
+            self.write == "delete" and self.errors not in ("exit", "drop", "retry"),
+            self.write == "delete" and self.work == "filter",
+            self.errors == "dead-letter" and self.guarantee == "last-value",
+            self.errors == "sweeper" and self.cache != "none",
+            self.commit == "transaction" and self.write == "http",
+            # An abort does not undo what the program holds or has stored.
+            in_kafka_transaction and self.work not in ("inline", "pool", "filter"),
+            in_kafka_transaction and (self.errors != "exit" or self.cache != "none"),
+            # The input takes seconds, so a slower timer would not fire while the program works.
+            self.commit == "timer-fetched" and self.timer_ms > 5_000,
+        )
+        return not any(conflicts)
+
+    def name(self):
+        words = [self.guarantee, self.read, self.start, self.work, f"cache={self.cache}"]
+        words += [self.write + "(idempotent)" * self.idempotent, self.errors, self.commit]
+        return " ".join([*words, f"{self.timer_ms / 1000:g}s"])
+
+    def output(self):
+        if self.write == "topic":
+            return ["--writes", "invoices"]
+        if self.write == "http":
+            return ["--with", "http://payments:8080", "--writes", "payments:POST /charges"]
+
+        table = "unique_invoices" if self.idempotent else "invoices"
+        query = QUERIES.get(self.write, f"select * from {table}")
+        if self.work == "aggregate":
+            query = "select * from totals"
+        return ["--with", "postgres", "--setup", "schema.sql", "--writes", f"postgres:{query}"]
+
+    def arguments(self):
+        """Returns the arguments of `faultline app`. They choose no fault, moment or wait."""
+        parked = {"retry-topic": "--topic", "dead-letter": "--dead-letter"}
+        return [
+            *("--reads", "orders", "--input", "orders.jsonl", "--guarantee", self.guarantee),
+            *self.output(),
+            *([parked[self.errors], self.errors] if self.errors in parked else []),
+            *("--", "./generated", json.dumps(dataclasses.asdict(self))),
+        ]
+
+
+def draw(source, flaws):
+    # These two are drawn first, so that values with few possible combinations are not rare.
+    while True:
+        first = {name: source.choice(VALUES[name]) for name in ("write", "guarantee")}
+        for _ in range(2000):
+            drawn = {name: source.choice(values) for name, values in VALUES.items()} | first
+            if drawn["work"] == "aggregate" or drawn["write"] in ("update", "delete"):
+                drawn["guarantee"] = "last-value"
+            choices = Choices(**drawn)
+            if choices.is_possible() and choices.flaws() == flaws:
+                return choices
+
+
+def sample(seed, count):
+    """Every second program is correct. The others have one flaw, so that none hides another."""
+    source = random.Random(seed)
+    return [draw(source, [source.choice(FLAWS)] if number % 2 else []) for number in range(count)]
+
+
+def input_lines():
+    """Each account opens tickets, and closes three of four with its next order."""
+    for number in range(120):
+        account, turn = f"account-{number % 8}", number // 8
+        closes = turn % 2 == 1 and (number + turn // 2) % 4 != 0
+        value = {
+            "id": f"order-{1000 + number}",
+            "account": account,
+            "amount": 100 + number,
+            "ticket": "ticket-" + "".join(chr(97 + n) for n in (number % 8, turn - closes)),
+            "closes": closes,
+        }
+        yield json.dumps({"key": account, "value": value}) + "\n"

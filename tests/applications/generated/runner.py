@@ -1,0 +1,93 @@
+"""./dev bench app generated: tests generated programs whose guarantees are known, and counts the
+right and the wrong verdicts. Results are kept in build/generated, so the next call resumes."""
+
+import argparse
+import collections
+import concurrent.futures
+import hashlib
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+
+from .choices import input_lines, sample
+
+HERE = pathlib.Path(__file__).resolve().parent
+BUILT = HERE.parents[2] / "build/generated"
+SCORES = ("right", "false alarm", "wrong held", "inconclusive")
+
+
+def build():
+    BUILT.mkdir(parents=True, exist_ok=True)
+    for source in (*HERE.glob("*.go"), HERE / "go.mod", HERE / "schema.sql"):
+        shutil.copy(source, BUILT)
+    (BUILT / "orders.jsonl").write_text("".join(input_lines()))
+    for command in (["go", "mod", "tidy"], ["go", "build", "-buildvcs=false"]):
+        subprocess.run(command, cwd=BUILT, check=True)
+
+
+def test(program, choices, folder):
+    """Returns the JSON of `app` after the required runs of its default search."""
+
+    def app(*options):
+        command = [program, "app", "--json", "--jobs", "1", *options]
+        command += ["--out", folder / "report", *choices.arguments()]
+        done = subprocess.run(command, cwd=BUILT, capture_output=True, text=True)
+        (folder / "text").write_text(done.stderr)
+        return json.loads(done.stdout or "{}") | {"status": done.returncode}
+
+    # The first call tells how many runs are required.
+    result = app("--runs", "1")
+    if result.get("violated") or not result.get("required_runs_left"):
+        return result
+    return app("--runs", str(result["runs"] + result["required_runs_left"]))
+
+
+def result_of(program, choices, results):
+    folder = results / re.sub(r"[^\w.]+", "-", choices.name())
+    stored = folder / "result.json"
+    if not stored.exists():
+        folder.mkdir(parents=True, exist_ok=True)
+        stored.write_text(json.dumps(test(program, choices, folder)))
+    return json.loads(stored.read_text())
+
+
+def score_of(choices, result):
+    if result.get("violated"):
+        return "right" if choices.flaws() else "false alarm"
+    if result["status"] == 0:
+        return "wrong held" if choices.flaws() else "right"
+    return "inconclusive"
+
+
+def main(arguments):
+    parser = argparse.ArgumentParser(prog="./dev bench app generated", description=__doc__)
+    parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--seed", type=int, default=1, help="draws the sample; default: 1")
+    parser.add_argument("--count", type=int, default=40, help="programs; default: 40")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="programs at a time")
+    options = parser.parse_args(arguments)
+
+    build()
+    program = options.program.resolve()
+    version = hashlib.sha256(program.read_bytes() + (BUILT / "generated").read_bytes())
+    results = BUILT / "results" / version.hexdigest()[:12]
+    programs = sample(options.seed, options.count)
+
+    counts = collections.Counter()
+    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        tested = pool.map(lambda choices: result_of(program, choices, results), programs)
+        for choices, result in zip(programs, tested):
+            score = score_of(choices, result)
+            counts["faulty" if choices.flaws() else "correct", score] += 1
+            truth = ", ".join(choices.flaws()) or "correct"
+            seconds = result.get("wall_seconds", 0)
+            print(f"{score:<13}{seconds:4.0f} s  {truth:<24}{choices.name()}", flush=True)
+
+    print(f"\n{'':<10}" + "".join(f"{score:>14}" for score in SCORES))
+    for truth in ("correct", "faulty"):
+        print(f"{truth:<10}" + "".join(f"{counts[truth, score]:>14}" for score in SCORES))
+    print(f"\nEach program's output is in {results}.")
+    return 1 if counts["correct", "false alarm"] else 0

@@ -1,0 +1,7 @@
+create table invoices (id serial, reference text, amount int, created timestamptz default now());
+create table unique_invoices (id serial, reference text unique, amount int);
+create table orders (reference text primary key, state text default 'new');
+create table totals (id serial, account text unique, total int, changed timestamptz);
+create table tickets (name text primary key, account text);
+create table processed (reference text primary key);
+insert into orders select 'order-' || number from generate_series(1000, 1119) as number;
