@@ -74,6 +74,14 @@ set_tests_properties(known_bugs PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE" COST
 add_test(NAME operations COMMAND faultline hunt --focus operations --runs 60 --seed 1 --no-reports
   --strategy swarm --out ${CMAKE_CURRENT_BINARY_DIR}/operations-hunt)
 
+# The sequences of procedures that a hunt has once found a defect with.
+file(GLOB procedures CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/procedures/*.toml)
+foreach(scenario IN LISTS procedures)
+  get_filename_component(name ${scenario} NAME_WE)
+  add_test(NAME procedure_${name} COMMAND faultline run ${scenario} --seeds 1..3 --no-shrink)
+  set_tests_properties(procedure_${name} PROPERTIES LABELS program)
+endforeach()
+
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
 set_tests_properties(demo fidelity known_bugs operations check_corpus
   PROPERTIES LABELS program PROCESSORS 2)

@@ -91,6 +91,7 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
   arrival.has_other_history = first.cluster_id != config_.cluster_id || divergence_of(first);
   arrival.own_location = process_.location;
   arrival.has_leader = live_leader(core_, env_.clock.now()).has_value();
+  arrival.knows_voters = core_.voters().size() > 0;
   arrival.settings_confirm_moves = config_.settings_confirm_moves;
   arrival.admits_replacement_elsewhere = config_.admits_replacement_elsewhere;
   if (origin.dialled && to_string(*origin.dialled) == arrival.expected_address())
@@ -112,9 +113,14 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
       known->second.host == origin.host && earlier.listeners == arrival.newcomer.listeners;
   arrival.has_rival = !is_restart && transport_.last_heard(key.node, earlier.incarnation);
 
+  // After a restart this node knows no registration until it has a leader. By then a copy that was
+  // admitted first would have registered, so the processes' own address files decide.
   const std::string registered = machine_.registered_address(key.node);
-  arrival.is_registered_instead = !registered.empty() && arrival.newcomer.listeners == registered &&
-                                  earlier.listeners != registered;
+  arrival.is_registered_instead =
+      registered.empty()
+          ? arrival.newcomer.location == raft::Location::at_home &&
+                earlier.location == raft::Location::moved
+          : arrival.newcomer.listeners == registered && earlier.listeners != registered;
   return arrival;
 }
 

@@ -46,7 +46,10 @@ Admission decide_admission(const Arrival& arrival) {
   if (arrival.answer == Answer::newcomer) return Admission::admit_at_address;
   if (claims_address && arrival.is_from_known_host && !arrival.has_rival)
     return Admission::admit_at_address;
-  if (is_expected && !arrival.answer) return Admission::ask_address;
+  // A new node would take its history from whichever leader reaches it first.
+  const bool is_in_settings =
+      !arrival.knows_voters && arrival.settings_confirm_moves && !arrival.configured.empty();
+  if ((is_expected || is_in_settings) && !arrival.answer) return Admission::ask_address;
   if (arrival.answer == Answer::other_process) return Admission::refuse_duplicate;
 
   // A copy of a node without a vote may reach a new leader before its original does.

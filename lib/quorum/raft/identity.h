@@ -79,6 +79,7 @@ struct Arrival {
   // The state of this node.
   Location own_location = Location::at_home;
   bool has_leader = false;
+  bool knows_voters = true;             // False until a new node has copied the start of the log.
   bool settings_confirm_moves = false;  // See quorum::NodeConfig for this and the next member.
   bool admits_replacement_elsewhere = true;
 
