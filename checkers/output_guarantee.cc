@@ -23,8 +23,9 @@ std::map<OutputName, std::size_t> last_of_each_key(std::span<const OutputRecord>
   return last;
 }
 
-OutputDifference compare_last_values(std::span<const OutputRecord> required,
+OutputDifference compare_last_values(const OutputPromise& promise,
                                      std::span<const OutputRecord> written) {
+  const std::span<const OutputRecord> required = promise.required;
   OutputDifference difference;
   const std::map<OutputName, std::size_t> last_written = last_of_each_key(written);
   for (const auto& [key, position] : last_of_each_key(required)) {
@@ -35,6 +36,15 @@ OutputDifference compare_last_values(std::span<const OutputRecord> required,
       difference.wrong_last.push_back(last->second);
     }
   }
+
+  // An empty value is a tombstone, which leaves no key behind.
+  const std::map<OutputName, std::size_t> permitted = last_of_each_key(promise.permitted);
+  for (const auto& [key, position] : last_written) {
+    if (!permitted.contains(key) && !written[position].id.empty())
+      difference.unexpected.push_back(position);
+  }
+
+  std::ranges::sort(difference.unexpected);
   std::ranges::sort(difference.lost);
   std::ranges::sort(difference.wrong_last);
   return difference;
@@ -66,14 +76,13 @@ std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required,
 
 bool OutputDifference::breaks(Guarantee guarantee) const {
   const bool has_too_much =
-      guarantee == Guarantee::exactly_once && !(duplicated.empty() && unexpected.empty());
+      guarantee != Guarantee::at_least_once && !(duplicated.empty() && unexpected.empty());
   return has_too_much || !lost.empty() || !wrong_last.empty() || !reordered.empty();
 }
 
 OutputDifference compare_output(const OutputPromise& promise,
                                 std::span<const OutputRecord> written) {
-  if (promise.guarantee == Guarantee::last_value)
-    return compare_last_values(promise.required, written);
+  if (promise.guarantee == Guarantee::last_value) return compare_last_values(promise, written);
 
   OutputDifference difference;
   std::map<OutputName, std::size_t> there = copies_in(written);

@@ -16,7 +16,7 @@ namespace faultline::checkers {
 enum class Guarantee : std::uint8_t {
   at_least_once,
   exactly_once,
-  last_value,  // For each key, the program's last record equals the last expected record.
+  last_value,  // The output has the expected keys, and each ends with its last expected record.
 };
 
 struct OutputRecord {
@@ -50,7 +50,7 @@ struct OutputDifference {
   /// they break no promise.
   std::vector<std::size_t> duplicated;
   /// The records that are not in `permitted`, as indices into `written`. They are also listed under
-  /// `at_least_once`.
+  /// `at_least_once`. With `last_value`, they are the last records of keys that are not permitted.
   std::vector<std::size_t> unexpected;
   /// The records that leave their key with the wrong final value, as indices into `written`.
   std::vector<std::size_t> wrong_last;

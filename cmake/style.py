@@ -199,6 +199,22 @@ def crowded_folders(tree):
             yield folder, 1, f"the folder has {count} files; give it subfolders"
 
 
+def types_defined_twice(tree):
+    """The linker keeps one destructor for two such types, and the program crashes at random."""
+    first = {}
+    for path in (path for path in tree if path.endswith((".h", ".cc"))):
+        namespaces = []
+        for number, line in enumerate(tree[path].splitlines(), 1):
+            if opened := re.fullmatch(r"namespace ([\w:]*) ?\{", line):
+                namespaces.append(opened[1] or path)
+            elif line.startswith("}  // namespace"):
+                del namespaces[-1:]
+            elif namespaces and (found := re.match(r"(?:struct|class) ([A-Z]\w*) [^;=]*\{", line)):
+                name = "::".join([*namespaces, found[1]])
+                if first.setdefault(name, path) != path:
+                    yield path, number, f"{first[name]} also defines {name}"
+
+
 def unused_functions(tree):
     """Finds functions of headers whose name occurs nowhere but in their declaration and their
     definition."""
@@ -283,6 +299,7 @@ CHECKS = (
     retired_words,
     missing_introductions,
     crowded_folders,
+    types_defined_twice,
     unused_functions,
     broken_references,
 )
@@ -313,6 +330,10 @@ def self_test():
         (retired_words, {"lib/b.cc": "// B.\nauto b = give_way;"}),
         (missing_introductions, {"lib/b.cc": "int b;"}),
         (crowded_folders, {f"docs/{i}.md": "" for i in range(FOLDER_FILES_MAX)}),
+        (
+            types_defined_twice,
+            {f"lib/{name}.h": "// B.\nnamespace n {\nstruct B {};" for name in "bc"},
+        ),
         (
             unused_functions,
             {

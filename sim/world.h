@@ -167,6 +167,8 @@ class World {
 
   // --- clocks ---
   void step_wall_clock(NodeId node, Duration step);
+  /// Sets the wall clocks of all nodes forward together, which is no fault.
+  void advance_wall_clocks(Duration step);
   void set_clock_drift(NodeId node, std::int32_t ppm);
   void freeze_clock(NodeId node);
   void unfreeze_clock(NodeId node);

@@ -209,6 +209,11 @@ void World::step_wall_clock(NodeId node, Duration step) {
   state_->node(node).clock().step_wall(step);
 }
 
+void World::advance_wall_clocks(Duration step) {
+  for (std::size_t i = 0; i < node_count(); ++i)
+    state_->node(NodeId(static_cast<NodeId::rep>(i))).clock().step_wall(step);
+}
+
 void World::set_clock_drift(NodeId node, std::int32_t ppm) {
   state_->close_fault(FaultKind::drift, node);
   if (ppm != 0) state_->open_fault(FaultKind::drift, node, std::to_string(ppm) + " ppm");

@@ -12,15 +12,13 @@
 #include "cli/app/app_result.h"
 #include "cli/app/app_scenario.h"
 #include "cli/common/colour.h"
+#include "cli/common/interruption.h"
+#include "cli/common/progress.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
-#include "harness/programs/application/baseline.h"
-#include "harness/programs/application/dependencies/addresses.h"
-#include "harness/programs/application/findings/warnings.h"
-#include "harness/programs/application/records/channel.h"
-#include "harness/programs/application/records/comparison.h"
-#include "harness/programs/application/system.h"
-#include "harness/programs/service_manager.h"
+#include "harness/programs/application/explain/rules.h"
+#include "harness/programs/application/kafka/broker_faults.h"
+#include "harness/programs/application/records/applications.h"
 #include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -51,39 +49,29 @@ Result<std::vector<harness::FaultCategory>> chosen_categories(
   return categories;
 }
 
-/// Adds rows that qualify the verdict, such as how outputs were compared and what was not tested.
-void add_conditions(const harness::Program& program, const harness::Observation& baseline,
-                    std::vector<reports::Row>& rows) {
-  const auto add = [&](const std::string& label, const std::string& text) {
-    const auto known = std::ranges::find(rows, label, &reports::Row::label);
-    if (known == rows.end()) return rows.push_back({label, text});
-    known->text += "; " + text;
-  };
+using harness::BaselineFailure;
 
-  for (const auto& [output, comparison] : baseline.identity.comparisons) {
-    const std::string how = comparison_text(comparison);
-    if (!how.empty())
-      add("compared", "the records of " + harness::channels_text({output}) + " " + how);
-  }
-  for (const std::string& output : baseline.dead_letter)
-    add("dead letters", "an input that reaches '" + output + "' is expected nowhere else");
-  for (const std::string& output : program.writes) {
-    const bool is_empty =
-        output != harness::standard_output &&
-        std::ranges::count(baseline.written, output, &harness::WrittenRecord::output) == 0;
-    if (is_empty && !baseline.dead_letter.contains(output))
-      add("not tested",
-          "'" + output + "' stays empty in the baseline, so a loss cannot be detected there");
-  }
-  if (!baseline.missing_addresses.empty())
-    add("not there", harness::missing_addresses_text(baseline.missing_addresses));
-
-  const std::set<std::string>& refused = baseline.starts.back().refused_calls;
-  if (!refused.empty()) add("not simulated", harness::refused_calls_text(refused));
+const Result<harness::Prepared, BaselineFailure>& prepared_for(const harness::Scenario& scenario) {
+  return harness::prepare_applications(harness::sample(scenario, harness::baseline_seed).scenario);
 }
 
-const Result<harness::Baseline>& baseline_for(const harness::Scenario& scenario) {
-  return harness::baseline_of(harness::sample(scenario, harness::baseline_seed).scenario);
+harness::AppSearch search_in_terminal(const AppOptions& options, const harness::FaultPlan& plan,
+                                      std::span<const harness::FaultCategory> categories) {
+  const Interruption interruption;
+  Progress progress("runs");
+  const auto show = [&](std::uint64_t runs, std::uint64_t failures, double seconds_left) {
+    progress.show(
+        runs,
+        runs == 0 ? "" : fmt::format(", {} failed, about {:.0f} s left", failures, seconds_left));
+  };
+  return search_app(
+      plan, categories,
+      {.budget = options.budget_ns ? std::optional(Duration(*options.budget_ns)) : std::nullopt,
+       .runs = options.runs,
+       .jobs = options.jobs,
+       .in_real_time = options.tested.real_time,
+       .is_interrupted = [&] { return interruption.requested(); },
+       .on_progress = show});
 }
 
 class AppTest {
@@ -92,7 +80,7 @@ class AppTest {
 
   ExitCode run() {
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
-    const Result<> searched = search();
+    const harness::BaselineCheck searched = search();
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\033[K");
     if (!searched) return give_up(searched.error());
     if (result_.search.worst) explain(*result_.search.worst);
@@ -108,14 +96,12 @@ class AppTest {
     return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
   }
 
-  Result<> search() {
+  harness::BaselineCheck search() {
     std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_.faults));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
     if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
 
     result_.program = spec_of(fault_free).programs.front();
-    for (const harness::Program* application : applications_of(fault_free))
-      result_.applications.push_back(*application);
     if (!has_servers(fault_free) && options_.faults.empty())
       std::erase(categories, harness::FaultCategory::server_down);
     result_.conditions = fault_free.system->conditions(fault_free);
@@ -126,98 +112,90 @@ class AppTest {
                  "duration, and none is reproducible.\n");
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "running the fault-free baseline\r");
 
-    const Result<harness::Baseline>& baseline = baseline_for(fault_free);
-    if (!baseline) return baseline.error();
-    if (std::ranges::all_of(*baseline,
-                            [](const harness::Observation& seen) { return seen.moments.empty(); }))
-      return Error(Errc::truncated,
-                   "the program sent no request to Kafka; point it at $KAFKA_BOOTSTRAP_SERVERS or "
-                   "localhost:9092");
-    result_.baseline = &*baseline;
-    result_.baseline_runs = baseline_runs_of(fault_free);
+    const Result<harness::Prepared, BaselineFailure>& prepared = prepared_for(fault_free);
+    if (!prepared) return prepared.error();
+    result_.prepared = &*prepared;
+    const auto sends_nothing = [](const harness::Baseline& one) {
+      return one.trace.moments.empty();
+    };
+    if (std::ranges::all_of(prepared->baselines, sends_nothing))
+      return BaselineFailure(BaselineFailure::Kind::tested_nothing,
+                             "the program sent no request to Kafka; point it at "
+                             "$KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
+    TRY(prepare_irregular_input(fault_free));
 
     std::vector<harness::FaultSetting> settings;
-    for (const harness::Observation& seen : *baseline) {
-      add_conditions(result_.applications[settings.size()], seen, result_.conditions);
-      settings.push_back(
-          {fault_free, result_.applications[settings.size()], seen, options_.fatal_faults});
-    }
-
-    const harness::Observation* irregular = TRY(baseline_of_irregular_input(fault_free));
-
-    const harness::FaultPlan plan = plan_faults(settings, irregular, categories);
+    for (const auto& [trace, expectation] : prepared->baselines)
+      settings.push_back({fault_free, expectation.program, trace, expectation,
+                          harness::kafka_faults(), options_.fatal_faults});
+    const harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
     if (!options_.save.empty())
       TRY(harness::save_text(options_.save, harness::write_scenario(plan.random)));
-    result_.search = search_app(options_, plan, categories);
+    result_.search = search_in_terminal(options_, plan, categories);
     return {};
   }
 
-  /// Runs the program without faults on irregular input, which has aborted transactions and
-  /// compaction gaps. Returns nullptr if such input is not tested. In real time it is skipped,
-  /// because compacting it would take too long.
-  Result<const harness::Observation*> baseline_of_irregular_input(
-      const harness::Scenario& fault_free) {
-    if (!takes_irregular_input(fault_free) || options_.tested.real_time) return nullptr;
-    const Result<harness::Baseline>& irregular =
-        baseline_for(harness::with_irregular_input(fault_free));
-    ++result_.baseline_runs;
-    if (!irregular) {
-      const std::string where =
-          "with aborted transactions and gaps from compaction in its input, and ";
-      return Error(irregular.error().code, where + irregular.error().detail);
-    }
-
-    if (irregular->front().depends_on_offsets && irregular->front().output_from_aborted.empty())
-      result_.irregular_input_note =
-          "The output changes with the offsets of the input, so no run with faults had "
-          "transactions or gaps in it.";
-    return &irregular->front();
+  /// Runs the program without faults on input with aborted transactions and gaps from compaction.
+  /// In real time that is skipped, because the compaction would take too long.
+  harness::BaselineCheck prepare_irregular_input(const harness::Scenario& fault_free) {
+    if (!takes_irregular_input(fault_free) || options_.tested.real_time) return {};
+    const Result<harness::Prepared, BaselineFailure>& irregular =
+        prepared_for(harness::with_irregular_input(fault_free));
+    if (!irregular)
+      return BaselineFailure(
+          irregular.error().kind,
+          "with aborted transactions and gaps from compaction in its input, and " +
+              irregular.error().text);
+    result_.irregular = &irregular->baselines.front();
+    return {};
   }
 
-  // Reports an error that prevented the search. Errc::closed means that the program crashed without
-  // faults, and Errc::truncated means that nothing was tested.
-  ExitCode give_up(const Error& error) const {
-    const bool fails_by_crash =
-        error == Errc::closed && is_failure(result_.program, harness::Warning::crash);
-    if (fails_by_crash) return fail_without_faults(error.detail);
+  // Reports why there was no search.
+  ExitCode give_up(const BaselineFailure& failure) const {
+    using enum BaselineFailure::Kind;
+    if (failure.kind == loses_records)
+      return fail_without_faults(options_.guarantee + " is broken", harness::program_rules::lost,
+                                 failure.text);
+    if (failure.kind == crashed && is_failure(result_.program, harness::Warning::crash))
+      return fail_without_faults("failed", harness::program_rules::crashed, failure.text);
 
-    const bool is_vacuous = error == Errc::truncated;
+    const bool is_vacuous = failure.kind == tested_nothing;
     const std::string verdict = is_vacuous ? "tested nothing" : "cannot test";
-    fmt::print(stderr, "{}: {}\n", coloured(stderr, Colour::red, verdict), error.detail);
+    fmt::print(stderr, "{}: {}\n", coloured(stderr, Colour::red, verdict), failure.text);
     if (options_.json)
       fmt::print("{}\n",
                  reports::json_text(
-                     {{"verdict", verdict}, {"violated", false}, {"reason", error.detail}}, 2));
+                     {{"verdict", verdict}, {"violated", false}, {"reason", failure.text}}, 2));
     const reports::TestCase only{.name = "without faults",
                                  .status = reports::TestCase::Status::error,
-                                 .message = error.detail};
+                                 .message = failure.text};
     return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(),
                    is_vacuous ? ExitCode::vacuous : ExitCode::usage);
   }
 
-  ExitCode fail_without_faults(const std::string& crashes) const {
-    const std::string rule(harness::program_rules::crashed);
+  ExitCode fail_without_faults(const std::string& verdict, std::string_view rule,
+                               const std::string& text) const {
     fmt::print(options_.json ? stderr : stdout, "{}: {}\n",
-               coloured(options_.json ? stderr : stdout, Colour::red, "failed"), crashes);
+               coloured(options_.json ? stderr : stdout, Colour::red, verdict), text);
     const nlohmann::ordered_json json{
-        {"verdict", "failed"},       {"exit_code", static_cast<int>(ExitCode::safety_violated)},
+        {"verdict", verdict},        {"exit_code", static_cast<int>(ExitCode::safety_violated)},
         {"violated", true},          {"runs", 0},
-        {"wall_seconds", seconds()}, {"failure", {{"rule", rule}, {"text", crashes}}}};
+        {"wall_seconds", seconds()}, {"failure", {{"rule", rule}, {"text", text}}}};
     if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
-    const reports::TestCase only{"without faults", "", reports::TestCase::Status::failure, rule,
-                                 crashes};
+    const reports::TestCase only{"without faults", "", reports::TestCase::Status::failure,
+                                 std::string(rule), text};
     return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), ExitCode::safety_violated);
   }
 
   // Shrinks the failed run and writes its report. Runs in real time are not reproducible, so
   // they get no report.
-  void explain(const FailedRun& failed) {
-    result_.finding = first_finding(failed.report);
+  void explain(const harness::FailedRun& failed) {
+    result_.finding = failed.result.findings.front();
     if (options_.tested.real_time) return;
 
     const auto deadline = std::chrono::steady_clock::now() + app_shrinking_time;
     const harness::Failure found{.scenario = failed.scenario,
-                                 .seed = failed.report.seed,
+                                 .seed = failed.seed,
                                  .rule = result_.finding.rule,
                                  .program = options_.program};
     using enum harness::InvestigateOptions::Shrinking;
@@ -237,7 +215,13 @@ class AppTest {
     if (!known && known.error() == Errc::not_found) result_.search.is_deterministic = false;
     if (!known) return fmt::print(stderr, "no report: {}\n", known.error().detail);
     result_.failure = *std::move(known);
-    result_.finding.text = result_.failure->explanation.chain.back().text;
+    if (result_.failure->recorded_hash == failed.result.hash) return;
+
+    // Shrinking has changed the run, and with it the counts and maybe the cause.
+    const std::vector<harness::AppFinding> shrunk =
+        harness::run_and_check(result_.failure->scenario, result_.failure->seed).findings;
+    const auto same = std::ranges::find(shrunk, result_.finding.rule, &harness::AppFinding::rule);
+    if (same != shrunk.end()) result_.finding = *same;
   }
 
   const AppOptions& options_;

@@ -20,6 +20,7 @@ struct AppOptions {
   std::string like = "kafka-4";
   std::vector<std::string> fail_on;
   std::optional<std::int64_t> input_time_ns;
+  std::optional<std::int64_t> settle_ns;
   std::int64_t partitions = 3;
   std::vector<std::string> environment;  // NAME=VALUE
   std::vector<std::string> with;         // Each is a preset, a URL or a file.

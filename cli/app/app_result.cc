@@ -1,35 +1,57 @@
 #include "cli/app/app_result.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
 
 #include "base/shell_quote.h"
+#include "cli/app/unchecked.h"
 #include "cli/common/colour.h"
 #include "cli/testing/consent.h"
 #include "harness/faults/words.h"
-#include "harness/programs/application/baseline.h"
-#include "harness/programs/application/findings/mistakes.h"
-#include "harness/programs/application/findings/warnings.h"
+#include "harness/programs/application/explain/mistakes.h"
+#include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/records/channel.h"
+#include "harness/scenario/text_values.h"
 #include "reports/explanation_text.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
 
+using harness::AppFinding;
+using harness::AppSearch;
+using harness::KindResult;
+
 std::string count_text(std::uint64_t count, std::string_view noun) {
   return harness::counted(static_cast<std::int64_t>(count), noun);
+}
+
+std::string fix_of(const AppFinding& finding) {
+  return std::string(harness::mistakes::fix_of(finding.mistake));
+}
+
+std::uint64_t sum_of(const AppSearch& search, std::uint64_t KindResult::* count) {
+  std::uint64_t sum = 0;
+  for (const KindResult& kind : search.kinds) sum += kind.*count;
+  return sum;
 }
 
 std::vector<std::string> untried_kinds(const AppSearch& search) {
   std::vector<std::string> names;
   for (const KindResult& kind : search.kinds) {
-    if (kind.is_untried()) names.push_back(kind.name);
+    if (kind.lacks_verdict() && kind.runs == 0) names.push_back(kind.name);
   }
   return names;
+}
+
+bool is_inconclusive(const AppSearch& search) {
+  return search.needs_option || std::ranges::any_of(search.kinds, [](const KindResult& kind) {
+           return kind.lacks_verdict() && kind.runs > 0;
+         });
 }
 
 /// Returns the warning that `rule` reports, or nullptr if there is none.
@@ -41,42 +63,20 @@ const harness::WarningInfo* warning_of_rule(std::string_view rule) {
 
 /// Returns the application that has failed, or else the application from the command line.
 const harness::Program& subject_of(const AppResult& result) {
-  for (const harness::Program& application : result.applications) {
-    const std::string metric = std::string(harness::failed_application_prefix) + application.name;
-    if (result.search.worst && metric_of(result.search.worst->report, metric) > 0)
-      return application;
+  for (const harness::Baseline& baseline : result.prepared->baselines) {
+    if (baseline.expectation.program.name == result.finding.application)
+      return baseline.expectation.program;
   }
   return result.program;
-}
-
-std::size_t records_without_faults(const AppResult& result) {
-  std::size_t records = 0;
-  for (const harness::Observation& seen : *result.baseline) records += seen.output.size();
-  return records;
-}
-
-/// Returns the messages of the required assertions that no run has satisfied, with or without
-/// faults.
-std::vector<std::string> unmet_assertions(const AppResult& result) {
-  std::map<std::string, bool> is_met = result.search.assertions;
-  for (const harness::Observation& seen : *result.baseline) {
-    for (const auto& [message, assertion] : seen.assertions) {
-      if (assertion.must_be_met) is_met[message] = is_met[message] || assertion.is_met;
-    }
-  }
-
-  std::vector<std::string> unmet;
-  for (const auto& [message, was_met] : is_met) {
-    if (!was_met) unmet.push_back(message);
-  }
-  return unmet;
 }
 
 /// Returns a text such as "exactly-once" or "at-least-once in pricing and exactly-once in ledger".
 std::string promises_of(const AppResult& result) {
   std::vector<std::string> promises;
-  for (const harness::Program& application : result.applications) {
-    const std::string where = result.applications.size() > 1 ? " in " + application.name : "";
+  for (const harness::Baseline& baseline : result.prepared->baselines) {
+    const harness::Program& application = baseline.expectation.program;
+    const std::string where =
+        result.prepared->baselines.size() > 1 ? " in " + application.name : "";
     if (!application.writes.empty())
       promises.push_back(std::string(harness::name_of(application.guarantee)) + where);
   }
@@ -88,47 +88,56 @@ std::string verdict_of(const AppResult& result) {
   if (!result.search.worst) {
     if (result.exit_code() == ExitCode::ok) return promises_of(result) + " held";
     if (result.search.interrupted) return "interrupted";
-    return result.exit_code() == ExitCode::no_verdict ? "incomplete" : "tested nothing";
+    if (result.exit_code() != ExitCode::no_verdict) return "tested nothing";
+    return is_inconclusive(result.search) ? "inconclusive" : "incomplete";
   }
 
   if (result.exit_code() == ExitCode::internal) return "no verdict";
-  if (!result.search.worst->report.has_violation()) return "tested nothing";
+  if (result.search.worst->result.severity == harness::RunResult::Outcome::vacuous)
+    return "tested nothing";
   if (result.finding.rule == harness::program_rules::stalled) return "stalled";
   if (result.finding.rule == harness::program_rules::assertion_failed) return "failed";
   const harness::WarningInfo* warning = warning_of_rule(result.finding.rule);
   const bool breaks_guarantee =
-      warning == nullptr ||
-      (warning->warning == harness::Warning::aborted_input && guarantee != "at-least-once");
+      warning == nullptr || (warning->warning == harness::Warning::aborted_input &&
+                             subject_of(result).guarantee != checkers::Guarantee::at_least_once);
   return breaks_guarantee ? guarantee + " is broken" : "failed";
 }
 
 std::string summary_of(const AppResult& result) {
-  const std::string& finding = result.finding.text;
-  if (result.search.worst) return result.failure ? finding.substr(0, finding.find(": ")) : finding;
+  const AppSearch& search = result.search;
+  if (search.worst) return result.failure ? result.finding.impact : result.finding.text();
 
-  std::string runs = fmt::format("{} with faults, {:.0f} s", count_text(result.search.runs, "run"),
-                                 result.seconds);
-  const std::vector<std::string> untried = untried_kinds(result.search);
-  if (!untried.empty())
-    return fmt::format("no failure in {}; {} of fault not tried", runs,
-                       count_text(untried.size(), "kind"));
-  return result.search.required_runs_left == 0 ? runs : runs + "; the search was cut short";
+  std::string text = count_text(search.runs, "run") + " with faults";
+  if (search.required_left > 0)
+    text = fmt::format("{} of {}", search.required - search.required_left,
+                       count_text(search.required, "required run"));
+  if (const std::uint64_t inconclusive = sum_of(search, &KindResult::inconclusive))
+    text += fmt::format(" ({} inconclusive)", inconclusive);
+  text += fmt::format(", {:.0f} s", result.seconds);
+  if (result.exit_code() == ExitCode::ok) return text;
+
+  const std::size_t untried = untried_kinds(search).size();
+  return "no failure in " + text +
+         (untried == 0 ? "" : fmt::format("; {} of fault not tried", count_text(untried, "kind")));
 }
 
 std::string failure_text(const KindResult& kind) {
-  const harness::SeedReport& report = *kind.example;
+  const harness::AppRunResult& run = *kind.example;
   std::vector<std::string> impact;
-  for (const char* what : {"lost", "duplicated", "wrong", "reordered"}) {
-    if (const std::uint64_t count = metric_of(report, std::string("records_") + what))
-      impact.push_back(fmt::format("{} {}", count, what));
+  for (const auto& [count, what] : {std::pair(run.counts.lost, "lost"),
+                                    {run.counts.duplicated, "duplicated"},
+                                    {run.counts.wrong, "wrong"},
+                                    {run.counts.reordered, "reordered"}}) {
+    if (count > 0) impact.push_back(fmt::format("{} {}", count, what));
   }
 
-  const std::string rule = first_finding(report).rule;
+  const std::string& rule = run.findings.front().rule;
   if (const harness::WarningInfo* warning = warning_of_rule(rule))
     impact = {std::string(name_of(warning->warning))};
   if (rule == harness::program_rules::stalled) impact = {"stalls"};
   if (rule == harness::program_rules::assertion_failed) impact = {"an assertion"};
-  if (exit_code_of_run(report) == ExitCode::internal) impact = {"no verdict"};
+  if (exit_code_of(run) == ExitCode::internal) impact = {"no verdict"};
   return fmt::format("{} (fails in {})", fmt::join(impact, ", "), count_text(kind.failures, "run"));
 }
 
@@ -151,129 +160,143 @@ std::string warnings_text(const KindResult& kind, const AppResult& result) {
 std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (!kind.is_planned)
     return "skipped: the application sent no request that this fault applies to";
-  if (kind.runs == 0) return kind.is_chosen ? "not tried" : "skipped";
+  if (kind.runs == 0 && kind.missed > 0) return "not reached";
+  if (kind.runs == 0) return kind.is_chosen || kind.required > 0 ? "not tried" : "skipped";
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
+  if (kind.inconclusive == kind.runs) return "inconclusive" + warnings_text(kind, result);
 
-  std::string text = "held";
-  if (kind.most_duplicated > 0)
-    text += fmt::format(" (up to {} duplicated, which is allowed)", kind.most_duplicated);
-  if (kind.most_dead_letters > 0)
-    text += " (up to " + count_text(kind.most_dead_letters, "dead letter") + ")";
-  if (kind.most_failed_requests > 0)
-    text += " (up to " + count_text(kind.most_failed_requests, "failed request") + ")";
+  std::string text = kind.required_made < kind.required ? "held so far" : "held";
+  if (kind.inconclusive > 0) text += fmt::format(" ({} inconclusive)", kind.inconclusive);
+  if (kind.most.duplicated > 0)
+    text += fmt::format(" (up to {} duplicated, which is allowed)", kind.most.duplicated);
+  if (kind.most.dead_letters > 0)
+    text += " (up to " + count_text(kind.most.dead_letters, "dead letter") + ")";
+  if (kind.most.failed_requests > 0)
+    text += " (up to " + count_text(kind.most.failed_requests, "failed request") + ")";
   return text + warnings_text(kind, result);
 }
 
 std::string baseline_result(const AppResult& result) {
-  std::string text;
-  for (std::size_t index = 0; index < result.applications.size(); ++index) {
-    const harness::Observation& baseline = (*result.baseline)[index];
-    if (result.applications.size() > 1)
-      text += (index > 0 ? "; " : "") + result.applications[index].name + " ";
-    if (!baseline.input.empty()) text += fmt::format("{} in, ", baseline.input.size());
-    if (!baseline.refused_requests.empty())
-      text += fmt::format("{} refused, ", baseline.refused_requests.size());
-    text += fmt::format("{} out", baseline.output.size());
-
-    for (const std::string& output : result.applications[index].writes) {
-      const std::string name = output == harness::standard_output ? "" : output;
-      if (std::ranges::count(baseline.output, name, &checkers::OutputRecord::topic) == 0)
-        text += "; nothing to '" + output + "'";
-    }
+  std::vector<std::string> parts;
+  for (const auto& [trace, expectation] : result.prepared->baselines) {
+    std::string& text = parts.emplace_back();
+    if (result.prepared->baselines.size() > 1) text += expectation.program.name + " ";
+    if (!trace.input.empty()) text += fmt::format("{} in, ", trace.input.size());
+    if (!expectation.refused.empty())
+      text += fmt::format("{} refused, ", expectation.refused.size());
+    text += fmt::format("{} out", trace.output.size());
+    for (const std::string& output : expectation.empty_outputs)
+      text += "; nothing to '" + output + "'";
   }
 
   const KindResult& repeated = result.search.baseline;
-  return text + (repeated.example ? "; " + failure_text(repeated) : "") +
-         warnings_text(repeated, result);
+  if (repeated.example) parts.push_back(failure_text(repeated));
+  return fmt::format("{}{}", fmt::join(parts, "; "), warnings_text(repeated, result));
 }
 
 void print_table(std::FILE* to, const AppResult& result) {
   const auto row = [&](std::string_view name, std::string_view what, const std::string& runs,
-                       std::string_view text) {
-    fmt::print(to, "  {:<16}{:<42}{:>4}  {}\n", name, what, runs, text);
+                       const std::string& required, std::string_view text) {
+    fmt::print(to, "  {:<16}{:<42}{:>4}{:>10}  {}\n", name, what, runs, required, text);
   };
-  row("FAULT", "", "RUNS", "RESULT");
-  row("none", "", std::to_string(result.baseline_runs), baseline_result(result));
+  row("FAULT", "", "RUNS", "REQUIRED", "RESULT");
+  const std::size_t baselines = result.prepared->runs + (result.irregular != nullptr ? 1 : 0);
+  row("none", "", std::to_string(baselines), "", baseline_result(result));
   for (const KindResult& kind : result.search.kinds)
-    row(kind.name, kind.what, std::to_string(kind.runs), result_of_kind(kind, result));
+    row(kind.name, kind.what, std::to_string(kind.runs),
+        kind.required == 0 ? "" : fmt::format("{} of {}", kind.required_made, kind.required),
+        result_of_kind(kind, result));
 }
 
-std::set<harness::Warning> warnings_of_all_kinds(const AppResult& result) {
+std::string settle_text(const AppResult& result) {
+  Duration longest{};
+  bool awaits_surplus = false;
+  for (const harness::Baseline& baseline : result.prepared->baselines) {
+    longest = std::max(longest, baseline.expectation.limits.settle);
+    awaits_surplus = awaits_surplus ||
+                     baseline.expectation.program.guarantee != checkers::Guarantee::at_least_once;
+  }
+
+  const Duration rounded = std::chrono::round<std::chrono::seconds>(longest);
+  return fmt::format(
+      "{} on the program's clock for missing records{} (--settle)",
+      rounded % 1h == Duration{} ? fmt::format("{} h", rounded / 1h) : harness::in_seconds(rounded),
+      awaits_surplus ? ", and in one run of each kind for extra ones" : "");
+}
+
+/// Returns all rows that qualify the verdict, with one row for each label.
+std::vector<reports::Row> conditions_of(const AppResult& result) {
+  std::vector<reports::Row> items{{"waited", settle_text(result)}};
+  for (const harness::Baseline& baseline : result.prepared->baselines) {
+    for (const std::string& output : baseline.expectation.program.dead_letter)
+      items.push_back(
+          {"dead letters", "an input that reaches '" + output + "' is expected nowhere else"});
+  }
+  std::ranges::move(unchecked_in(result), std::back_inserter(items));
+
+  std::vector<reports::Row> rows = result.conditions;
+  for (const reports::Row& item : items) {
+    const auto known = std::ranges::find(rows, item.label, &reports::Row::label);
+    if (known != rows.end()) {
+      known->text += "; " + item.text;
+    } else {
+      rows.push_back(item);
+    }
+  }
+  return rows;
+}
+
+std::vector<std::string> unchecked_sentences(const AppResult& result) {
+  std::vector<std::string> sentences;
+  for (const reports::Row& row : unchecked_in(result))
+    sentences.push_back(row.label + ": " + row.text);
+  return sentences;
+}
+
+std::vector<harness::WarningInfo> warnings_of_all_kinds(const AppResult& result) {
   const std::vector<harness::Warning> baseline = warnings_of(result.search.baseline, result);
   std::set<harness::Warning> all(baseline.begin(), baseline.end());
   for (const KindResult& kind : result.search.kinds) {
     for (const harness::Warning warning : warnings_of(kind, result)) all.insert(warning);
   }
-  return all;
+
+  std::vector<harness::WarningInfo> infos;
+  std::ranges::copy_if(
+      harness::warning_infos(), std::back_inserter(infos),
+      [&](const harness::WarningInfo& info) { return all.contains(info.warning); });
+  return infos;
 }
 
-std::string unmet_assertion_text(const std::string& message) {
-  return fmt::format("the assertion '{}' was never reached, or never true", message);
-}
-
-/// Returns a sentence for each warning and limit. A test framework shows them, because it hides the
-/// text of a test that passes.
+/// Returns a sentence for each warning and each unchecked item. A test framework shows them,
+/// because it hides the text of a test that passes.
 std::vector<std::string> warning_sentences(const AppResult& result) {
   std::vector<std::string> sentences;
-  const std::set<harness::Warning> all = warnings_of_all_kinds(result);
-  for (const harness::WarningInfo& info : harness::warning_infos()) {
-    if (all.contains(info.warning))
-      sentences.push_back(fmt::format("{}: {}", name_of(info.warning), info.meaning));
-  }
-
-  for (const std::string& message : unmet_assertions(result))
-    sentences.push_back(unmet_assertion_text(message));
+  for (const harness::WarningInfo& info : warnings_of_all_kinds(result))
+    sentences.push_back(fmt::format("{}: {}", name_of(info.warning), info.meaning));
   if (result.search.is_deterministic == false)
     sentences.emplace_back("a run was not deterministic");
-  if (!result.search.worst && result.search.required_runs_left > 0)
-    sentences.emplace_back("the search was cut short");
+  std::ranges::move(unchecked_sentences(result), std::back_inserter(sentences));
   return sentences;
 }
 
 void print_warnings(std::FILE* to, const AppResult& result) {
-  const std::set<harness::Warning> all = warnings_of_all_kinds(result);
-  if (all.empty()) return;
-
-  fmt::print(to,
-             "\n"
-             "Warnings do not fail the test. Pass --fail-on {} to treat one as a failure and write "
-             "a report.\n",
-             name_of(*all.begin()));
-  for (const harness::WarningInfo& info : harness::warning_infos()) {
-    if (!all.contains(info.warning)) continue;
-    fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
-    if (info.warning == harness::Warning::standstill && result.search.has_unavoidable_standstill)
-      fmt::print(to,
-                 "  {:<16}librdkafka does not retry a failed OffsetFetch (its issue 5586); no "
-                 "program can avoid that\n",
-                 "");
-  }
-  if (all.contains(harness::Warning::aborted_input) &&
-      result.baseline->front().wire.reads_uncommitted)
-    fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
-}
-
-/// Prints caveats about the search, such as runs that were not reproducible and faults that were
-/// not tried.
-void print_limits(std::FILE* to, const AppResult& result) {
-  const AppSearch& search = result.search;
-  if (search.is_deterministic == false)
+  const std::vector<harness::WarningInfo> all = warnings_of_all_kinds(result);
+  if (!all.empty())
     fmt::print(to,
-               "\n"
-               "A run was not deterministic: the program has an input that Faultline does not "
-               "control (docs/applications/reference.md).\n");
-  if (!result.irregular_input_note.empty()) fmt::print(to, "\n{}\n", result.irregular_input_note);
-  if (search.worst || search.interrupted) return;
+               "\nWarnings do not fail the test. Pass --fail-on {} to treat one as a failure and "
+               "write a report.\n",
+               name_of(all.front().warning));
+  for (const harness::WarningInfo& info : all) {
+    fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
+    if (info.warning == harness::Warning::aborted_input &&
+        result.prepared->baselines.front().trace.client.reads_aborted)
+      fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
+  }
 
-  if (search.required_runs_missed > 0)
-    fmt::print(to, "\nIn {} the program never sent the request that the fault targets.\n",
-               count_text(search.required_runs_missed, "run"));
-  if (search.required_runs_left == 0) return;
-  fmt::print(to,
-             "\n"
-             "The search ended {} before every fault had been tried at every request. Omit "
-             "--budget and --runs to try them all.\n",
-             count_text(search.required_runs_left, "run"));
+  if (result.search.is_deterministic == false)
+    fmt::print(to,
+               "\nA run was not deterministic: the program has an input that Faultline does not "
+               "control (docs/applications/reference.md).\n");
 }
 
 std::string report_path(const AppResult& result) {
@@ -286,31 +309,47 @@ std::string command_of(const AppResult& result) {
 
 nlohmann::ordered_json row_json(const KindResult& kind) {
   nlohmann::ordered_json row{{"runs", kind.runs},
+                             {"required", kind.required},
+                             {"required_made", kind.required_made},
                              {"failures", kind.failures},
+                             {"inconclusive", kind.inconclusive},
                              {"warnings", nlohmann::ordered_json::object()}};
   for (const auto& [warning, runs] : kind.warnings)
     row["warnings"][std::string(name_of(warning))] = runs;
   if (!kind.example) return row;
 
-  row["rule"] = first_finding(*kind.example).rule;
-  for (const harness::Metric& metric : kind.example->metrics) {
-    if (!metric.id.starts_with("warning_") && metric.id.find(':') == std::string::npos)
-      row[metric.id] = metric.count;
-  }
+  const harness::RecordCounts& counts = kind.example->counts;
+  row.update({{"rule", kind.example->findings.front().rule},
+              {"records_expected", counts.expected},
+              {"records_lost", counts.lost},
+              {"records_duplicated", counts.duplicated},
+              {"records_wrong", counts.wrong},
+              {"records_reordered", counts.reordered}});
   return row;
 }
 
 reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) {
   using Status = reports::TestCase::Status;
   if (kind.example) {
-    const RunFinding finding = first_finding(*kind.example);
-    const Status status =
-        exit_code_of_run(*kind.example) == ExitCode::internal ? Status::error : Status::failure;
-    return {kind.name, "", status, finding.rule, finding.text, finding.fix()};
+    const AppFinding& finding = kind.example->findings.front();
+    const bool is_error = exit_code_of(*kind.example) == ExitCode::internal;
+    return {kind.name,
+            "",
+            is_error ? Status::error : Status::failure,
+            finding.rule,
+            finding.text(),
+            fix_of(finding)};
   }
-  if (kind.is_untried() && !result.search.worst)
+
+  const AppSearch& search = result.search;
+  if (!search.worst && kind.inconclusive > 0 && (kind.lacks_verdict() || search.needs_option))
+    return {kind.name, "", Status::error, "inconclusive",
+            count_text(kind.inconclusive, "run") + " had no verdict"};
+  const bool is_cut_short = search.is_out_of_budget && kind.required_made < kind.required;
+  if (!search.worst && (kind.lacks_verdict() || is_cut_short))
     return {kind.name, "", Status::error, "incomplete",
-            "the search ended before this fault was tried"};
+            fmt::format("the fault was injected in {} of {}", kind.runs,
+                        count_text(kind.required, "required run"))};
 
   reports::TestCase test{.name = kind.name, .message = result_of_kind(kind, result)};
   if (!warnings_of(kind, result).empty()) test.status = Status::affected;
@@ -320,34 +359,31 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
 
 }  // namespace
 
-std::string RunFinding::fix() const { return std::string(harness::mistakes::fix_of(mistake)); }
-
-RunFinding first_finding(const harness::SeedReport& report) {
-  if (!report.crash.empty()) return {"crash", "the process of the run was " + report.crash};
-  const nlohmann::json finding = nlohmann::json::parse(report.findings).at(0);
-  return {finding.at("anomaly"), finding.at("text"), finding.value("variant", "")};
+ExitCode exit_code_of(const harness::AppRunResult& run) {
+  using enum harness::RunResult::Outcome;
+  if (run.severity == valid) return ExitCode::ok;
+  if (run.severity == internal) return ExitCode::internal;
+  return run.severity == liveness ? ExitCode::liveness_violated : ExitCode::safety_violated;
 }
 
 ExitCode AppResult::exit_code() const {
-  if (search.worst) return exit_code_of_run(search.worst->report);
+  if (search.worst) return exit_code_of(search.worst->result);
   if (search.interrupted) return ExitCode::interrupted;
-  if (!untried_kinds(search).empty()) return ExitCode::no_verdict;
-  return std::ranges::any_of(search.kinds, &KindResult::runs) ? ExitCode::ok : ExitCode::vacuous;
+  if (search.is_out_of_budget || is_inconclusive(search) || !untried_kinds(search).empty())
+    return ExitCode::no_verdict;
+  return sum_of(search, &KindResult::runs) > 0 ? ExitCode::ok : ExitCode::vacuous;
 }
 
 void print_result(std::FILE* to, const AppResult& result) {
   const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
   fmt::print(to, "{}: {}\n\n", coloured(to, colour, verdict_of(result)), summary_of(result));
-  for (const harness::Observation& seen : *result.baseline) {
-    if (const std::string crashes = harness::crashes_in(seen); !crashes.empty())
+  for (const harness::Baseline& baseline : result.prepared->baselines) {
+    if (const std::string crashes = harness::crashes_in(baseline.trace); !crashes.empty())
       fmt::print(to, "Warning: {}\n\n", crashes);
   }
   print_table(to, result);
-  fmt::print(to, "\n{}", reports::rows_text(result.conditions));
+  fmt::print(to, "\n{}", reports::rows_text(conditions_of(result)));
   print_warnings(to, result);
-  for (const std::string& message : unmet_assertions(result))
-    fmt::print(to, "\nWarning: {}.\n", unmet_assertion_text(message));
-  print_limits(to, result);
 
   if (result.failure) {
     const std::vector<std::string>& passed = result.program.pass_environment;
@@ -356,41 +392,53 @@ void print_result(std::FILE* to, const AppResult& result) {
     fmt::print(to, "\n{}\nReport: {}\nTo replay it{}:\n{}\n",
                reports::chain_text(result.failure->explanation), report_path(result), condition,
                coloured(to, Colour::plain, command_of(result)));
-  } else if (!result.finding.fix().empty()) {
-    fmt::print(to, "\n{}", reports::fix_text(result.finding.fix()));
+  } else if (!fix_of(result.finding).empty()) {
+    fmt::print(to, "\n{}", reports::fix_text(fix_of(result.finding)));
   }
 }
 
 nlohmann::ordered_json result_json(const AppResult& result) {
   const AppSearch& search = result.search;
-  nlohmann::ordered_json json{{"verdict", verdict_of(result)},
-                              {"exit_code", static_cast<int>(result.exit_code())},
-                              {"violated", search.worst && search.worst->report.has_violation()},
-                              {"warnings", warning_sentences(result)},
-                              {"guarantee", result.options.guarantee},
-                              {"like", result.options.like},
-                              {"baseline",
-                               {{"input", result.baseline->front().input.size()},
-                                {"output", records_without_faults(result)}}},
-                              {"runs", search.runs},
-                              {"required_runs_left", search.required_runs_left},
-                              {"required_runs_missed", search.required_runs_missed},
-                              {"untried", untried_kinds(search)},
-                              {"unmet_assertions", unmet_assertions(result)},
-                              {"wall_seconds", result.seconds}};
+  std::size_t records = 0;
+  for (const harness::Baseline& baseline : result.prepared->baselines)
+    records += baseline.trace.output.size();
+  const ExitCode status = result.exit_code();
 
-  for (const reports::Row& row : result.conditions) json["conditions"][row.label] = row.text;
+  nlohmann::ordered_json json{
+      {"verdict", verdict_of(result)},
+      {"exit_code", static_cast<int>(status)},
+      {"violated", search.worst && status != ExitCode::internal &&
+                       search.worst->result.severity != harness::RunResult::Outcome::vacuous},
+      {"warnings", warning_sentences(result)},
+      {"unchecked", unchecked_sentences(result)},
+      {"guarantee", result.options.guarantee},
+      {"like", result.options.like},
+      {"baseline",
+       {{"input", result.prepared->baselines.front().trace.input.size()}, {"output", records}}},
+      {"runs", search.runs},
+      {"inconclusive_runs", sum_of(search, &KindResult::inconclusive)},
+      {"settled_runs", search.settled_runs},
+      {"required_runs", search.required},
+      {"required_runs_left", search.required_left},
+      {"required_runs_missed", sum_of(search, &KindResult::missed)},
+      {"untried", untried_kinds(search)},
+      {"unmet_assertions", unmet_assertions(result)},
+      {"wall_seconds", result.seconds}};
+
+  for (const reports::Row& row : conditions_of(result)) json["conditions"][row.label] = row.text;
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);
   if (!search.worst) return json;
 
-  const RunFinding& finding = result.finding;
+  const AppFinding& finding = result.finding;
   json["failure"] = {{"rule", finding.rule},
-                     {"text", finding.text},
+                     {"text", finding.text()},
+                     {"impact", finding.impact},
+                     {"cause", finding.cause},
                      {"mistake", finding.mistake},
-                     {"fix", finding.fix()}};
-  json["failure"]["application"] = subject_of(result).name;
+                     {"fix", fix_of(finding)},
+                     {"application", subject_of(result).name}};
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
   json["failure"]["report"] = report_path(result);
@@ -403,6 +451,10 @@ std::vector<reports::TestCase> test_cases_of(const AppResult& result) {
   if (result.search.baseline.runs > 0)
     cases.push_back(test_case_of(result.search.baseline, result));
   for (const KindResult& kind : result.search.kinds) cases.push_back(test_case_of(kind, result));
+  for (const reports::Row& row : unchecked_in(result))
+    cases.push_back({.name = row.label + ": " + row.text,
+                     .status = reports::TestCase::Status::skipped,
+                     .message = row.text});
   return cases;
 }
 

@@ -8,42 +8,30 @@
 #include <string>
 #include <vector>
 
-#include "cli/app/search.h"
-#include "harness/programs/application/baseline.h"
+#include "cli/app/app.h"
+#include "harness/programs/application/prepare.h"
+#include "harness/programs/application/search.h"
 #include "harness/why/investigate.h"
 
 namespace faultline::cli {
 
-/// The first finding of a run.
-struct RunFinding {
-  std::string rule;
-  std::string text;
-  std::string mistake{};
-
-  /// Returns advice on how to fix `mistake`, or an empty string if no advice applies.
-  std::string fix() const;
-};
-RunFinding first_finding(const harness::SeedReport& report);
-
 struct AppResult {
   const AppOptions& options;
-  harness::Program program{};  // The program as it was tested.
-  /// All applications, including `program`, in the order of the baseline.
-  std::vector<harness::Program> applications{};
-  const harness::Baseline* baseline = nullptr;
-  std::uint64_t baseline_runs = 0;
-  /// Explains why the runs with faults did not use input with transactions and gaps. It may be
-  /// empty.
-  std::string irregular_input_note{};
-  std::vector<reports::Row> conditions{};
-  AppSearch search{};
-  RunFinding finding{};  // The finding of search.worst.
+  harness::Program program{};  // The program from the command line, as it was tested.
+  const harness::Prepared* prepared = nullptr;
+  /// The baseline for input with transactions and gaps, or nullptr if there is none.
+  const harness::Baseline* irregular = nullptr;
+  std::vector<reports::Row> conditions{};  // Of the scenario's system.
+  harness::AppSearch search{};
+  harness::AppFinding finding{};  // The first finding of search.worst, after shrinking.
   /// The shrunk failure of search.worst, with its report.
   std::optional<harness::Failure> failure{};
   double seconds = 0;
 
   ExitCode exit_code() const;
 };
+
+ExitCode exit_code_of(const harness::AppRunResult& run);
 
 void print_result(std::FILE* to, const AppResult& result);
 nlohmann::ordered_json result_json(const AppResult& result);

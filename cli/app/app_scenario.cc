@@ -72,6 +72,7 @@ Result<harness::Program> tested_program(const AppOptions& options) {
   program.guarantee = *harness::named<checkers::Guarantee>(options.guarantee);
   program.fail_on = TRY(chosen_warnings(options.fail_on));
   if (options.input_time_ns) program.input_time = Duration(*options.input_time_ns);
+  if (options.settle_ns) program.settle = Duration(*options.settle_ns);
 
   const auto is_https = [](const std::string& server) { return server.starts_with("https:"); };
   if (!program.tls_ca.empty() || std::ranges::any_of(options.with, is_https)) program.tls = true;

@@ -7,7 +7,7 @@
 #include "cli/app/doctor.h"
 #include "cli/commands.h"
 #include "cli/common/shared_options.h"
-#include "harness/programs/application/findings/warnings.h"
+#include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/plan/fault_kinds.h"
 
 namespace faultline::cli {
@@ -60,6 +60,12 @@ void add_app_command(CLI::App& app, CommandLine& line) {
          "How to identify an output record: a regular expression on its value, a JSON\n"
          "pointer, `key`, or `input` (the {{id}} of its input record, also in Avro and Protobuf)")
       ->type_name("WHAT");
+  add_list("--ignore", tested.ignore, "MEMBER",
+           "Columns or JSON members that are not compared, such as updated_at or /meta/trace");
+  sub->add_option("--settle", options.settle_ns,
+                  "How long to wait for missing records on the application's clock; default: 2h")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
   sub->add_option("--confirms", tested.confirms,
                   "For a producer: expect only the records that it logs in a line matching PATTERN")
       ->type_name("PATTERN");
@@ -156,7 +162,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
 
   set_heading(*sub, "Inputs, outputs and guarantee",
               {"--reads", "--writes", "--dead-letter", "--guarantee", "--ordered", "--fail-on",
-               "--id", "--confirms"});
+               "--id", "--ignore", "--confirms", "--settle"});
   set_heading(*sub, "Test data", {"--input", "--input-template", "--records", "--input-time"});
   set_heading(
       *sub, "Dependencies and environment",
@@ -171,7 +177,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "Guides: docs/applications/tutorial.md, and services.md beside it for databases and HTTP.\n"
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the "
       "program cannot be tested,\n"
-      "3 it stalls, 5 internal error, 6 incomplete: a fault was not tried, 130 interrupted with no "
+      "3 it stalls, 5 internal error, 6 incomplete or inconclusive, 130 interrupted with no "
       "failure so far.");
   sub->callback([&] { line.command = [&] { return test_app(options); }; });
 }

@@ -81,6 +81,8 @@ void describe(Fields& fields, Program& program) {
   fields.add("query", program.query, fixed);
   fields.add("query_header", program.query_header, fixed);
   fields.add("script", program.script, fixed);
+  fields.add("generated_columns", program.generated_columns, fixed);
+  fields.add("advance_sequences", program.advance_sequences, fixed);
   fields.add("responses", program.responses, fixed);
 
   fields.add("pass_environment", program.pass_environment, fixed);
@@ -96,7 +98,10 @@ void describe(Fields& fields, Program& program) {
   fields.add("ordered", program.ordered, fixed);
   fields.add("fail_on", program.fail_on, fixed);
   fields.add("id", program.id, fixed);
+  fields.add("ignore", program.ignore, fixed);
   fields.add("confirms", program.confirms, fixed);
+  fields.add("settle", program.settle, fixed);
+  fields.add("settle_always", program.settle_always, fixed);
   fields.add("input", program.input, fixed);
   fields.add("input_template", program.input_template, fixed);
   fields.add("records", program.records, {.min = 1, .max = 100'000, .fixed = true});
@@ -152,7 +157,8 @@ ExternalProgram external_program(const Program& program) {
   if (program.built_in != BuiltIn::none) text += "the built-in server " + program.name;
   for (const auto& [variable, value] : program.exports)
     text += "\nwhich exports " + shell_quote(variable + "=" + value.text);
-  for (const std::string& script : {program.query, program.script}) {
+  for (const std::string& script :
+       {program.query, program.script, program.generated_columns, program.advance_sequences}) {
     if (!script.empty()) text += "\nwith the client " + script;
   }
   for (const std::string& step : program.setup) text += "\nafter the set-up " + step;

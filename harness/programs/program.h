@@ -58,6 +58,9 @@ struct ServiceKeys {
   /// The query's first output line holds the column names, separated by tabs.
   bool query_header = false;
   std::string script;  // This shell script runs the SQL file "$1".
+  /// This query lists the columns that sequences fill, as a table and a column in each row.
+  std::string generated_columns;
+  std::string advance_sequences;  // This statement makes each sequence skip a thousand values.
   /// The responses of the built-in mock server, such as "POST /charges 201 {}".
   std::vector<std::string> responses;
 
@@ -81,10 +84,15 @@ struct ApplicationKeys {
   checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
   bool ordered = false;
   std::vector<Warning> fail_on;
-  std::string id;  // Identifies a record (application/records/identity.h).
+  std::string id;                   // Identifies a record (application/records/identity.h).
+  std::vector<std::string> ignore;  // The columns or JSON members that are not compared.
   /// A record is expected only if the program confirms it by printing a line that matches this
   /// pattern.
   std::string confirms;
+
+  /// How long missing output is awaited on the program's own clock (application/check/pending.h).
+  std::optional<Duration> settle;
+  bool settle_always = false;  // Extra output is awaited for that long too.
 
   std::string input;           // The input file. Without a file, the input is generated.
   std::string input_template;  // The generated records have this form.
@@ -92,7 +100,7 @@ struct ApplicationKeys {
   std::optional<std::int64_t> records;
   /// The period over which the input arrives. With 0s, all input exists before the program starts.
   /// By default, the schedule depends on the program's timers and the faults
-  /// (application/records/input_schedule.h).
+  /// (application/trace/input_schedule.h).
   std::optional<Duration> input_time;
   /// The input also has transactions that stay open for a while, and are then aborted.
   bool input_transactions = false;

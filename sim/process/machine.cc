@@ -34,6 +34,11 @@ class SupervisedMachine final : public Machine {
     if (const std::shared_ptr<Supervisor> supervisor = running_.lock()) supervisor->terminate();
   }
 
+  void skip_time(Duration step) override {
+    container_->skipped_time += step;
+    if (const std::shared_ptr<Supervisor> supervisor = running_.lock()) supervisor->wake();
+  }
+
   Result<> erase_files() override {
     auto fresh = std::make_shared<Container>(container_->options());
     TRY(fresh->open());

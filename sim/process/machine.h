@@ -116,6 +116,9 @@ class Machine {
 
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
+  /// Sets the program's monotonic clock forward, and fires the timers that are then due. The wall
+  /// clock belongs to the node. In real time this does nothing.
+  virtual void skip_time(Duration /*step*/) {}
   /// Discards all files that the program has written, so that it next starts in a fresh container.
   /// Errors: unsupported in real time; as supervised().
   virtual Result<> erase_files() {

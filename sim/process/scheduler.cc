@@ -79,7 +79,7 @@ Timeout Scheduler::timeout_at(const Thread& thread, Address address,
 
 void Scheduler::read_clocks() {
   Vdso::Data& data = vdso_.data();
-  const Duration of_node = env_.clock.now().time_since_epoch() + uptime;
+  const Duration of_node = env_.clock.now().time_since_epoch() + uptime + skipped_;
   data.monotonic = std::max(data.monotonic, of_node.count());
   data.wall_offset = (env_.clock.wall_now().time_since_epoch() - of_node).count();
 }

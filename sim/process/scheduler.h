@@ -38,12 +38,15 @@ struct Timeout {
 
 class Scheduler {
  public:
-  Scheduler(Env& env, const Descriptor& vdso_file, RandomStream schedule)
-      : env_(env), vdso_(vdso_file), schedule_(schedule) {}
+  /// The program's clock is `skipped` ahead of the node's. Requires: `skipped` outlives this
+  /// object.
+  Scheduler(Env& env, const Descriptor& vdso_file, const Duration& skipped, RandomStream schedule)
+      : env_(env), vdso_(vdso_file), skipped_(skipped), schedule_(schedule) {}
 
   // --- Time. The program's clock runs a little ahead of the node's while the program works. ---
 
   Time now() const { return Time(monotonic() - uptime); }
+  Time on_node_clock(Time time) const { return time == no_deadline ? time : time - skipped_; }
   void reset_clocks() { vdso_.data() = {}; }
   Duration monotonic() const { return Duration(vdso_.data().monotonic); }
   Duration wall() const { return monotonic() + Duration(vdso_.data().wall_offset); }
@@ -115,6 +118,7 @@ class Scheduler {
 
   Env& env_;
   const Vdso vdso_;
+  const Duration& skipped_;
   RandomStream schedule_;
   StepCost cost_;
   std::int64_t calls_since_step_ = 0;

@@ -27,7 +27,7 @@ constexpr Duration polling_interval = 10ms;
 Supervisor::Supervisor(Env& env, Container& container, const OnLine& on_line, std::uint64_t start)
     : env_(env),
       container_(container),
-      scheduler_(env, container.vdso_file(),
+      scheduler_(env, container.vdso_file(), container.skipped_time,
                  env.random.child(std::to_string(start)).stream("threads")),
       handlers_{env,      container, scheduler_,
                 changed_, on_line,   env.random.child(std::to_string(start)).stream("entropy")} {}
@@ -67,7 +67,8 @@ Result<Exit> Supervisor::run_to_end(const Command* other) {
     if (Thread* thread = scheduler_.choose_thread()) {
       run_turn(*thread);
       may_files_be_ready = true;
-      if (scheduler_.now() - env_.clock.now() > lead_max) TRY(sleep_until(scheduler_.now()));
+      const Time reached = scheduler_.on_node_clock(scheduler_.now());
+      if (reached - env_.clock.now() > lead_max) TRY(sleep_until(reached));
       continue;
     }
 
@@ -96,7 +97,7 @@ Result<bool> Supervisor::idle() {
   if (is_polling) silence_.is_polling = true;
   if (silence_.is_polling) deadline = std::max(deadline, scheduler_.now() + polling_interval);
 
-  const Result<> woken = changed_.wait(deadline);
+  const Result<> woken = changed_.wait(scheduler_.on_node_clock(deadline));
   if (!woken && woken.error() == Errc::cancelled) return woken.error();
   return handlers_.relay.changes() != changes;
 }

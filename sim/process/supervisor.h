@@ -25,6 +25,8 @@ class Supervisor {
   /// Machine::exec().
   Result<Exit> run(const Command* other = nullptr);
   void terminate();
+  /// Makes an idle program read its clocks again.
+  void wake() { changed_.notify_all(); }
 
  private:
   /// Tracks the current period without activity on the program's connections.

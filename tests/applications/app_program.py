@@ -19,6 +19,7 @@ PROGRAM = os.path.abspath(sys.argv[1])
 PYTHON = sys.executable
 EXAMPLE = runtimes.python(None)
 SYMPTOMS = COPIER.with_name("symptoms.py")
+TIMERS = COPIER.with_name("timers.py")
 IN_AND_OUT = ("--reads", "in", "--writes", "out")
 UNHURRIED = ("--budget", "10m")  # a busy machine must not end a search before its runs are made
 PRODUCER = """
@@ -101,8 +102,14 @@ class Verdicts(InFolder):
         options = (*IN_AND_OUT, "--faults", "kill", "--runs", 1)
         result = self.app(0, *options, "--", PYTHON, COPIER, "read-uncommitted")
         self.assertEqual([result["faults"][kind]["runs"] for kind in ("none", "kill")], [1, 1])
-        self.assertIn("the search was cut short", result["text"])
-        self.assertIn("the search was cut short", result["warnings"])
+        self.assertRegex(result["text"], r"at-least-once held: 1 of \d required runs")
+        self.assertRegex(result["text"], r"kill .* 1 of \d  held so far")
+        self.assertRegex(result["warnings"][-1], "not run: the search ended before")
+
+    def test_a_limit_of_time_that_ends_before_the_required_runs_is_incomplete(self):
+        options = (*IN_AND_OUT, "--faults", "kill", "--budget", "1ms", "--jobs", 1)
+        result = app(PROGRAM, self.folder, *options, "--", PYTHON, SYMPTOMS, "filter")
+        self.assertEqual((result["status"], result["verdict"]), (6, "incomplete"))
 
     def test_a_correct_program_is_waited_for(self):
         for name, kind in (
@@ -235,6 +242,53 @@ class Verdicts(InFolder):
             self.app(1, *options, "--", PYTHON, SYMPTOMS, "late-retry")["failure"]["rule"],
             "output-reordered",
         )
+
+
+class Evidence(InFolder):
+    def test_a_late_record_is_not_lost_and_a_late_duplicate_is_a_duplicate(self):
+        options = (*IN_AND_OUT, "--records", 30, "--faults", "kill", "--runs")
+        command = ("--", PYTHON, TIMERS, "sweeper")
+        held = self.app(0, *options, 2, *command)
+        self.assertIn("2 h on the program's clock", held["conditions"]["waited"])
+
+        hurried = self.app(1, *options, 2, "--settle", "10m", *command)
+        self.assertEqual(hurried["failure"]["rule"], "output-lost")
+        doubled = self.app(1, *options, 1, "--guarantee", "exactly-once", *command)
+        self.assertEqual(doubled["failure"]["rule"], "output-duplicated")
+
+    def test_no_session_and_no_request_expires_while_time_is_skipped(self):
+        options = (*IN_AND_OUT, "--guarantee", "exactly-once", "--fail-on", "crash")
+        result = self.app(
+            0, *options, "--faults", "disk-full", "--runs", 1, "--", PYTHON, TIMERS, "strict"
+        )
+        self.assertEqual(result["settled_runs"], 1)
+
+    def test_input_that_the_baseline_never_fetches_is_an_error(self):
+        result = self.app(2, *IN_AND_OUT, "--", PYTHON, TIMERS, "one-partition")
+        self.assertIn("never fetched from in-1 and in-2", result["reason"])
+
+    def test_output_that_only_one_baseline_has_is_a_loss(self):
+        result = self.app(1, *IN_AND_OUT, "--", PYTHON, TIMERS, "drop-rest")
+        self.assertEqual((result["verdict"], result["runs"]), ("at-least-once is broken", 0))
+
+    def test_the_first_line_quotes_a_whole_record(self):
+        options = (*IN_AND_OUT, "--guarantee", "last-value", "--faults", "kill", "--runs", 1)
+        text = self.app(1, *options, "--", PYTHON, TIMERS, "greeting")["text"]
+        self.assertRegex(text, r"is broken: .* such as 'hello: again'\n")
+
+    def test_each_format_lists_what_was_not_checked(self):
+        options = ("--reads", "in", "--writes", "out,audit", "--ignore", "at", "--junit", "all.xml")
+        result = self.app(
+            0, *options, "--faults", "kill", "--runs", 1, "--", PYTHON, SYMPTOMS, "filter"
+        )
+
+        junit = (self.folder / "all.xml").read_text()
+        for label in "compared", "not tested", "filtered", "not run":
+            # pytest shows the warnings.
+            for listed in result["unchecked"], result["warnings"]:
+                self.assertTrue(any(one.startswith(label + ": ") for one in listed), label)
+            self.assertIn(f"  {label}  ", result["text"])
+            self.assertIn(f'name="{label}: ', junit)
 
 
 class App(InFolder):

@@ -8,6 +8,7 @@ work.
 import functools
 import json
 import os
+import socket
 import sys
 import time
 import urllib.request
@@ -50,6 +51,19 @@ def unsynced(record):
     postgres(record, "set synchronous_commit = off; insert into seen (word) values (%s)")
 
 
+def own_table(record):
+    """It creates its table at its first record, under a name that no pattern would guess."""
+    postgres(
+        record,
+        "create table if not exists late (ticket serial, word text unique); "
+        "insert into late (word) values (%s) on conflict do nothing",
+    )
+
+
+def delete(record):
+    postgres(record, "delete from seen where word = %s")
+
+
 def mariadb(record):
     database = connection(
         "pymysql", "connect", host="localhost", user="shop", password="secret", database="app"
@@ -74,6 +88,13 @@ def ensemble():
 def zookeeper(record):
     ensemble().ensure_path("/" + record.value().decode())
     redis(record)
+
+
+def ask(record):
+    with socket.create_connection(("identity", 7000)) as server:
+        server.sendall(b"?")
+        assert server.recv(1)
+    copy(record)
 
 
 def file(record):

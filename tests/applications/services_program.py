@@ -46,6 +46,24 @@ broker.sendall(struct.pack(">ihhih", 10, 18, 0, 1, -1))
 broker.shutdown(socket.SHUT_WR)
 assert broker.recv(4)
 """
+# It writes a file at its first start without syncing it. With "clean" it also refuses to start
+# after a crash.
+IDENTITY_SERVER = """
+import os, signal, socket, sys
+os.chdir(sys.argv[1])
+if not os.listdir():
+    open("identity", "w").write("first")
+    os.fsync(os.open(".", os.O_RDONLY))
+assert open("identity").read() == "first"
+if "clean" in sys.argv:
+    os.mkdir("running")
+    os.fsync(os.open(".", os.O_RDONLY))
+    signal.signal(signal.SIGTERM, lambda *_: (os.rmdir("running"), os._exit(0)))
+listener = socket.create_server(("", 7000))
+while True:
+    with listener.accept()[0] as client:
+        client.recv(1) and client.sendall(b"!")
+"""
 os.environ["PATH"] = f"{os.path.dirname(PYTHON)}:{os.environ['PATH']}"
 
 
@@ -123,6 +141,35 @@ class Servers(InFolder):
                 self.assertEqual(
                     result["failure"]["mistake"], "write-not-idempotent", result["text"]
                 )
+
+    def test_a_lost_delete_breaks_last_value(self):
+        rows = "insert into seen (word) select 'record-' || to_char(n, 'fm00') from generate_series(0, 29) n"
+        options = (*POSTGRES, "--setup", f"postgres:{rows}", *ROWS, "--guarantee", "last-value")
+        result = self.app(1, *options, "--faults", "kill", "--runs", 2, *SERVICE, "delete", "early")
+        self.assertEqual(result["failure"]["rule"], "output-unexpected")
+
+    def test_the_database_says_which_columns_are_generated(self):
+        rows = "postgres:select * from late"
+        options = (*POSTGRES, "--writes", rows, *services.EXACTLY_ONCE, "--faults", "kill")
+        result = self.app(0, *options, "--runs", 2, *SERVICE, "own_table")
+        self.assertIn("without /ticket", result["conditions"]["compared"])
+
+        rows = "mariadb:select id as ticket, word from seen"
+        options = ("--with", "mariadb", "--setup", f"mariadb:{TABLE}", "--reads", "in")
+        result = self.app(0, *options, "--writes", rows, *ONE_KILL, *SERVICE, "mariadb")
+        self.assertIn("without /ticket", result["conditions"]["compared"])
+
+    def test_a_server_keeps_its_installation_and_is_named_if_it_does_not_start_again(self):
+        (self.folder / "server.py").write_text(IDENTITY_SERVER)
+        options = ("--with", "server.toml", *IN_AND_OUT, "--faults", "server-down", "--runs", 1)
+        for status, mode in (0, "any"), (6, "clean"):
+            command = json.dumps([PYTHON, "server.py", "{{data}}", mode])
+            (self.folder / "server.toml").write_text(
+                f'[[program]]\nname = "identity"\ncommand = {command}\nready.port = 7000\n'
+            )
+            result = self.app(status, *options, *SERVICE, "ask")
+        self.assertEqual(result["verdict"], "inconclusive")
+        self.assertRegex(result["conditions"]["inconclusive"], "(?s)identity-0.*FileExistsError")
 
     def test_a_file_adds_servers(self):
         (self.folder / "more.toml").write_text(

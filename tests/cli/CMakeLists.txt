@@ -48,10 +48,12 @@ program_test(servers_sample applications/servers_program.py
 slow_test(servers_program applications/servers_program.py)
 
 program_test(app_sample applications/app_program.py
-  -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_fix)
+  -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_fix -k late_duplicate
+  -k not_checked)
 slow_test(app_program applications/app_program.py App)
 slow_test(app_mistakes applications/app_program.py Mistakes)
 slow_test(app_verdicts applications/app_program.py Verdicts)
+slow_test(app_evidence applications/app_program.py Evidence)
 # In real time, this test takes port 9092.
 set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
 

@@ -2,7 +2,8 @@
 // as its requests in each protocol.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
-#include "harness/programs/application/kafka/explanation.h"
+#include "harness/programs/application/dependencies/schema_registry.h"
+#include "harness/programs/application/explain/explanation.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/records/comparison.h"
 #include "harness/programs/application/records/input_line.h"
@@ -34,6 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ids.add_unique_words(0, halves);
   (void)ids.all_in(text);
   (void)harness::rows_in(halves, true, program);
+  (void)harness::without_times(text, {});
   harness::Assertions assertions;
   read_assertions(text, assertions);
   harness::SchemaRegistry registry;

@@ -1,7 +1,25 @@
-faultline_component(application harness/programs/application
-  SUBFOLDERS . findings kafka plan protocols records dependencies COLD
-  DEPS programs kafka sasl tls zookeeper_server
-  PRIVATE_LIBS fmt::fmt re2::re2 Boost::headers)
+# Each folder is a component, and can include only those that it names, directly or not. So the
+# folders form no cycle, and trace/, check/ and run/ cannot know kafka/. README.md has the picture.
+function(application_part NAME)
+  faultline_component(app_${NAME} harness/programs/application SUBFOLDERS ${NAME} COLD
+    DEPS ${ARGN}
+    PRIVATE_LIBS fmt::fmt re2::re2 Boost::headers)
+endfunction()
+
+application_part(records programs kafka sasl)
+application_part(trace app_records)
+application_part(check app_trace)
+application_part(plan app_trace)
+application_part(protocols app_trace)
+application_part(dependencies app_protocols tls zookeeper_server)
+application_part(io app_dependencies)
+application_part(run app_io app_check)
+application_part(kafka app_io app_plan)
+application_part(explain app_kafka app_check)
+faultline_component(application harness/programs/application COLD
+  DEPS app_run app_explain
+  PRIVATE_LIBS fmt::fmt)
+
 # ZooKeeper's names would meet Kafka's, and Boost.Beast is slow to compile.
 set_source_files_properties(dependencies/zookeeper_server.cc protocols/http_reader.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

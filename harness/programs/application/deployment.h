@@ -1,19 +1,32 @@
-// The applications, their servers and their brokers in one run.
+// Puts a run of applications together: the Kafka cluster, and the applications with their
+// dependencies. This is where a broker is registered.
 #pragma once
 
-#include "harness/programs/application/baseline.h"
+#include "harness/programs/application/explain/run_result.h"
+#include "harness/programs/application/run/applications.h"
 #include "harness/run/run.h"
 
 namespace faultline::harness {
 
-/// A run without faults. It is not checked, and only fills in `seen`.
-struct BaselineRun {
-  Result<Baseline>& seen;
-  /// An earlier fault-free run. It provides the timing of the input and the identity of the
-  /// records, and shows when this run is done.
-  const Baseline* earlier = nullptr;
+/// What a run yields. The traces are complete unless there is a failure.
+struct RunEnd {
+  std::vector<TracedApp> applications;
+  std::optional<RunFailure> failure;
 };
 
-std::unique_ptr<Deployment> deploy_applications(Run& run, const BaselineRun* as_baseline = nullptr);
+/// Called in place of Deployment::check().
+using OnRunEnd = std::function<void(Run& run, const RunEnd& end)>;
+
+/// Each expectation gets its program from the run's scenario.
+std::unique_ptr<Deployment> deploy_applications(Run& run, RunSetting setting, OnRunEnd on_end);
+/// Returns a deployment that only reports why the applications cannot be run.
+std::unique_ptr<Deployment> deploy_without_applications(Run& run, std::string reason);
+
+/// Makes a whole run with deploy_applications().
+RunResult run_applications(const SampledScenario& sampled, const RunSetting& setting,
+                           const RunOptions& options, const OnRunEnd& on_end);
+
+/// Checks the traces, and reports the findings to the run.
+AppRunResult report_run(Run& run, const RunEnd& end);
 
 }  // namespace faultline::harness

@@ -2,7 +2,7 @@
 // applications' requests in all protocols.
 #include "harness/systems/kafka/explain/explainer.h"
 #include <algorithm>
-#include "harness/programs/application/findings/mistakes.h"
+#include "harness/programs/application/explain/mistakes.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/system.h"

@@ -63,6 +63,7 @@ class Container {
   /// simulated disk.
   std::map<std::string, Descriptor> former_mapped_files;
   MachineNotes notes;
+  Duration skipped_time{};  // See Machine::skip_time().
 
  private:
   Result<> start_init();

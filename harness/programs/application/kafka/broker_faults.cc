@@ -1,8 +1,9 @@
 #include "harness/programs/application/kafka/broker_faults.h"
 
 #include <algorithm>
-#include "harness/programs/application/completion.h"
+#include "harness/programs/application/kafka/fault_pairs.h"
 #include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/kafka/wire_log.h"
 #include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
@@ -49,8 +50,8 @@ class BrokerFormMaker : private FaultMaker {
   /// Shortens a fault, because an endless producer keeps writing while one broker is down, and a
   /// run can hold only a limited number of records.
   Duration within_output_limit(Duration length) const {
-    const Observation& baseline = setting_.baseline;
-    if (!baseline.is_endless || baseline.output.empty()) return length;
+    const AppTrace& baseline = setting_.baseline;
+    if (!setting_.expectation.is_endless || baseline.output.empty()) return length;
     const Duration time_per_record =
         (baseline.last_output() - baseline.began) / std::ssize(baseline.output);
     return std::min<Duration>(
@@ -71,7 +72,7 @@ class BrokerFormMaker : private FaultMaker {
     const Duration length = is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time;
     const FaultSpec cut_off = partition(subject, "all brokers", length);
     const bool uses_acks_1 =
-        std::ranges::count(setting_.baseline.wire.exchanges, 1, &Exchange::acks) > 0;
+        std::ranges::count(wire_of(setting_.baseline).exchanges, 1, &Exchange::acks) > 0;
     if (!uses_acks_1 || api_ != protocol::ApiKey::produce || moment_.is_after) return {{cut_off}};
 
     FaultSpec late = with_latency(fault(FaultKind::late_response, actor), length + 5s);
@@ -82,9 +83,9 @@ class BrokerFormMaker : private FaultMaker {
   // An error that refuses a request is injected before the request. Any other error is injected
   // after the request.
   std::vector<FaultForm> errors() const {
-    const auto seen = setting_.baseline.wire.traits.find(api_);
+    const auto seen = wire_of(setting_.baseline).traits.find(api_);
     const RequestTraits traits =
-        seen != setting_.baseline.wire.traits.end() ? seen->second : RequestTraits();
+        seen != wire_of(setting_.baseline).traits.end() ? seen->second : RequestTraits();
     std::vector<FaultForm> forms;
     for (const InjectedError& error : injected_errors()) {
       const bool fits =
@@ -104,7 +105,7 @@ class BrokerFormMaker : private FaultMaker {
 
     const FaultForm long_outage{partition(actor, "all brokers", outage_time)};
     FaultForm short_outage{partition(actor, "all brokers", beyond_session(setting_.baseline))};
-    const Duration transaction_timeout = setting_.baseline.wire.timeouts.transaction;
+    const Duration transaction_timeout = setting_.baseline.client.timeouts.transaction;
     const bool is_in_transaction =
         transaction_timeout > beyond_session(setting_.baseline) && api_ != protocol::ApiKey::fetch;
     if (!is_in_transaction) return {long_outage, short_outage};
@@ -122,7 +123,7 @@ class BrokerFormMaker : private FaultMaker {
 
   std::vector<FaultForm> crashes() const {
     const Duration length =
-        std::min(wait_limits_for(&setting_.baseline, false).stall + failover_time, broker_away_max);
+        std::min(setting_.expectation.limits.stall + failover_time, broker_away_max);
     const FaultSpec stays_away =
         away(subject, within_output_limit(std::chrono::ceil<std::chrono::seconds>(length)));
     return {
@@ -161,11 +162,26 @@ class BrokerFormMaker : private FaultMaker {
   const Program& program_;
 };
 
+class KafkaFaults final : public BrokerFaults {
+ public:
+  RequestKinds request_kinds() const override { return kafka_request_kinds(); }
+
+  std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
+                                  const FaultSetting& setting) const override {
+    return BrokerFormMaker(moment, setting).forms_of(category);
+  }
+
+  FaultPairs pairs(const FaultSetting& setting, std::span<const Moment> moments,
+                   std::span<const FaultCategory> categories) const override {
+    return plan_pairs(setting, moments, categories);
+  }
+};
+
 }  // namespace
 
-std::vector<FaultForm> broker_forms_of(FaultCategory category, const Moment& moment,
-                                       const FaultSetting& setting) {
-  return BrokerFormMaker(moment, setting).forms_of(category);
+const BrokerFaults& kafka_faults() {
+  static const KafkaFaults faults;
+  return faults;
 }
 
 }  // namespace faultline::harness

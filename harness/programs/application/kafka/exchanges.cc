@@ -4,15 +4,16 @@
 
 #include <algorithm>
 #include <cctype>
+#include <tuple>
 
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
 
-Exchanges exchanges_where(const Observation& seen,
+Exchanges exchanges_where(const AppTrace& seen,
                           const std::function<bool(const Exchange&)>& predicate) {
   Exchanges found;
-  for (const Exchange& exchange : seen.wire.exchanges) {
+  for (const Exchange& exchange : wire_of(seen).exchanges) {
     if (predicate(exchange)) found.push_back(&exchange);
   }
   return found;
@@ -28,12 +29,12 @@ const ProducedBatch* batch_with(const Exchange& exchange, const checkers::Output
   return found == exchange.batches.end() ? nullptr : &*found;
 }
 
-Exchanges sends_of(const Observation& seen, const checkers::OutputRecord& record) {
+Exchanges sends_of(const AppTrace& seen, const checkers::OutputRecord& record) {
   return exchanges_where(
       seen, [&](const Exchange& exchange) { return batch_with(exchange, record) != nullptr; });
 }
 
-const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord& record) {
+const FedRecord* source_of(const AppTrace& seen, const checkers::OutputRecord& record) {
   for (const FedRecord& input : seen.input) {
     if (!record.inputs.empty() && std::ranges::count(input.inputs, record.inputs.back()) > 0)
       return &input;
@@ -56,13 +57,13 @@ const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord
 
 const OffsetSpan* span_past(const Exchange& exchange, const FedRecord& record) {
   const auto found = std::ranges::find_if(exchange.offsets, [&](const OffsetSpan& span) {
-    return span.partition == record.partition && span.first <= record.offset &&
-           record.offset < span.end;
+    return span.partition == record.receipt.queue && span.first <= record.receipt.position &&
+           record.receipt.position < span.end;
   });
   return found == exchange.offsets.end() ? nullptr : &*found;
 }
 
-Exchanges fetches_of(const Observation& seen, const FedRecord* source) {
+Exchanges fetches_of(const AppTrace& seen, const FedRecord* source) {
   return exchanges_where(seen, [&](const Exchange& exchange) {
     return source != nullptr && exchange.api == protocol::ApiKey::fetch &&
            exchange.is_acknowledged() && span_past(exchange, *source) != nullptr;
@@ -81,13 +82,60 @@ std::string offsets_text(const std::vector<OffsetSpan>& offsets) {
   return parts.size() > 3 ? "offsets of " + counted(std::ssize(parts), "partition") : listed(parts);
 }
 
-const Exchange* end_of_transaction(const Observation& seen, const Exchange& send) {
+const Exchange* end_of_transaction(const AppTrace& seen, const Exchange& send) {
   const Exchanges ends = exchanges_where(seen, [&](const Exchange& one) {
     return one.api == protocol::ApiKey::end_txn && one.start == send.start && one.sent >= send.sent;
   });
   const bool is_transactional =
       send.traits.is_transactional || send.api == protocol::ApiKey::txn_offset_commit;
   return is_transactional && !ends.empty() ? ends.front() : nullptr;
+}
+
+std::vector<FailedSend> abandoned_sends(const AppTrace& seen) {
+  // The key consists of the process start, the topic and the record id.
+  using Key = std::tuple<std::size_t, std::string_view, std::string_view>;
+  std::map<Key, FailedSend> failed;
+  std::set<Key> acknowledged;
+  for (const Exchange& exchange : wire_of(seen).exchanges) {
+    for (const ProducedBatch& batch : exchange.batches) {
+      for (const checkers::OutputRecord& record : batch.records) {
+        const Key key{exchange.start, record.topic, record.id};
+        if (exchange.has_acknowledged(batch)) acknowledged.insert(key);
+        if (!exchange.has_acknowledged(batch))
+          failed.insert_or_assign(key, FailedSend{&exchange, &batch, &record});
+      }
+    }
+  }
+
+  const auto has_given_up = [&](const Exchange& send) {
+    const ProgramStart& start = seen.starts[send.start];
+    if (start.ended) return start.exit && !start.terminated;
+    return send.responded || send.sent < seen.healed.value_or(Time{});
+  };
+  std::vector<FailedSend> sends;
+  for (const auto& [key, send] : failed) {
+    if (!acknowledged.contains(key) && has_given_up(*send.exchange)) sends.push_back(send);
+  }
+  std::ranges::sort(sends, {}, [](const FailedSend& send) {
+    return std::tie(send.exchange->sent, send.record->id);
+  });
+  return sends;
+}
+
+const Exchange* forgotten_offset_fetch(const AppTrace& seen) {
+  // The key is the index of the process start.
+  std::map<std::size_t, const Exchange*> last_lookups;
+  for (const Exchange& exchange : wire_of(seen).exchanges) {
+    if (exchange.api == protocol::ApiKey::offset_fetch) last_lookups[exchange.start] = &exchange;
+  }
+
+  for (const auto& [start, lookup] : last_lookups) {
+    using enum protocol::ErrorCode;
+    const bool has_lost_coordinator =
+        lookup->error == not_coordinator || lookup->error == coordinator_not_available;
+    if (has_lost_coordinator && !seen.starts[start].ended) return lookup;
+  }
+  return nullptr;
 }
 
 }  // namespace faultline::harness

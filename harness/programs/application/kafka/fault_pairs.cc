@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "base/random.h"
-#include "harness/programs/application/baseline.h"
 #include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/kafka/wire_log.h"
 #include "harness/programs/application/plan/occurrences.h"
+#include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/records/channel.h"
-#include "harness/programs/application/system.h"
 
 namespace faultline::harness {
 namespace {
@@ -176,7 +176,7 @@ class PairPlanner {
       const std::optional<FaultSpec> first = fault_at(category, moment, time.armed);
       if (!first) continue;
       const Duration slack = time.reached - time.armed + recovery_margin +
-                             (restarts ? baseline_.wire.timeouts.session_or_default() : 0s);
+                             (restarts ? baseline_.client.timeouts.session_or_default() : 0s);
       for (const ApiKey api : recovery_requests(category, hit))
         add_second_faults(*first, api, time.reached + recovery_delay, slack);
     }
@@ -186,8 +186,8 @@ class PairPlanner {
   void add_second_faults(const FaultSpec& first, ApiKey api, Duration armed, Duration slack) {
     // These requests may be missing from the baseline, where the program has no reason to leave its
     // group or to check its position after an election.
-    const bool is_member = baseline_.wire.traits.contains(ApiKey::join_group);
-    const bool may_come = baseline_.wire.traits.contains(api) ||
+    const bool is_member = wire_of(baseline_).traits.contains(ApiKey::join_group);
+    const bool may_come = wire_of(baseline_).traits.contains(api) ||
                           api == ApiKey::offset_for_leader_epoch ||
                           (api == ApiKey::leave_group && is_member);
     if (!may_come) return;
@@ -211,7 +211,7 @@ class PairPlanner {
   }
 
   const FaultSetting& setting_;
-  const Observation& baseline_;
+  const AppTrace& baseline_;
   const std::span<const Moment> moments_;
   const std::span<const FaultCategory> categories_;
   FaultPairs pairs_;

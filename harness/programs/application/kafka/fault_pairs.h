@@ -8,17 +8,11 @@
 #include <span>
 #include <vector>
 
-#include "harness/programs/application/plan/fault_plan.h"
+#include "harness/programs/application/plan/broker_faults.h"
 
 namespace faultline::harness {
 
-struct FaultPairs {
-  std::vector<PlannedRun> required;
-  std::vector<PlannedRun> further;
-};
-
-/// `moments` are the points at which the fault-free baseline run transfers data. Both faults of a
-/// pair have a kind from `categories`.
+/// See BrokerFaults::pairs().
 FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments,
                       std::span<const FaultCategory> categories);
 

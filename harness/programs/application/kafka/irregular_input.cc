@@ -6,7 +6,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/client/consumer/consumer.h"
 #include "harness/programs/application/kafka/topic_clients.h"
-#include "harness/programs/application/system.h"
+#include "harness/programs/application/records/applications.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

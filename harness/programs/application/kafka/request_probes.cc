@@ -40,7 +40,14 @@ constexpr RequestProbes all_request_probes[] = {
 
 }  // namespace
 
-std::span<const RequestProbes> request_probes() { return all_request_probes; }
+RequestKinds kafka_request_kinds() {
+  static const std::vector<const RequestKind*> kinds = [] {
+    std::vector<const RequestKind*> all;
+    for (const RequestProbes& request : all_request_probes) all.push_back(&request);
+    return all;
+  }();
+  return kinds;
+}
 
 const RequestProbes* probes_of(ApiKey api) {
   const auto* found = std::ranges::find(all_request_probes, api, &RequestProbes::api);

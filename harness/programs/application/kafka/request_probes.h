@@ -1,4 +1,4 @@
-// The kinds of broker requests that a fault can target (protocols/request_kind.h).
+// The kinds of broker requests that a fault can target (trace/request_kind.h).
 #pragma once
 
 #include <span>
@@ -6,7 +6,7 @@
 
 #include "base/probe.h"
 #include "broker/protocol/api.h"
-#include "harness/programs/application/protocols/request_kind.h"
+#include "harness/programs/application/trace/request_kind.h"
 
 namespace faultline::harness {
 
@@ -15,7 +15,7 @@ struct RequestProbes : RequestKind {
 };
 
 /// Returns the kinds of request in order of importance.
-std::span<const RequestProbes> request_probes();
+RequestKinds kafka_request_kinds();
 /// Returns nullptr if no fault targets this kind of request.
 const RequestProbes* probes_of(protocol::ApiKey api);
 /// Returns nullptr if no request probe has this name.

@@ -6,10 +6,13 @@
 #include "base/endian.h"
 #include "broker/protocol/frame.h"
 #include "broker/protocol/messages/api_versions.h"
+#include "broker/protocol/messages/fetch.h"
+#include "harness/programs/application/kafka/login.h"
 #include "harness/programs/application/kafka/request_probes.h"
-#include "harness/programs/application/system.h"
+#include "harness/programs/application/records/applications.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "runtime/sync.h"
+#include "sim/process/command.h"
 
 namespace faultline::harness {
 namespace {
@@ -46,9 +49,9 @@ bool is_read_by_proxy(const protocol::RequestHeader& header) {
 /// Returns whether the fault applies to `api`. A fault that specifies no kind of request applies to
 /// all kinds. Metadata has no injectable errors, so an error fault triggered by Metadata applies to
 /// the next request.
-bool targets_request(const FaultSpec& fault, ApiKey api) {
+bool targets_request(const Interceptor& interceptor, const FaultSpec& fault, ApiKey api) {
   const RequestProbes* target = probes_named(fault.when);
-  if (harness::targets_request(fault, *probes_of(api))) return true;
+  if (interceptor.targets_request(fault, *probes_of(api))) return true;
   return target != nullptr && fault.kind == FaultKind::error_response &&
          find_injected_error(target->api, "") == nullptr;
 }
@@ -73,13 +76,13 @@ Slice stand_in_for(const protocol::RequestHeader& header) {
 
 }  // namespace
 
-class RequestProxy::Connection final : public ForwardingStream {
+class RequestProxy::Connection final : public InterceptedStream {
  public:
   Connection(RequestProxy& proxy, std::unique_ptr<Stream> inner, std::int32_t broker)
-      : ForwardingStream(std::move(inner)),
+      : InterceptedStream(proxy.interceptor_, std::move(inner)),
         proxy_(proxy),
-        interceptor_(proxy.interceptor_),
-        seen_(interceptor_.seen),
+        seen_(proxy.interceptor_.seen),
+        wire_(proxy.wire_),
         broker_(broker) {}
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
@@ -90,7 +93,8 @@ class RequestProxy::Connection final : public ForwardingStream {
     while (outgoing_.size() >= frame_length_bytes) {
       const std::size_t length = frame_length_bytes + load_be<std::uint32_t>(outgoing_.data());
       if (length > request_bytes_max) {
-        seen_.uses_security = seen_.uses_security || outgoing_.front() == tls_handshake;
+        seen_.client.uses_security =
+            seen_.client.uses_security || outgoing_.front() == tls_handshake;
         return Error(Errc::connection_reset);
       }
       if (outgoing_.size() < length) break;
@@ -104,11 +108,15 @@ class RequestProxy::Connection final : public ForwardingStream {
   Result<std::size_t> read_some(MutableBytes buffer, Time) override {
     if (incoming_.empty()) {
       std::vector<std::uint8_t> frame(frame_length_bytes);
-      if (const Result<> read = read_exactly(inner(), frame, no_deadline); !read)
+      if (const Result<> read = read_exactly(inner(), frame, no_deadline); !read) {
+        in_flight_ = 0;
         return read.error() == Errc::truncated ? Result<std::size_t>(std::size_t{0}) : read.error();
+      }
       frame.resize(frame_length_bytes + load_be<std::uint32_t>(frame.data()));
       TRY(read_exactly(inner(), MutableBytes(frame).subspan(frame_length_bytes), no_deadline));
+      if (in_flight_ > 0) --in_flight_;
       incoming_ = TRY(pass_response(Slice::copy_of(Bytes(frame))));
+      set_awaits_response(in_flight_ > 0);
     }
 
     const std::size_t count = std::min(buffer.size(), incoming_.size());
@@ -117,6 +125,8 @@ class RequestProxy::Connection final : public ForwardingStream {
     return count;
   }
 
+  bool has_request_in_flight(Duration) const override { return in_flight_ > 0; }
+
  private:
   struct Asked {
     protocol::RequestHeader header;
@@ -124,16 +134,15 @@ class RequestProxy::Connection final : public ForwardingStream {
     Exchange own;
     Exchange* kept = nullptr;  // The exchange in the wire log. If set, it replaces `own`.
     std::optional<protocol::ErrorCode> refusal{};
+    Duration wait_taken_over{};  // The proxy waits for this time in place of the broker.
 
     Exchange& exchange() { return kept != nullptr ? *kept : own; }
   };
 
-  Time now() const { return proxy_.run_.world.now(); }
-
   Result<> reach(const Probe& probe, const Exchange& exchange) {
     if (!exchange.offsets.empty()) proxy_.last_partition_ = exchange.offsets.front().partition;
     if (!exchange.batches.empty()) proxy_.last_partition_ = exchange.batches.front().partition;
-    seen_.add_moment(probe, "", TRY(interceptor_.reach(probe, broker_)));
+    seen_.add_moment(probe, "", TRY(interceptor().reach(probe, broker_)));
     return {};
   }
 
@@ -142,7 +151,7 @@ class RequestProxy::Connection final : public ForwardingStream {
   std::optional<Asked> read_request(const Slice& frame) {
     if (frame.size() >= 6 &&
         load_be<std::int16_t>(frame.data() + frame_length_bytes) == sasl_handshake_key)
-      seen_.uses_security = true;
+      seen_.client.uses_security = true;
 
     codec::Reader reader(frame.from(frame_length_bytes));
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
@@ -151,38 +160,53 @@ class RequestProxy::Connection final : public ForwardingStream {
         protocol::request_of(header->api_key).decode(reader, header->api_version);
     if (!request) return std::nullopt;
 
-    Exchange exchange{.start = interceptor_.start,
+    Exchange exchange{.start = interceptor().start,
                       .api = header->api_key,
                       .sent = now(),
                       .traits = {header->api_version}};
-    seen_.wire.read_request(exchange, *request);
+    wire_.read_request(exchange, *request);
     if (probes_of(exchange.api) == nullptr) return std::nullopt;
     return Asked{*header, *std::move(request), std::move(exchange)};
   }
 
   Result<> pass_request(const Slice& frame) {
     std::optional<Asked> asked = read_request(frame);
+    if (!asked || asked->own.acks != 0) {
+      ++in_flight_;
+      set_awaits_response(true);
+    }
     if (!asked) return write_all(inner(), frame.bytes(), no_deadline);
 
-    for (const ProducedBatch& batch : asked->own.batches)
-      seen_.records_sent += batch.records.size();
-    if (seen_.records_sent > output_records_max) {
+    if (wire_.records_sent > output_records_max) {
       seen_.failure = too_much_output();
       return Error(Errc::connection_reset);
     }
 
     const ApiKey api = asked->own.api;
-    if (is_worth_keeping(api)) asked->kept = &seen_.wire.exchanges.emplace_back(asked->own);
+    if (is_worth_keeping(api)) asked->kept = &wire_.exchanges.emplace_back(asked->own);
+    if (asked->own.is_commit()) proxy_.on_commit_(asked->own);
     TRY(reach(probes_of(api)->before, asked->own));
 
     asked->refusal = refusal_of(asked->own);
     const bool wants_response = asked->own.acks != 0;
     // Kafka reports an error to a producer with acks=0 by closing the connection.
     if (asked->refusal && !wants_response) return break_connection();
-    const Slice sent = asked->refusal ? stand_in_for(asked->header) : frame;
+    const Slice sent =
+        asked->refusal ? stand_in_for(asked->header) : without_long_poll(frame, *asked);
     const std::int32_t correlation_id = asked->header.correlation_id;
     if (wants_response) asked_.insert_or_assign(correlation_id, *std::move(asked));
     return send(sent, api);
+  }
+
+  // The broker's clock does not jump with the program's, so a Fetch that waits there would expire.
+  // While time is skipped the broker responds at once, and the proxy holds an empty response back.
+  Slice without_long_poll(const Slice& frame, Asked& asked) const {
+    if (asked.own.api != ApiKey::fetch || !interceptor().shared.is_skipping) return frame;
+
+    auto& fetch = message_as<protocol::FetchRequest>(asked.request);
+    asked.wait_taken_over = std::exchange(fetch.max_wait_ms, 0) * 1ms;
+    return concatenate(protocol::request_frame(asked.header.correlation_id, asked.header.client_id,
+                                               asked.header.api_version, fetch));
   }
 
   // Returns the error with which the proxy itself refuses the request, or nullopt if the request
@@ -196,22 +220,23 @@ class RequestProxy::Connection final : public ForwardingStream {
         return protocol::ErrorCode::not_leader_or_follower;
     }
 
-    const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
-      return targets_request(one, exchange.api) && error_for(one, exchange, false) != nullptr;
+    const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
+      return targets_request(interceptor(), one, exchange.api) &&
+             error_for(one, exchange, false) != nullptr;
     });
     return fault == nullptr ? std::nullopt
                             : std::optional(error_for(*fault, exchange, false)->code);
   }
 
   Result<> send(const Slice& frame, ApiKey api) {
-    const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
-      return one.kind == FaultKind::half_sent_request && targets_request(one, api);
+    const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
+      return one.kind == FaultKind::half_sent_request && targets_request(interceptor(), one, api);
     });
     if (fault == nullptr) return write_all(inner(), frame.bytes(), no_deadline);
 
     const std::size_t half = frame.size() / 2;
     TRY(write_all(inner(), frame.bytes().first(half), no_deadline));
-    TRY(interceptor_.delay(fault->latency->low));
+    TRY(interceptor().delay(fault->latency->low));
     return write_all(inner(), frame.bytes().subspan(half), no_deadline);
   }
 
@@ -239,31 +264,37 @@ class RequestProxy::Connection final : public ForwardingStream {
 
     const std::vector<LastingFault> lasting = proxy_.lasting_faults();
     for (const LastingFault& one : lasting) {
-      if (one.unavailable) hide_partition(api, response, *one.unavailable, seen_.wire);
+      if (one.unavailable) hide_partition(api, response, *one.unavailable, wire_);
       if (!one.unavailable) give_throttle_time(api, response, one.fault->latency->low);
     }
-    seen_.wire.read_response(asked.exchange(), response);
+    wire_.read_response(asked.exchange(), response);
 
     // Faults do not target a Fetch that returned no records.
     const bool is_empty_fetch = api == ApiKey::fetch && asked.own.offsets.empty();
     if (api == ApiKey::fetch && !is_empty_fetch)
-      asked.kept = &seen_.wire.exchanges.emplace_back(asked.own);
+      asked.kept = &wire_.exchanges.emplace_back(asked.own);
     const bool was_hit = !is_empty_fetch && TRY(hold_response(asked, response));
+
+    if (is_empty_fetch && asked.wait_taken_over > Duration{} && interceptor().shared.is_skipping) {
+      const Time deadline = interceptor().env.clock.now() + asked.wait_taken_over;
+      const Result<> woken = interceptor().shared.skipped.wait(deadline);
+      if (!woken && woken.error() == Errc::cancelled) return woken.error();
+    }
 
     // Delay a response only if no other request is pending. Otherwise the delays would add up for a
     // client that pipelines its requests.
     const bool is_lookup = api == ApiKey::metadata || api == ApiKey::find_coordinator;
     if (asked_.empty() && (is_lookup || first_error(api, response) != protocol::ErrorCode::none)) {
       const Duration delay = proxy_.delay_of_retry();
-      if (delay > Duration{}) TRY(sleep_until(interceptor_.env.clock.now() + delay));
+      if (delay > Duration{}) TRY(sleep_until(interceptor().env.clock.now() + delay));
     }
 
-    seen_.wire.read_delivery(asked.exchange(), response, now());
+    wire_.read_delivery(asked.exchange(), response, now());
     const bool is_membership_request = api == ApiKey::heartbeat ||
                                        api == ApiKey::consumer_group_heartbeat ||
                                        api == ApiKey::sync_group;
     if (is_membership_request && asked.own.error != protocol::ErrorCode::none)
-      seen_.wire.exchanges.push_back(asked.own);
+      wire_.exchanges.push_back(asked.own);
 
     if (!was_hit && !asked.refusal && lasting.empty()) return frame;
     return concatenate(
@@ -276,16 +307,16 @@ class RequestProxy::Connection final : public ForwardingStream {
   Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
     const Exchange& exchange = asked.exchange();
     TRY(reach(probes_of(exchange.api)->after, exchange));
-    const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
+    const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
       const bool fits_any =
           one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
-      return targets_request(one, exchange.api) &&
+      return targets_request(interceptor(), one, exchange.api) &&
              (fits_any || error_for(one, exchange, true) != nullptr);
     });
     if (fault == nullptr) return false;
 
     if (fault->kind == FaultKind::lost_response) TRY(break_connection());
-    if (fault->kind == FaultKind::late_response) TRY(interceptor_.delay(fault->latency->low));
+    if (fault->kind == FaultKind::late_response) TRY(interceptor().delay(fault->latency->low));
     if (const InjectedError* error = error_for(*fault, exchange, true))
       give_error(exchange.api, asked.header.api_version, asked.request, response, error->code);
     return true;
@@ -293,13 +324,14 @@ class RequestProxy::Connection final : public ForwardingStream {
 
   // These members never change.
   RequestProxy& proxy_;
-  Interceptor& interceptor_;
-  Observation& seen_;
+  AppTrace& seen_;
+  WireLog& wire_;
   const std::int32_t broker_;
   // These members change, and exist only in memory.
   std::vector<std::uint8_t> outgoing_;  // The bytes of an incomplete request.
   Slice incoming_;                      // The part of a response that the program has not read yet.
   std::map<std::int32_t, Asked> asked_;  // The pending requests, keyed by correlation id.
+  std::size_t in_flight_ = 0;  // The requests of any kind to which the broker has not responded.
 };
 
 void RequestProxy::inject(const FaultSpec& fault) {
@@ -346,9 +378,19 @@ std::vector<LastingFault> RequestProxy::lasting_faults() const {
   return in_force;
 }
 
-std::unique_ptr<Stream> RequestProxy::intercept(std::unique_ptr<Stream> to_broker,
-                                                std::int32_t broker_id) {
-  return std::make_unique<Connection>(*this, std::move(to_broker), broker_id);
+bool RequestProxy::serves(const Endpoint& target) const {
+  return std::ranges::count(broker_names(run_.scenario), target.host) > 0;
+}
+
+std::unique_ptr<Stream> RequestProxy::intercept(const Endpoint& target,
+                                                std::unique_ptr<Stream> inner) {
+  return std::make_unique<Connection>(*this, std::move(inner), server_id(target.host));
+}
+
+ServeLogin RequestProxy::login() const {
+  return [](Stream& to_program, Stream& to_broker) {
+    return serve_login(to_program, to_broker, sim::process::inherited_value(login_variable));
+  };
 }
 
 }  // namespace faultline::harness

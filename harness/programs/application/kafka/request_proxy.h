@@ -8,9 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/programs/application/io/message_broker.h"
 #include "harness/programs/application/kafka/responses.h"
-#include "harness/programs/application/observation.h"
-#include "harness/programs/application/protocols/interceptor.h"
 #include "harness/run/run.h"
 #include "runtime/env.h"
 
@@ -23,15 +22,22 @@ struct LastingFault {
   std::optional<UnavailablePartition> unavailable{};  // Unset if the fault is a throttle.
 };
 
-class RequestProxy {
+class RequestProxy final : public BrokerProxy {
  public:
-  /// Requires: both arguments outlive this object and its streams.
-  RequestProxy(Interceptor& interceptor, std::vector<LastingFault>& lasting)
-      : interceptor_(interceptor), run_(interceptor.run), lasting_(lasting) {}
+  /// `on_commit` is called for each request that commits offsets. Requires: the other arguments
+  /// outlive this object and its streams.
+  RequestProxy(Interceptor& interceptor, WireLog& wire, std::vector<LastingFault>& lasting,
+               std::function<void(const Exchange&)> on_commit)
+      : interceptor_(interceptor),
+        run_(interceptor.run),
+        wire_(wire),
+        lasting_(lasting),
+        on_commit_(std::move(on_commit)) {}
 
-  std::unique_ptr<Stream> intercept(std::unique_ptr<Stream> to_broker, std::int32_t broker_id);
-  /// Requires: the fault lasts for some time.
-  void inject(const FaultSpec& fault);
+  bool serves(const Endpoint& target) const override;
+  std::unique_ptr<Stream> intercept(const Endpoint& target, std::unique_ptr<Stream> inner) override;
+  ServeLogin login() const override;
+  void inject(const FaultSpec& fault) override;
 
  private:
   class Connection;
@@ -46,7 +52,9 @@ class RequestProxy {
   // These members never change.
   Interceptor& interceptor_;
   const Run& run_;
+  WireLog& wire_;
   std::vector<LastingFault>& lasting_;
+  const std::function<void(const Exchange&)> on_commit_;
   // These members change, and exist only in memory.
   /// The partition in the last request or response that had records or offsets.
   std::string last_partition_;

@@ -7,7 +7,9 @@
 
 #include "broker/client/cluster.h"
 #include "broker/client/record.h"
-#include "harness/programs/application/observation.h"
+#include "harness/programs/application/io/input.h"
+#include "harness/programs/application/io/output.h"
+#include "harness/programs/application/kafka/cluster_health.h"
 #include "harness/run/run.h"
 
 namespace faultline::harness {
@@ -18,12 +20,12 @@ client::ClusterConfig harness_client(const Scenario& scenario, std::string name)
 std::vector<TopicPartition> partitions_in(const Scenario& scenario,
                                           const std::vector<std::string>& topics);
 
-/// Passes each output record to `on_record` until it is cancelled. Once the run's faults and input
-/// have ended, it updates `complete_at` whenever all output has been read and no transaction is
-/// open.
-void read_output(Env& env, const Run& run, const std::vector<std::string>& topics,
-                 const Observation& seen,
-                 const std::function<void(const client::ConsumerRecord&)>& on_record,
-                 Time& complete_at);
+/// Returns a writer that retries until each record is in its topic. Requires: the arguments outlive
+/// it.
+std::unique_ptr<InputWriter> topic_writer(Env& env, const Scenario& scenario,
+                                          const Program& program);
+/// Requires: `run` and `health` outlive the result.
+std::unique_ptr<OutputStream> topic_reader(const Run& run, ClusterHealth& health,
+                                           const std::vector<std::string>& topics);
 
 }  // namespace faultline::harness

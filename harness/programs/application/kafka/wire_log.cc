@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "broker/client/record.h"
 #include "broker/protocol/messages.h"
 #include "broker/protocol/record.h"
@@ -11,6 +12,9 @@
 
 namespace faultline::harness {
 namespace {
+
+// A live member appears again with its next heartbeat.
+constexpr std::size_t sessions_max = 1'000;
 
 using protocol::ApiKey;
 using protocol::ErrorCode;
@@ -29,6 +33,10 @@ std::vector<protocol::BatchView> batches_in(const codec::Records& records) {
 
 void raise_timeout(Duration& longest, std::int32_t milliseconds) {
   longest = std::max<Duration>(longest, milliseconds * 1ms);
+}
+
+void lower_timeout(Duration& shortest, std::int32_t milliseconds) {
+  if (milliseconds > 0) shortest = std::min<Duration>(shortest, milliseconds * 1ms);
 }
 
 }  // namespace
@@ -50,18 +58,18 @@ bool WireLog::has_fetched_from(const std::string& partition) const {
                              [&](const auto& entry) { return entry.first.second == partition; });
 }
 
-Time WireLog::last_transfer() const {
-  Time last{};
-  for (const Exchange& exchange : exchanges) {
-    if (exchange.api == ApiKey::produce || exchange.api == ApiKey::fetch)
-      last = std::max(last, exchange.responded.value_or(exchange.sent));
-  }
-  return last;
+// confluent-kafka for Python, Go and .NET replace the name of the library with their own.
+bool WireLog::uses_librdkafka() const {
+  return std::ranges::any_of(libraries_, [](const auto& library) {
+    return library.first.ends_with("rdkafka") || library.first.starts_with("confluent-kafka");
+  });
 }
 
 std::string WireLog::library_text() const {
-  return libraries_.empty() ? "the client library"
-                            : fmt::format("the client library ({})", fmt::join(libraries_, " or "));
+  std::vector<std::string> names;
+  for (const auto& [name, version] : libraries_) names.push_back(name + " " + version);
+  return names.empty() ? "the client library"
+                       : fmt::format("the client library ({})", fmt::join(names, " or "));
 }
 
 template <class Request>
@@ -76,10 +84,13 @@ void WireLog::read_commit(Exchange& exchange, const Request& request) {
   }
 }
 
-void WireLog::read_produce(Exchange& exchange, const Message& request) const {
+void WireLog::read_produce(Exchange& exchange, const Message& request) {
   const auto& produce = message_as<protocol::ProduceRequest>(request);
   exchange.acks = produce.acks;
   exchange.traits.is_transactional = produce.transactional_id.has_value();
+  timeouts.has_request_timeout = produce.timeout_ms > 0 || timeouts.has_request_timeout;
+  lower_timeout(timeouts.shortest, produce.timeout_ms);
+  last_transfer = exchange.sent;
 
   for (const auto& topic : produce.topic_data) {
     for (const auto& partition : topic.partition_data) {
@@ -97,6 +108,11 @@ void WireLog::read_produce(Exchange& exchange, const Message& request) const {
                                       std::string(client::text_of(record.value))};
           std::ranges::move(identity_.of_record(written), std::back_inserter(noted.records));
         }
+
+        records_sent += noted.records.size();
+        for (const checkers::OutputRecord& record : noted.records) {
+          if (produce.acks != 0) unacknowledged[exchange.start].emplace(record.topic, record.id);
+        }
       }
     }
   }
@@ -111,6 +127,12 @@ void WireLog::read_fetch(Exchange& exchange, const Message& request) {
       const Reader reader{exchange.start,
                           partition_name(topic.topic, topic.topic_id, partition.partition)};
       const std::int64_t previous = std::exchange(positions[reader].next, partition.fetch_offset);
+      // A lookup for metrics is not followed by a fetch from the offset that it has found.
+      const auto looked_up = ends_looked_up_.extract(reader);
+      without_offset_.erase(reader);
+      if (looked_up && looked_up.mapped().offset == partition.fetch_offset)
+        resets.push_back(looked_up.mapped());
+
       if (previous < 0) positions[reader].first = partition.fetch_offset;
       if (previous >= 0 && partition.fetch_offset >= previous) continue;
 
@@ -140,14 +162,27 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
       exchange.traits.requires_stable = message_as<OffsetFetchRequest>(request).require_stable;
       break;
     case ApiKey::end_txn: exchange.commits = message_as<EndTxnRequest>(request).committed; break;
-    case ApiKey::join_group:
-      raise_timeout(timeouts.session, message_as<JoinGroupRequest>(request).session_timeout_ms);
-      raise_timeout(timeouts.rebalance, message_as<JoinGroupRequest>(request).rebalance_timeout_ms);
+    case ApiKey::join_group: {
+      const auto& join = message_as<JoinGroupRequest>(request);
+      raise_timeout(timeouts.session, join.session_timeout_ms);
+      raise_timeout(timeouts.rebalance, join.rebalance_timeout_ms);
+      lower_timeout(timeouts.shortest, join.session_timeout_ms);
+      lower_timeout(timeouts.shortest, join.rebalance_timeout_ms);
+      session_timeouts_[join.group_id] = join.session_timeout_ms * 1ms;
       break;
-    case ApiKey::consumer_group_heartbeat:
-      raise_timeout(timeouts.rebalance,
-                    message_as<ConsumerGroupHeartbeatRequest>(request).rebalance_timeout_ms);
+    }
+    case ApiKey::heartbeat: {
+      const auto& heartbeat = message_as<HeartbeatRequest>(request);
+      if (sessions.size() >= sessions_max) sessions.clear();
+      sessions[heartbeat.member_id] = {exchange.sent, session_timeouts_[heartbeat.group_id]};
       break;
+    }
+    case ApiKey::consumer_group_heartbeat: {
+      const auto& heartbeat = message_as<ConsumerGroupHeartbeatRequest>(request);
+      raise_timeout(timeouts.rebalance, heartbeat.rebalance_timeout_ms);
+      lower_timeout(timeouts.shortest, heartbeat.rebalance_timeout_ms);
+      break;
+    }
     case ApiKey::init_producer_id: {
       const auto& init = message_as<InitProducerIdRequest>(request);
       exchange.traits.is_transactional = init.transactional_id.has_value();
@@ -162,17 +197,20 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
       break;
     case ApiKey::api_versions: {
       const auto& versions = message_as<ApiVersionsRequest>(request);
-      const std::string library =
-          versions.client_software_name + " " + versions.client_software_version;
-      const bool is_named =
-          !versions.client_software_name.empty() && library.size() <= library_bytes_max;
-      if (is_named && libraries_.size() < libraries_max) libraries_.insert(library);
+      const std::string& name = versions.client_software_name;
+      const std::string& version = versions.client_software_version;
+      const bool is_named = !name.empty() && name.size() + version.size() < library_bytes_max;
+      if (is_named && libraries_.size() < libraries_max) libraries_.emplace(name, version);
       break;
     }
     default: break;
   }
 
   traits[exchange.api] = exchange.traits;
+  const bool is_in_transaction =
+      exchange.api == ApiKey::add_partitions_to_txn || exchange.api == ApiKey::txn_offset_commit ||
+      (exchange.api == ApiKey::produce && exchange.traits.is_transactional);
+  if (is_in_transaction) transactions_begun.try_emplace(exchange.start, exchange.sent);
 }
 
 /// Records committed offsets, and a `Rewind` if an offset goes backwards. A commit is ignored if a
@@ -252,17 +290,23 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
       if (exchange.was_carried_out && exchange.commits)
         note_committed(in_transaction_[exchange.start], exchange.sent);
       if (exchange.was_carried_out) in_transaction_.erase(exchange.start);
+      if (exchange.was_carried_out) transactions_begun.erase(exchange.start);
       return;
     default: return;
   }
 }
 
-void WireLog::read_batch_errors(Exchange& exchange, const Message& response) const {
+void WireLog::read_batch_errors(Exchange& exchange, const Message& response) {
   for (const auto& topic : message_as<protocol::ProduceResponse>(response).responses) {
     for (const auto& partition : topic.partition_responses) {
       const std::string name = partition_name(topic.name, topic.topic_id, partition.index);
       for (ProducedBatch& batch : exchange.batches) {
-        if (batch.partition == name) batch.error = partition.error_code;
+        if (batch.partition != name) continue;
+        batch.error = partition.error_code;
+        for (const checkers::OutputRecord& record : batch.records) {
+          if (batch.error == ErrorCode::none)
+            unacknowledged[exchange.start].erase({record.topic, record.id});
+        }
       }
     }
   }
@@ -272,6 +316,9 @@ void WireLog::read_delivery(Exchange& exchange, const Message& response, Time no
   exchange.responded = now;
   exchange.error = first_error(exchange.api, response);
   if (exchange.api == ApiKey::produce) read_batch_errors(exchange, response);
+  const bool has_records = exchange.api == ApiKey::fetch && !exchange.offsets.empty();
+  if (has_records && !first_delivery) first_delivery = now;
+  if (has_records || exchange.api == ApiKey::produce) last_transfer = now;
   if (exchange.error != ErrorCode::none) return;
 
   const bool reports_commit =
@@ -280,7 +327,22 @@ void WireLog::read_delivery(Exchange& exchange, const Message& response, Time no
     if (reports_commit) known_commits_[{exchange.start, span.partition}] = span.end;
     if (exchange.api == ApiKey::fetch)
       positions[{exchange.start, span.partition}].received = span.end;
+
+    const Reader reader{exchange.start, span.partition};
+    if (exchange.api == ApiKey::offset_fetch && span.end < 0) without_offset_.insert(reader);
+    const bool is_new = !known_commits_.contains(reader) && !positions.contains(reader);
+    if (exchange.asks_for_end && (is_new || without_offset_.contains(reader)))
+      ends_looked_up_[reader] = {exchange.start, span.partition, span.end, &exchange};
   }
+}
+
+const WireLog& wire_of(const AppTrace& trace) {
+  const WireLog* found = nullptr;
+  for (const std::shared_ptr<BrokerLog>& log : trace.broker_logs) {
+    if (found == nullptr) found = dynamic_cast<const WireLog*>(log.get());
+  }
+  ENSURE(found != nullptr);
+  return *found;
 }
 
 }  // namespace faultline::harness

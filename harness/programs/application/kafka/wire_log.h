@@ -18,7 +18,7 @@
 #include "broker/protocol/any_message.h"
 #include "broker/protocol/error_code.h"
 #include "harness/programs/application/kafka/error_codes.h"
-#include "harness/programs/application/records/identity.h"
+#include "harness/programs/application/trace/trace.h"
 
 namespace faultline::harness {
 
@@ -49,7 +49,7 @@ struct ProducedBatch {
 
 /// One request with its response. Times use the world's clock.
 struct Exchange {
-  /// The process that sent the request, as an index into Observation::starts.
+  /// The process that sent the request, as an index into AppTrace::starts.
   std::size_t start = 0;
   protocol::ApiKey api{};
   Time sent{};
@@ -77,16 +77,6 @@ struct Exchange {
   }
 };
 
-/// The longest timeouts in the program's requests. A timeout is 0 if no request specified it.
-struct ClientTimeouts {
-  Duration session{};
-  Duration rebalance{};
-  Duration transaction{};
-
-  /// For a KIP-848 member the brokers set the session timeout, so this falls back to their default.
-  Duration session_or_default() const { return session > Duration{} ? session : 45s; }
-};
-
 /// Records that a process went back to an offset below the committed offset.
 struct Rewind {
   Time at{};
@@ -96,10 +86,18 @@ struct Rewind {
   bool is_commit = false;  // If false, the process fetched from that offset.
 };
 
-class WireLog {
+/// Records that a process found no committed offset, and began at the end of a partition.
+struct OffsetReset {
+  std::size_t start = 0;
+  std::string partition;
+  std::int64_t offset = 0;
+  const Exchange* lookup = nullptr;  // The ListOffsets that gave it the offset.
+};
+
+class WireLog final : public BrokerLog {
  public:
   using Message = protocol::AnyMessage::Object;
-  /// Identifies one process reading one partition: an index into Observation::starts, and the
+  /// Identifies one process reading one partition: an index into AppTrace::starts, and the
   /// partition's name.
   using Reader = std::pair<std::size_t, std::string>;
 
@@ -128,9 +126,9 @@ class WireLog {
   std::string partition_name(const std::string& topic, const Uuid& id, std::int32_t index) const;
   /// Returns 0 if no response has shown a committed offset.
   std::int64_t committed_offset(const std::string& partition) const;
-  /// Returns: when the program last sent or received records.
-  Time last_transfer() const;
   bool has_fetched_from(const std::string& partition) const;
+  /// Returns whether a client has named itself as librdkafka or as one of its wrappers.
+  bool uses_librdkafka() const;
   /// Returns text such as "the client library (librdkafka 2.16.0)".
   std::string library_text() const;
 
@@ -140,30 +138,51 @@ class WireLog {
   std::map<std::string, Commit> committed;  // The key is the partition's name.
   std::map<Reader, Position> positions;
   std::vector<Rewind> rewinds;
+  std::vector<OffsetReset> resets;
   std::map<protocol::ApiKey, RequestTraits> traits;  // The traits of the last request of each kind.
-  /// The groups for which each process has committed. The key is an index into Observation::starts.
+  /// The groups for which each process has committed. The key is an index into AppTrace::starts.
   std::map<std::size_t, std::set<std::string>> groups;
+  /// The topics and ids of the records that each process has sent without an acknowledgement so
+  /// far.
+  std::map<std::size_t, std::set<std::pair<std::string, std::string>>> unacknowledged;
+  std::map<std::size_t, Time> transactions_begun;  // For each process with an open transaction.
+  struct Session {
+    Time last_heartbeat{};
+    Duration timeout{};
+  };
+  std::map<std::string, Session> sessions;  // The key is the id of a member of a classic group.
   ClientTimeouts timeouts;
+  std::optional<Time> first_delivery;
+  Time last_transfer{};
+  std::size_t records_sent = 0;
   bool reads_uncommitted = false;  // At least one Fetch has read uncommitted data.
 
  private:
   template <class Request>
   void read_commit(Exchange& exchange, const Request& request);
-  void read_produce(Exchange& exchange, const Message& request) const;
+  void read_produce(Exchange& exchange, const Message& request);
   void read_fetch(Exchange& exchange, const Message& request);
   void read_fetched(Exchange& exchange, const Message& response);
   void read_stored_offsets(Exchange& exchange, const Message& response);
-  void read_batch_errors(Exchange& exchange, const Message& response) const;
+  void read_batch_errors(Exchange& exchange, const Message& response);
   void note_committed(const std::vector<OffsetSpan>& offsets, Time sent);
 
   Identity identity_;
   std::map<Uuid, std::string> topics_;
-  /// The offsets in each process's open transaction. The key is an index into Observation::starts.
+  std::map<std::string, Duration> session_timeouts_;  // The key is the group.
+  /// The offsets in each process's open transaction. The key is an index into AppTrace::starts.
   std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;
   /// The committed offsets that each process has learned from responses.
   std::map<Reader, std::int64_t> known_commits_;
-  std::set<std::string> libraries_;
+  /// The readers that were told of no committed offset and have not fetched since, and the ends
+  /// that they have looked up.
+  std::set<Reader> without_offset_;
+  std::map<Reader, OffsetReset> ends_looked_up_;
+  std::set<std::pair<std::string, std::string>> libraries_;  // Their names and versions.
 };
+
+/// Requires: the trace has a WireLog.
+const WireLog& wire_of(const AppTrace& trace);
 
 /// Requires: `message` is an M.
 template <class M>

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "harness/faults/topology.h"
-#include "harness/programs/application/kafka/broker_faults.h"
-#include "harness/programs/application/system.h"
+#include "harness/programs/application/plan/broker_faults.h"
+#include "harness/programs/application/records/applications.h"
 
 namespace faultline::harness {
 namespace {
@@ -98,8 +98,9 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
     return {{FaultMaker::with_latency(make.fault(FaultKind::late_response, actor), late_by)}};
 
   if (moment.server.empty())
-    return category == FaultCategory::server_down ? restarts_of_silent_servers(moment, setting)
-                                                  : broker_forms_of(category, moment, setting);
+    return category == FaultCategory::server_down
+               ? restarts_of_silent_servers(moment, setting)
+               : setting.broker.forms_of(category, moment, setting);
   if (category == FaultCategory::server_down) return restarts_of(moment.server, moment);
   return category == FaultCategory::error_response ? http_errors(moment) : std::vector<FaultForm>();
 }

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/programs/application/observation.h"
+#include "harness/programs/application/trace/expectation.h"
 #include "harness/scenario/scenario.h"
 
 namespace faultline::harness {
@@ -53,7 +53,7 @@ struct Moment {
   std::string server{};  // Empty means any broker.
 
   /// Returns nullptr if the run never reached this moment.
-  const std::vector<Reached>* times_in(const Observation& seen) const {
+  const std::vector<Reached>* times_in(const AppTrace& seen) const {
     const auto found = seen.moments.find({probe().name, server});
     return found == seen.moments.end() ? nullptr : &found->second;
   }
@@ -62,11 +62,15 @@ struct Moment {
 
 using FaultForm = std::vector<FaultSpec>;
 
+class BrokerFaults;
+
 /// The context for which faults are planned.
 struct FaultSetting {
   const Scenario& fault_free;
   const Program& program;
-  const Observation& baseline;
+  const AppTrace& baseline;
+  const Expectation& expectation;
+  const BrokerFaults& broker;
   bool has_fatal_faults = false;  // Whether to add faults that a correct program need not survive.
 };
 
@@ -76,6 +80,11 @@ inline constexpr Duration late_by = 65s;
 inline constexpr Duration outage_time = 320s;
 /// Most clients tolerate a fault of this length.
 inline constexpr Duration short_fault_time = 20s;
+
+/// Returns: a duration long enough for the program's group to drop the program.
+inline Duration beyond_session(const AppTrace& baseline) {
+  return baseline.client.timeouts.session_or_default() + 5s;
+}
 
 /// Creates the faults that are triggered at one moment.
 class FaultMaker {

@@ -4,10 +4,9 @@
 #include <map>
 
 #include "harness/faults/topology.h"
-#include "harness/programs/application/baseline.h"
-#include "harness/programs/application/kafka/fault_pairs.h"
+#include "harness/programs/application/plan/broker_faults.h"
 #include "harness/programs/application/plan/occurrences.h"
-#include "harness/programs/application/system.h"
+#include "harness/programs/application/records/applications.h"
 
 namespace faultline::harness {
 namespace {
@@ -55,15 +54,20 @@ void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rou
     for (std::size_t i = 0; i < queue.size(); ++i)
       by_turn.emplace(in_rounds ? i : i * scale / queue.size(), &queue[i]);
   }
-  for (const auto& [turn, run] : by_turn) {
-    if (run->category == FaultCategory::random || std::ranges::count(runs, *run) == 0)
+  for (const auto& entry : by_turn) {
+    const PlannedRun* run = entry.second;
+    const auto has_same_faults = [run](PlannedRun other) {
+      other.settles = run->settles;
+      return other == *run;
+    };
+    if (run->category == FaultCategory::random || std::ranges::none_of(runs, has_same_faults))
       runs.push_back(*run);
   }
 }
 
 class Planner {
  public:
-  Planner(const FaultSetting& setting, const Observation* irregular,
+  Planner(const FaultSetting& setting, const Baseline* irregular,
           std::span<const FaultCategory> categories)
       : setting_(setting),
         baseline_(setting.baseline),
@@ -72,7 +76,7 @@ class Planner {
     std::set<std::string> servers;
     for (const auto& [moment, times] : baseline_.moments) servers.insert(moment.second);
 
-    for (const RequestKind* request : all_request_kinds()) {
+    for (const RequestKind* request : with_server_requests(setting.broker.request_kinds())) {
       for (const std::string& server : servers) {
         add_moment({request, true, server});
         add_moment({request, false, server});
@@ -82,7 +86,7 @@ class Planner {
 
   FaultPlan make() && {
     FaultPlan plan{.fault_free = setting_.fault_free, .random = random_scenario()};
-    const FaultPairs pairs = plan_pairs(setting_, data_moments_, categories_);
+    const FaultPairs pairs = setting_.broker.pairs(setting_, data_moments_, categories_);
 
     add_findings_of_baselines();
     for (const FaultCategory category : categories_) add_required(category);
@@ -96,6 +100,7 @@ class Planner {
       plan.runs = {kills[0], kills[1]};
     take_turns(plan.runs, std::exchange(queues_, {}), true);
     plan.required = plan.runs.size();
+    if (setting_.program.guarantee != checkers::Guarantee::at_least_once) await_late_surplus(plan);
 
     for (const FaultCategory category : categories_) add_further(category);
     queues_[FaultCategory::pairs] = pairs.further;
@@ -108,6 +113,14 @@ class Planner {
   }
 
  private:
+  // A duplicate may come long after its fault, but the wait for it is too costly for each run. The
+  // first run of a kind has its fault at the most important write.
+  static void await_late_surplus(FaultPlan& plan) {
+    std::set<FaultCategory> kinds;
+    for (PlannedRun& run : plan.runs)
+      run.settles = run.category && kinds.insert(*run.category).second;
+  }
+
   void add_moment(const Moment& moment) {
     const Purpose purpose = moment.request->purpose;
     const bool moves_data =
@@ -118,7 +131,7 @@ class Planner {
 
   void add(FaultCategory category, FaultForm form, const Moment& moment, Occurrence occurrence,
            bool has_irregular_input = false) {
-    const Observation& baseline = has_irregular_input ? *irregular_ : baseline_;
+    const AppTrace& baseline = has_irregular_input ? irregular_->trace : baseline_;
     if (moment.times_in(baseline) == nullptr) return;
     const InjectionTime time = time_of(occurrence, moment, baseline);
     for (FaultSpec& fault : form) fault.at = {time.armed, time.armed};
@@ -138,10 +151,12 @@ class Planner {
   }
 
   bool has_irregular_finding() const {
-    return irregular_->lacks_output || !irregular_->output_from_aborted.empty();
+    return irregular_->expectation.lacks_output ||
+           !irregular_->expectation.output_from_aborted.empty();
   }
   bool can_compare_irregular() const {
-    return irregular_ != nullptr && !has_irregular_finding() && !irregular_->depends_on_offsets;
+    return irregular_ != nullptr && !has_irregular_finding() &&
+           !irregular_->expectation.depends_on_positions;
   }
 
   // A baseline run has no verdict and no report, so a baseline that showed a problem is
@@ -149,7 +164,8 @@ class Planner {
   void add_findings_of_baselines() {
     const bool has_failed_assertion = std::ranges::any_of(
         baseline_.assertions, [](const auto& one) { return one.second.has_failed; });
-    if (has_failed_assertion || !crashes_in(baseline_).empty() || !baseline_.wire.rewinds.empty())
+    if (has_failed_assertion || baseline_.client.has_rewound ||
+        std::ranges::any_of(baseline_.starts, &ProgramStart::has_crashed))
       queues_[std::nullopt].push_back({});
     if (irregular_ != nullptr && has_irregular_finding())
       queues_[std::nullopt].push_back({.category = std::nullopt, .has_irregular_input = true});
@@ -273,7 +289,7 @@ class Planner {
     const Duration until = std::chrono::ceil<std::chrono::seconds>(
         std::max<Duration>(baseline_.last_output() - baseline_.began, 1s));
     scenario.chaos.until = until;
-    scenario.duration = until + baseline_.wire.timeouts.session + 10s;
+    scenario.duration = until + baseline_.client.timeouts.session + 10s;
 
     for (const FaultCategory category : categories_) {
       const auto add_first_form = [&](const Moment& moment, bool waits) {
@@ -282,7 +298,7 @@ class Planner {
           add_family(scenario.chaos, category, forms.front().front(), waits);
       };
       for (const Moment& moment : data_moments_) add_first_form(moment, true);
-      add_first_form({kind_with_probe("after Produce"), true}, false);
+      add_first_form({setting_.broker.request_kinds().front(), true}, false);
     }
 
     const Duration every = until * std::ssize(scenario.chaos.families) / random_faults_per_run;
@@ -292,8 +308,8 @@ class Planner {
   }
 
   const FaultSetting& setting_;
-  const Observation& baseline_;
-  const Observation* const irregular_;
+  const AppTrace& baseline_;
+  const Baseline* const irregular_;
   const std::span<const FaultCategory> categories_;
   std::vector<Moment> data_moments_;
   std::vector<Moment> others_;
@@ -312,6 +328,8 @@ Scenario FaultPlan::scenario(std::uint64_t number) const {
 
   Scenario scenario = planned.has_irregular_input ? with_irregular_input(fault_free) : fault_free;
   scenario.faults = planned.faults;
+  for (Program& program : spec_of(scenario).programs)
+    program.settle_always = planned.settles && program.role() == Role::client;
   Duration end{};
   for (const FaultSpec& fault : planned.faults)
     end = std::max(end, fault.at.high + length_of(fault));
@@ -329,7 +347,7 @@ Scenario with_irregular_input(Scenario scenario) {
   return scenario;
 }
 
-FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular,
+FaultPlan plan_faults(std::span<const FaultSetting> settings, const Baseline* irregular,
                       std::span<const FaultCategory> categories) {
   std::vector<FaultPlan> plans;
   for (const FaultSetting& setting : settings)

@@ -17,12 +17,17 @@
 
 namespace faultline::harness {
 
+/// The seed of the baseline. With this seed, a run with faults is identical to the baseline until
+/// the first fault is injected.
+inline constexpr std::uint64_t baseline_seed = 1;
+
 struct PlannedRun {
   std::optional<FaultCategory>
       category;  // If unset, the run has no fault and reports a baseline's finding.
   std::vector<FaultSpec> faults{};
   Duration wait{};  // The longest time for which a fault may have to wait for its probe.
   bool has_irregular_input = false;  // The input has transactions and gaps.
+  bool settles = false;  // Even if no output is missing, the program gets the settle time.
 
   bool operator==(const PlannedRun&) const = default;
 };
@@ -45,7 +50,7 @@ Scenario with_irregular_input(Scenario scenario);
 /// `settings` has one entry for each application. `irregular` is the baseline of
 /// with_irregular_input(), or nullptr if there is none.
 /// Requires: none of `categories` is a combination.
-FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular,
+FaultPlan plan_faults(std::span<const FaultSetting> settings, const Baseline* irregular,
                       std::span<const FaultCategory> categories);
 
 }  // namespace faultline::harness

@@ -1,7 +1,6 @@
 #include "harness/programs/application/plan/occurrences.h"
 
 #include <algorithm>
-#include <map>
 #include <span>
 
 namespace faultline::harness {
@@ -10,7 +9,7 @@ namespace {
 /// Returns the occurrences that a fault can target. These are the early ones, because a run with
 /// faults later gets different input from the baseline.
 std::span<const Reached> eligible_times(const std::vector<Reached>& times,
-                                        const Observation& baseline) {
+                                        const AppTrace& baseline) {
   const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
   const auto count = static_cast<std::size_t>(
       std::ranges::find_if(times, [&](const Reached& one) { return one.at >= end; }) -
@@ -21,21 +20,16 @@ std::span<const Reached> eligible_times(const std::vector<Reached>& times,
 /// Steps through the baseline in time order, and measures the program's unfinished work.
 class WorkUnderWay {
  public:
-  explicit WorkUnderWay(const Observation& baseline)
-      : baseline_(baseline), next_(baseline.wire.exchanges.begin()) {}
+  explicit WorkUnderWay(const AppTrace& baseline)
+      : baseline_(baseline), next_(baseline.commits.begin()) {}
 
   /// Returns the lead of the commits over the output, whether anything has been committed, and the
   /// lead of the input over the output. Input and output counts are scaled by their totals to make
   /// them comparable. Requires: `at` never decreases between calls.
   std::tuple<std::int64_t, bool, std::int64_t> at(Time at) {
-    for (; next_ != baseline_.wire.exchanges.end() && next_->sent <= at; ++next_) {
-      has_committed_ =
-          has_committed_ || next_->api == protocol::ApiKey::offset_commit || next_->commits;
-      if (next_->api != protocol::ApiKey::offset_commit) continue;
-      for (const OffsetSpan& span : next_->offsets) commits_[span.partition] = span.end;
-    }
-    std::int64_t committed = 0;
-    for (const auto& [partition, offset] : commits_) committed += offset;
+    while (next_ != baseline_.commits.end() && next_->sent <= at) ++next_;
+    const bool has_committed = next_ != baseline_.commits.begin();
+    const auto committed = static_cast<std::int64_t>(has_committed ? std::prev(next_)->records : 0);
 
     const std::int64_t fed =
         std::ranges::upper_bound(baseline_.input, at, {}, &FedRecord::written) -
@@ -45,19 +39,17 @@ class WorkUnderWay {
     const auto ahead_of_output = [&](std::int64_t inputs) {
       return inputs * std::ssize(baseline_.output) - written * std::ssize(baseline_.input);
     };
-    return {std::max<std::int64_t>(ahead_of_output(committed), 0), has_committed_,
+    return {std::max<std::int64_t>(ahead_of_output(committed), 0), has_committed,
             ahead_of_output(fed)};
   }
 
  private:
-  const Observation& baseline_;
-  std::deque<Exchange>::const_iterator next_;
-  std::map<std::string, std::int64_t> commits_;  // The offsets committed outside transactions.
-  bool has_committed_ = false;
+  const AppTrace& baseline_;
+  std::vector<InputCommit>::const_iterator next_;
 };
 
-std::size_t busiest_of(std::span<const Reached> times, const Observation& baseline) {
-  if (baseline.input_ends.empty()) return times.size() / 2;
+std::size_t busiest_of(std::span<const Reached> times, const AppTrace& baseline) {
+  if (baseline.progress.queued == 0) return times.size() / 2;
 
   WorkUnderWay work(baseline);
   std::vector<std::tuple<std::int64_t, bool, std::int64_t>> amounts;
@@ -67,7 +59,7 @@ std::size_t busiest_of(std::span<const Reached> times, const Observation& baseli
 
 }  // namespace
 
-InjectionTime time_of(Occurrence occurrence, const Moment& moment, const Observation& baseline) {
+InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrace& baseline) {
   const std::span<const Reached> times = eligible_times(*moment.times_in(baseline), baseline);
   std::size_t index = 0;
   if (occurrence == Occurrence::busiest) index = busiest_of(times, baseline);

@@ -26,6 +26,6 @@ struct InjectionTime {
 };
 
 /// Requires: the baseline has reached the probe.
-InjectionTime time_of(Occurrence occurrence, const Moment& moment, const Observation& baseline);
+InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrace& baseline);
 
 }  // namespace faultline::harness

@@ -8,7 +8,7 @@ namespace faultline::harness {
 Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id) {
   constexpr Duration time_at_probe = 5us;
   const Time now = run.world.now();
-  const Reached reached{now, std::max(seen.began, std::exchange(last_reached_[&probe], now))};
+  const Reached reached{now, std::max(seen.began, std::exchange(shared.last_reached[&probe], now))};
 
   reachable(probe, server_id);
   TRY(sleep_until(env.clock.now() + time_at_probe));
@@ -32,9 +32,35 @@ Result<> Interceptor::delay(Duration latency) {
   return waited;
 }
 
-bool targets_request(const FaultSpec& fault, const RequestKind& kind) {
-  const RequestKind* target = kind_with_probe(fault.when);
+bool Interceptor::targets_request(const FaultSpec& fault, const RequestKind& kind) const {
+  const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
   return target == nullptr || target == &kind;
+}
+
+bool Interceptor::has_request_in_flight(Duration unknown_for) const {
+  return connecting > 0 || std::ranges::any_of(streams_, [&](const InterceptedStream* stream) {
+           return stream->has_request_in_flight(unknown_for);
+         });
+}
+
+InterceptedStream::InterceptedStream(Interceptor& interceptor, std::unique_ptr<Stream> inner)
+    : ForwardingStream(std::move(inner)), interceptor_(interceptor) {
+  interceptor_.streams_.insert(this);
+}
+
+InterceptedStream::~InterceptedStream() {
+  note_close();
+  interceptor_.streams_.erase(this);
+}
+
+Result<> InterceptedStream::shutdown_write() {
+  note_close();
+  return ForwardingStream::shutdown_write();
+}
+
+void InterceptedStream::note_close() {
+  if (std::exchange(awaits_response_, false) && interceptor_.shared.is_skipping)
+    interceptor_.has_abandoned_request = true;
 }
 
 }  // namespace faultline::harness

@@ -7,24 +7,31 @@
 
 #include <deque>
 #include <functional>
-#include "harness/programs/application/observation.h"
+#include <set>
+#include "harness/programs/application/trace/trace.h"
 #include "harness/run/run.h"
+#include "runtime/sync.h"
 
 namespace faultline::harness {
 
-/// The last time at which any application of the run reached each probe.
-using LastReached = std::map<const Probe*, Time>;
+/// What the interceptors of all applications of a run share.
+struct Interception {
+  std::vector<const RequestKind*> kinds;
+  std::map<const Probe*, Time> last_reached{};
+  /// The programs are idle, and their clocks jump ahead whenever no request is in flight. So a
+  /// request that only waits for new input must not stay in flight (check/time_skip.h).
+  bool is_skipping = false;
+  Condition skipped{};  // Notified after each jump, and when skipping ends.
+};
+
+class InterceptedStream;
 
 class Interceptor {
  public:
   /// The interceptor belongs to the last entry of `seen.starts`. Requires: all arguments outlive
   /// it.
-  Interceptor(Env& its_env, const Run& its_run, Observation& observed, LastReached& last_reached)
-      : env(its_env),
-        run(its_run),
-        seen(observed),
-        start(seen.starts.size() - 1),
-        last_reached_(last_reached) {}
+  Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run)
+      : env(its_env), run(its_run), seen(trace), shared(of_run), start(seen.starts.size() - 1) {}
 
   /// Fires `probe` and pauses briefly. Returns the times of this and the previous occurrence; a
   /// fault armed between them hits this one. `server_id` is the probe's subject. Suspends. Errors:
@@ -43,19 +50,29 @@ class Interceptor {
   Result<> delay(Duration latency);
   bool delays_message() const { return delayed_ > 0; }
 
+  /// Returns whether the fault targets this kind of request or has no specific target.
+  bool targets_request(const FaultSpec& fault, const RequestKind& kind) const;
+
+  /// Returns whether the process waits for a connection or for a response. Where the protocol is
+  /// unknown, a request that is older than `unknown_for` is taken to have no response.
+  bool has_request_in_flight(Duration unknown_for) const;
+
   Env& env;
   const Run& run;
-  Observation& seen;
+  AppTrace& seen;
+  Interception& shared;
   const std::size_t start;
+  std::size_t connecting = 0;
+  /// The process has closed a connection with an unanswered request while time was skipped.
+  bool has_abandoned_request = false;
 
  private:
-  LastReached& last_reached_;
+  friend class InterceptedStream;
+
+  std::set<const InterceptedStream*> streams_;
   std::deque<const FaultSpec*> waiting_faults_;
   std::size_t delayed_ = 0;
 };
-
-/// Returns whether the fault targets this kind of request or has no specific target.
-bool targets_request(const FaultSpec& fault, const RequestKind& kind);
 
 /// A stream that forwards every call to another stream. A subclass overrides the calls that it
 /// intercepts.
@@ -84,6 +101,30 @@ class ForwardingStream : public Stream {
 
  private:
   const std::unique_ptr<Stream> inner_;
+};
+
+/// A connection of the process whose requests are read.
+class InterceptedStream : public ForwardingStream {
+ public:
+  InterceptedStream(Interceptor& interceptor, std::unique_ptr<Stream> inner);
+  ~InterceptedStream() override;
+
+  Result<> shutdown_write() override;
+
+  /// See Interceptor::has_request_in_flight().
+  virtual bool has_request_in_flight(Duration unknown_for) const = 0;
+
+ protected:
+  Interceptor& interceptor() const { return interceptor_; }
+  Time now() const { return interceptor_.run.world.now(); }
+  /// A subclass says here whether the program waits for a response, even one that is held back.
+  void set_awaits_response(bool awaits) { awaits_response_ = awaits; }
+
+ private:
+  void note_close();
+
+  Interceptor& interceptor_;
+  bool awaits_response_ = false;
 };
 
 }  // namespace faultline::harness

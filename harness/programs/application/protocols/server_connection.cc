@@ -9,11 +9,10 @@
 namespace faultline::harness {
 namespace {
 
-class ServerConnection final : public ForwardingStream {
+class ServerConnection final : public InterceptedStream {
  public:
   ServerConnection(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner)
-      : ForwardingStream(std::move(inner)),
-        interceptor_(interceptor),
+      : InterceptedStream(interceptor, std::move(inner)),
         seen_(interceptor.seen),
         server_(server),
         server_starts_(server.node.starts()),
@@ -23,9 +22,11 @@ class ServerConnection final : public ForwardingStream {
     std::string bytes;
     for (const Bytes piece : pieces) bytes += as_text(piece);
 
+    last_write_ = now();
     std::vector<ServerCall*> calls;
     for (const WireRequest& request : protocol_->read_requests(bytes))
       calls.push_back(TRY(hold_request(request)));
+    set_awaits_response(!awaited_.empty() && server_.protocol != Protocol::tcp);
     if (injected_) return bytes.size();
 
     for (ServerCall* call : calls) {
@@ -37,6 +38,7 @@ class ServerConnection final : public ForwardingStream {
 
   Result<std::size_t> read_some(MutableBytes buffer, Time) override {
     Result<std::size_t> count = injected_ ? std::size_t{0} : read_from_server(buffer);
+    has_ended_ = !count || *count == 0;
     if (!injected_) return count;
 
     const std::size_t length = std::min(buffer.size(), injected_->size());
@@ -45,8 +47,15 @@ class ServerConnection final : public ForwardingStream {
     return length;
   }
 
+  bool has_request_in_flight(Duration unknown_for) const override {
+    if (awaited_.empty() || injected_ || has_ended_) return false;
+    return now() - last_write_ < (server_.protocol == Protocol::tcp ? unknown_for : blocked_after);
+  }
+
  private:
   static constexpr Duration keep_alive_interval = 10s;
+  // A request that has waited this long without a timeout blocks on purpose, as BRPOP does.
+  static constexpr Duration blocked_after = 2min;
   static constexpr std::size_t text_bytes_max = 120;
 
   struct Awaited {
@@ -54,12 +63,10 @@ class ServerConnection final : public ForwardingStream {
     Reached before{};
   };
 
-  Time now() const { return interceptor_.run.world.now(); }
-
   const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
     if (kind == FaultKind::error_response && !is_http(*call.kind)) return nullptr;
-    return interceptor_.take_fault([&](const FaultSpec& fault) {
-      return fault.kind == kind && targets_request(fault, *call.kind);
+    return interceptor().take_fault([&](const FaultSpec& fault) {
+      return fault.kind == kind && interceptor().targets_request(fault, *call.kind);
     });
   }
 
@@ -70,7 +77,7 @@ class ServerConnection final : public ForwardingStream {
       return awaited_.emplace_back().call;
 
     ServerCall& call = seen_.calls.emplace_back(ServerCall{
-        .start = interceptor_.start,
+        .start = interceptor().start,
         .server = server_.node.name(),
         .kind = request.kind,
         .text = one_line(seen_.identity.secrets().masked(request.text), text_bytes_max),
@@ -79,7 +86,7 @@ class ServerConnection final : public ForwardingStream {
     if (call.kind == &request_kinds::sql_commit)
       call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
 
-    const Reached before = TRY(interceptor_.reach(call.kind->before, server_.id));
+    const Reached before = TRY(interceptor().reach(call.kind->before, server_.id));
     awaited_.push_back({&call, before});
     if (const FaultSpec* fault = take_fault(FaultKind::error_response, call))
       respond_with_error(call, *fault);
@@ -92,7 +99,7 @@ class ServerConnection final : public ForwardingStream {
     Result<std::size_t> count = Error(Errc::timed_out);
     while (!count && count.error() == Errc::timed_out) {
       if (server_.node.starts() != server_starts_) TRY(break_connection());
-      count = inner().read_some(buffer, interceptor_.env.clock.now() + keep_alive_interval);
+      count = inner().read_some(buffer, interceptor().env.clock.now() + keep_alive_interval);
     }
     if (!count || *count == 0) return count;
 
@@ -103,6 +110,7 @@ class ServerConnection final : public ForwardingStream {
 
       const Awaited awaited = awaited_.front();
       awaited_.pop_front();
+      if (awaited_.empty()) set_awaits_response(false);
       if (awaited.call != nullptr) TRY(hold_response(*awaited.call, awaited.before, response));
       if (!response.is_in_transaction) end_transaction();
     }
@@ -127,7 +135,7 @@ class ServerConnection final : public ForwardingStream {
       uncommitted_.insert(call.inputs.begin(), call.inputs.end());
     }
 
-    const Reached after = TRY(interceptor_.reach(call.kind->after, server_.id));
+    const Reached after = TRY(interceptor().reach(call.kind->after, server_.id));
     // Startup requests and empty polls are not worth targeting with a fault.
     const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
     if (is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) {
@@ -137,7 +145,7 @@ class ServerConnection final : public ForwardingStream {
 
     if (take_fault(FaultKind::lost_response, call) != nullptr) return break_connection();
     if (const FaultSpec* fault = take_fault(FaultKind::late_response, call))
-      TRY(interceptor_.delay(fault->latency->low));
+      TRY(interceptor().delay(fault->latency->low));
     call.responded = now();
     if (has_failed) call.error = shown(response);
     if (const FaultSpec* fault = take_fault(FaultKind::error_response, call))
@@ -161,14 +169,15 @@ class ServerConnection final : public ForwardingStream {
   }
 
   // These members never change.
-  Interceptor& interceptor_;
-  Observation& seen_;
+  AppTrace& seen_;
   const ServerEnd server_;
   const std::uint64_t server_starts_;
   const std::unique_ptr<WireProtocol> protocol_;
 
   // These members change, and exist only in memory.
   std::deque<Awaited> awaited_;
+  Time last_write_{};
+  bool has_ended_ = false;             // No further response can arrive.
   std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;
   // If this is set, the program reads only these bytes and then the end of the stream.

@@ -96,17 +96,4 @@ void MessageBuffer::give_up() {
   read_ = bytes_.size();
 }
 
-std::string one_line(std::string_view bytes, std::size_t bytes_max) {
-  std::string line;
-  for (const char byte : bytes) {
-    if (line.size() >= bytes_max) return line + "...";
-    const bool is_visible = byte > ' ' && byte <= '~';
-    if (is_visible) line += byte;
-    if (!is_visible && !line.empty() && line.back() != ' ') line += ' ';
-  }
-
-  if (line.ends_with(' ')) line.pop_back();
-  return line;
-}
-
 }  // namespace faultline::harness

@@ -8,7 +8,8 @@
 #include <memory>
 #include <string>
 #include <vector>
-#include "harness/programs/application/protocols/request_kind.h"
+#include "harness/programs/application/records/text.h"
+#include "harness/programs/application/trace/request_kind.h"
 #include "harness/programs/program.h"
 
 namespace faultline::harness {
@@ -62,8 +63,5 @@ class MessageBuffer {
   std::size_t read_ = 0;
   bool has_given_up_ = false;
 };
-
-/// Returns the bytes as one line of printable text, truncated after `bytes_max`.
-std::string one_line(std::string_view bytes, std::size_t bytes_max);
 
 }  // namespace faultline::harness

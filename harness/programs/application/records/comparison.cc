@@ -1,6 +1,5 @@
 #include "harness/programs/application/records/comparison.h"
 
-#include <re2/re2.h>
 #include <algorithm>
 #include "base/text.h"
 #include "harness/faults/words.h"
@@ -10,8 +9,7 @@
 namespace faultline::harness {
 namespace {
 
-// A record with this many input ids counts as a batch. A record with fewer may be a join, so its
-// other content is compared too.
+// Outside of an array, fewer ids in one record may be a join, whose other content matters too.
 constexpr std::size_t batch_ids_min = 3;
 
 /// Maps the JSON pointer of each scalar member to its value. The record's key is stored under
@@ -48,10 +46,6 @@ bool is_sequence(const std::multiset<std::string>& values) {
          *numbers.rbegin() - *numbers.begin() < numbers.size();
 }
 
-bool is_time_or_uuid(const std::string& value) {
-  return without_times(value) == "*" || value == "null";
-}
-
 class ComparisonChooser {
  public:
   ComparisonChooser(Identity identity, const Program& program, const TwoRuns& runs,
@@ -63,7 +57,8 @@ class ComparisonChooser {
         first_(records_in(runs.first)),
         second_(records_in(runs.second)),
         distinct_inputs_(runs.distinct_inputs),
-        may_have_sequences_(runs.has_servers) {}
+        generated_(runs.generated.contains(output) ? runs.generated.at(output)
+                                                   : GeneratedColumns()) {}
 
   Identity choose() && {
     identity_.comparisons[output_] = best();
@@ -77,22 +72,20 @@ class ComparisonChooser {
     // A dead letter often has the text of its error, which depends on the fault.
     const bool is_dead_letter = std::ranges::count(program_.dead_letter, output_) > 0;
     if (is_dead_letter && fits({Unit::each_input})) return {Unit::each_input};
-    if (has_batches() && fits({Unit::each_id})) return {Unit::each_id};
-
-    if (program_.id.empty()) {
-      Comparison without_sequences{.ignored = sequences()};
-      without_sequences.ignored.merge(unset_times());
-      if (!without_sequences.ignored.empty() && fits(without_sequences)) return without_sequences;
+    for (const Comparison& of_items : comparisons_of_batches()) {
+      if (fits(of_items)) return of_items;
     }
-    if (fits({})) return {};
 
-    if (!program_.id.empty())
-      return fits({Unit::each_id}) ? Comparison{Unit::each_id} : Comparison();
-    Comparison without_changes{.ignored = changing_members()};
-    without_changes.ignored.merge(unset_times());
-    if (fits(without_changes)) return without_changes;
-    if (fits({.ignores_times = true})) return {.ignores_times = true};
-    return fits({Unit::each_input}) ? Comparison{Unit::each_input} : Comparison();
+    const Comparison whole{.ignored = hidden_columns()};
+    if (fits(whole)) return whole;
+    if (!program_.id.empty()) return fits({Unit::each_id}) ? Comparison{Unit::each_id} : whole;
+
+    for (const Comparison& looser : {Comparison{.ignored = changing_members()},
+                                     {.ignored = whole.ignored, .ignores_times = true},
+                                     {Unit::each_input}}) {
+      if (fits(looser)) return looser;
+    }
+    return whole;
   }
 
   std::vector<WrittenRecord> records_in(std::span<const WrittenRecord> all) const {
@@ -105,10 +98,7 @@ class ComparisonChooser {
   std::vector<checkers::OutputRecord> identified(std::span<const WrittenRecord> records,
                                                  const Comparison& comparison) {
     identity_.comparisons[output_] = comparison;
-    std::vector<checkers::OutputRecord> all;
-    for (const WrittenRecord& record : records)
-      std::ranges::move(identity_.of_record(record), std::back_inserter(all));
-    return all;
+    return identity_.of_records(records);
   }
 
   static std::size_t distinct_ids(const std::vector<checkers::OutputRecord>& records) {
@@ -144,50 +134,76 @@ class ComparisonChooser {
            (distinct_inputs_ > 0 ? std::min(whole, distinct_inputs_) : whole);
   }
 
-  bool has_batches() const {
-    return std::ranges::any_of(second_, [this](const WrittenRecord& record) {
-      return identity_.input_ids().distinct_in(record.value).size() >= batch_ids_min;
-    });
-  }
-
-  /// Returns the members that seem to come from a database sequence. A sequence skips numbers after
-  /// a rollback, so its values can change under faults even if both fault-free runs agree.
-  std::set<std::string> sequences() const {
-    static const RE2 name_of_key("(?i).*(id|key|seq|sequence|position|no|number)");
-    std::set<std::string> members;
-    if (is_last_value_ || !may_have_sequences_) return members;
-
-    for (const auto& [member, values] : columns_of(flattened(second_))) {
-      const bool is_from_input = !identity_.input_ids().all_in(*values.begin()).empty();
-      if (RE2::FullMatch(member, name_of_key) && is_sequence(values) && !is_from_input)
-        members.insert(member);
+  /// Returns the record with the most inputs, if each input is in only one record of each run.
+  const WrittenRecord* largest_batch() const {
+    const WrittenRecord* largest = nullptr;
+    std::size_t most = 1;
+    for (const std::vector<WrittenRecord>* run : {&first_, &second_}) {
+      std::set<std::size_t> seen;
+      for (const WrittenRecord& record : *run) {
+        const std::vector<std::size_t> inputs = identity_.input_ids().distinct_in(record.value);
+        for (const std::size_t input : inputs) {
+          if (!seen.insert(input).second) return nullptr;
+        }
+        if (inputs.size() > std::exchange(most, std::max(most, inputs.size()))) largest = &record;
+      }
     }
-    return members;
+    return largest;
   }
 
-  // Returns the members that hold an update time and are null in every record.
-  std::set<std::string> unset_times() const {
+  /// Returns the JSON pointer of an array that has one item for each of `count` inputs.
+  std::optional<std::string> items_in(const JsonValue& json, std::size_t count,
+                                      const JsonValue::json_pointer& path) const {
+    const auto has_one_input = [this](const JsonValue& item) {
+      return identity_.input_ids().distinct_in(plain_text_of(item)).size() == 1;
+    };
+    if (json.is_array() && json.size() == count &&
+        std::all_of(json.begin(), json.end(), has_one_input))
+      return path.to_string();
+    if (!json.is_object()) return std::nullopt;
+
+    for (const auto& member : json.items()) {
+      if (auto found = items_in(member.value(), count, path / member.key())) return found;
+    }
+    return std::nullopt;
+  }
+
+  /// Returns the comparisons to try, the strictest first. There are none without batches.
+  std::vector<Comparison> comparisons_of_batches() const {
+    const WrittenRecord* batch = largest_batch();
+    if (batch == nullptr) return {};
+
+    const std::size_t count = identity_.input_ids().distinct_in(batch->value).size();
+    const std::optional<std::string> items =
+        items_in(parse_json(batch->value), count, JsonValue::json_pointer());
+    if (items && program_.id.empty())
+      return {{.unit = Unit::each_item, .items = *items},
+              {.unit = Unit::each_item, .ignores_times = true, .items = *items},
+              {Unit::each_id}};
+    if (items || count >= batch_ids_min) return {{Unit::each_id}};
+    return {};
+  }
+
+  std::set<std::string> hidden_columns() const {
     std::set<std::string> members;
     for (const auto& [member, values] : columns_of(flattened(second_))) {
-      if (is_time_of_update(member) && values.count("null") == values.size())
-        members.insert(member);
+      if (program_.id.empty() && generated_.hidden.contains(member)) members.insert(member);
     }
     return members;
   }
 
   // Returns the members to ignore because their values can differ between runs.
   std::set<std::string> changing_members() const {
+    const auto is_time = [this](const std::string& value) {
+      return identity_.is_time(value) || value == "null";
+    };
     auto first_columns = columns_of(flattened(first_));
-    std::set<std::string> members;
+    std::set<std::string> members = hidden_columns();
     for (const auto& [member, values] : columns_of(flattened(second_))) {
-      // The test must compare the value of an aggregate, so only its times and UUIDs may be
-      // ignored.
-      const bool is_serial = member == "/id" && may_have_sequences_;
-      const bool may_ignore =
-          !is_last_value_ || is_serial || std::ranges::all_of(values, is_time_or_uuid);
-      if (!may_ignore) continue;
-      const bool is_serial_of_aggregate = is_last_value_ && is_serial;
-      if (values != first_columns[member] || is_sequence(values) || is_serial_of_aggregate)
+      // The value of an aggregate must be compared, even if it differs.
+      const bool may_ignore = !is_last_value_ || generated_.all.contains(member) ||
+                              std::ranges::all_of(values, is_time);
+      if (may_ignore && (values != first_columns[member] || is_sequence(values)))
         members.insert(member);
     }
 
@@ -203,14 +219,10 @@ class ComparisonChooser {
       return flat;
     };
 
-    const std::set<std::string> generated = sequences();
     for (const auto& [member, values] : first_columns) {
-      if (!is_sequence(values) || rest_of(first_, member) != rest_of(second_, member)) continue;
-      const FlatRecords rest = rest_of(second_, "");
-      const bool is_needed = std::ranges::adjacent_find(rest) != rest.end();
-      // Records must not be distinguished only by a sequence, because a duplicate could then take
-      // the number of a lost record.
-      if (!generated.contains(member) || (is_needed && member != "/id")) members.erase(member);
+      if (is_sequence(values) && !generated_.hidden.contains(member) &&
+          rest_of(first_, member) == rest_of(second_, member))
+        members.erase(member);
     }
     return members;
   }
@@ -222,7 +234,7 @@ class ComparisonChooser {
   const std::vector<WrittenRecord> first_;
   const std::vector<WrittenRecord> second_;
   const std::size_t distinct_inputs_;
-  const bool may_have_sequences_;
+  const GeneratedColumns generated_;
 };
 
 }  // namespace
@@ -234,6 +246,9 @@ Identity with_comparisons(Identity identity, const Program& program, const TwoRu
 }
 
 std::string comparison_text(const Comparison& comparison) {
+  if (comparison.unit == Comparison::Unit::each_item)
+    return "only by the items of " + (comparison.items.empty() ? "each batch" : comparison.items) +
+           (comparison.ignores_times ? ", without their times and UUIDs" : "");
   if (comparison.unit == Comparison::Unit::each_id)
     return "only by each id in them, because a record holds several";
   if (comparison.unit == Comparison::Unit::each_input) return "only by the ids of their inputs";

@@ -2,7 +2,8 @@
 //
 // It picks the strictest comparison under which both runs agree: whole records, then records
 // without the members that differ, and then only the ids of their inputs. A comparison is rejected
-// if it cannot tell the records apart, because it could not reveal a loss.
+// if it cannot tell the records apart, because it could not reveal a loss. Faults move the borders
+// of batches, so the items are compared if each input is in exactly one batch.
 #pragma once
 
 #include <span>
@@ -10,11 +11,19 @@
 
 namespace faultline::harness {
 
+/// The columns of an output that its database fills from a sequence, as JSON pointers. A sequence
+/// skips numbers after a rollback, so faults change these columns.
+struct GeneratedColumns {
+  std::set<std::string> all;
+  /// Those whose sequences began at the same value in both runs, so that the runs cannot show them.
+  std::set<std::string> hidden;
+};
+
 struct TwoRuns {
   std::span<const WrittenRecord> first;
   std::span<const WrittenRecord> second;
-  std::size_t distinct_inputs = 0;  // Zero for a program without input.
-  bool has_servers = false;         // If so, consecutive numbers may come from a database.
+  std::size_t distinct_inputs = 0;                      // Zero for a program without input.
+  std::map<std::string, GeneratedColumns> generated{};  // The key is the output.
 };
 
 /// Returns: `identity` with a comparison for each output. If no comparison fits an output, its

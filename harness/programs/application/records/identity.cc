@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <re2/re2.h>
+#include <algorithm>
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/json.h"
 
@@ -19,21 +20,31 @@ std::optional<JsonValue> member_at(const JsonValue& json, const std::string& poi
   }
 }
 
-/// Replaces the members at the given JSON pointers with "*", so that comparisons ignore them.
-std::string without_members(const std::string& value, const std::set<std::string>& pointers) {
-  if (pointers.empty()) return value;
-  JsonValue json = parse_json(value);
-  if (!json.is_structured()) return value;
+void erase_member(JsonValue& json, const std::string& pointer) {
+  if (!member_at(json, pointer)) return;
 
-  for (const std::string& pointer : pointers) {
-    // A null member, such as an unset `paid_at`, stays null, so that it still differs from a set
-    // value.
-    const std::optional<JsonValue> member =
-        pointer.starts_with('/') ? member_at(json, pointer) : std::nullopt;
-    if (member && (!member->is_null() || is_time_of_update(pointer)))
-      json[JsonValue::json_pointer(pointer)] = "*";
+  const JsonValue::json_pointer path(pointer);
+  JsonValue& parent = json[path.parent_pointer()];
+  if (parent.is_object()) parent.erase(path.back());
+  if (parent.is_array()) json[path] = "*";
+}
+
+/// Returns the first column of a row that is compared. It stands in for a generated key.
+std::string first_compared_column(const std::string& row) {
+  const JsonValue columns = parse_json(row);
+  const auto found = std::find_if(columns.begin(), columns.end(),
+                                  [](const JsonValue& column) { return column != "*"; });
+  return found == columns.end() ? "" : plain_text_of(*found);
+}
+
+Result<> check_pointer(const std::string& pointer) {
+  try {
+    (void)JsonValue::json_pointer(pointer);
+    return {};
+  } catch (const JsonValue::exception&) {
+    return Error(Errc::invalid_argument,
+                 "in a JSON pointer, '~' is written as '~0' and '/' as '~1'");
   }
-  return plain_text_of(json);
 }
 
 }  // namespace
@@ -63,7 +74,8 @@ struct Identity::Pattern : RE2 {
   }
 };
 
-Result<Identity> Identity::of(const Program& program, std::shared_ptr<const InputIds> ids) {
+Result<Identity> Identity::of(const Program& program, std::shared_ptr<const InputIds> ids,
+                              WallTime date) {
   Identity identity;
   if (Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment))
     identity.secrets_ = *std::move(passed);
@@ -71,14 +83,14 @@ Result<Identity> Identity::of(const Program& program, std::shared_ptr<const Inpu
   identity.is_last_value_ = program.guarantee == checkers::Guarantee::last_value;
   identity.is_ordered_ = program.ordered;
   identity.input_ids_ = std::move(ids);
+  identity.date_ = date;
+  for (const std::string& member : program.ignore) {
+    TRY(check_pointer(pointer_to(member)));
+    identity.ignored_.insert(pointer_to(member));
+  }
 
   if (program.id.starts_with('/')) {
-    try {
-      (void)JsonValue::json_pointer(program.id);
-    } catch (const JsonValue::exception&) {
-      return Error(Errc::invalid_argument,
-                   "in a JSON pointer, '~' is written as '~0' and '/' as '~1'");
-    }
+    TRY(check_pointer(program.id));
   } else if (!program.id.empty() && program.id != "key" && program.id != "input") {
     identity.id_pattern_ = TRY(Pattern::compile(program.id));
   }
@@ -105,6 +117,23 @@ std::vector<std::string> Identity::find_in(std::string_view value, bool takes_al
   return ids;
 }
 
+std::string Identity::compared_part_of(const std::string& value,
+                                       const Comparison& comparison) const {
+  if (ignored_.empty() && comparison.ignored.empty()) return value;
+  JsonValue json = parse_json(value);
+  if (!json.is_structured()) return value;
+
+  for (const std::string& pointer : ignored_) erase_member(json, pointer);
+  for (const std::string& pointer : comparison.ignored) {
+    // A null member, such as an unset `paid_at`, stays null, so that it still differs from a set
+    // value.
+    const std::optional<JsonValue> member =
+        pointer.starts_with('/') ? member_at(json, pointer) : std::nullopt;
+    if (member && !member->is_null()) json[JsonValue::json_pointer(pointer)] = "*";
+  }
+  return plain_text_of(json);
+}
+
 std::vector<std::string> Identity::ids_of(const WrittenRecord& record,
                                           const Comparison& comparison) const {
   using Unit = Comparison::Unit;
@@ -125,11 +154,22 @@ std::vector<std::string> Identity::ids_of(const WrittenRecord& record,
   }
   if (comparison.unit == Unit::each_id) return names_of_inputs(input_ids_->all_in(record.value));
 
-  const std::string value = without_members(record.value, comparison.ignored);
-  const bool has_key = !record.key.empty() && !confirmation_ && !is_last_value_ &&
-                       !comparison.ignored.contains("key");
-  const std::string id = has_key ? fmt::format("{}: {}", record.key, value) : value;
-  return {comparison.ignores_times ? without_times(id) : id};
+  std::vector<std::string> ids;
+  if (comparison.unit == Unit::each_item) {
+    for (const JsonValue& item :
+         member_at(parse_json(record.value), comparison.items).value_or(JsonValue()))
+      ids.push_back(compared_part_of(plain_text_of(item), comparison));
+  } else {
+    const std::string value = compared_part_of(record.value, comparison);
+    const bool has_key = !record.key.empty() && !confirmation_ && !is_last_value_ &&
+                         !comparison.ignored.contains("key");
+    ids = {has_key ? fmt::format("{}: {}", record.key, value) : value};
+  }
+
+  for (std::string& id : ids) {
+    if (comparison.ignores_times) id = without_times(id, date_);
+  }
+  return ids;
 }
 
 std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& record) const {
@@ -142,8 +182,11 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
   if (ids.empty()) ids.push_back(record.value);
 
   // Under the last-value guarantee, `id` extracts the key from a printed line.
-  const std::string key =
+  std::string key =
       is_line && is_last_value_ ? std::exchange(ids.front(), record.value) : record.key;
+  const bool has_hidden_columns = id_.empty() && ids.front() != record.value;
+  if (record.is_row && is_last_value_ && has_hidden_columns)
+    key = first_compared_column(ids.front());
   const std::string value = secrets_.masked(record.value).substr(0, value_bytes_kept);
 
   std::vector<checkers::OutputRecord> records;
@@ -163,6 +206,26 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
   return records;
 }
 
+std::vector<checkers::OutputRecord> Identity::of_records(std::span<const WrittenRecord> records,
+                                                         std::vector<Time>* times) const {
+  std::vector<checkers::OutputRecord> all;
+  std::map<std::pair<std::string, std::string>, std::vector<std::size_t>> rows_by_key;
+  for (const WrittenRecord& record : records) {
+    for (checkers::OutputRecord& one : of_record(record)) {
+      if (record.is_row && is_last_value_) rows_by_key[{one.topic, one.key}].push_back(all.size());
+      if (times != nullptr) times->push_back(record.at);
+      all.push_back(std::move(one));
+    }
+  }
+
+  for (auto& [key, rows] : rows_by_key) {
+    std::ranges::sort(rows, {}, [&](std::size_t row) { return std::string_view(all[row].id); });
+    for (std::size_t rank = 1; rank < rows.size(); ++rank)
+      all[rows[rank]].key += fmt::format(" (row {})", rank + 1);
+  }
+  return all;
+}
+
 std::optional<std::string> Identity::confirmed_by(std::string_view line) const {
   std::size_t end = 0;
   const std::optional<std::string_view> found =
@@ -173,28 +236,8 @@ std::optional<std::string> Identity::confirmed_by(std::string_view line) const {
   return secrets_.masked(line.substr(std::min(line.size(), line.find_first_not_of(" \t:", end))));
 }
 
-std::string without_times(std::string bytes) {
-  static const std::string time_of_day = R"(\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?)";
-  static const RE2 form(
-      R"(\d{4}-\d\d-\d\d(?:[T ])" + time_of_day + ")?|" + time_of_day +
-          R"(|\b1[67]\d{8}(?:\d{3})*(?:\.\d+)?\b|)"
-          R"([[:xdigit:]]{8}(?:-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|\b[[:xdigit:]]{32}\b)",
-      RE2::Latin1);
-  RE2::GlobalReplace(&bytes, form, "*");
-  return bytes;
-}
-
-bool is_time_of_update(const std::string& member) {
-  static const RE2 name("(?i).*(updated?|modified)_?(at|on|time|date)?");
-  return RE2::FullMatch(member, name);
-}
-
-std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max) {
-  std::string text = "'";
-  for (const char byte : bytes.substr(0, bytes_max))
-    text += byte >= ' ' && byte <= '~' ? std::string(1, byte)
-                                       : fmt::format("\\x{:02x}", static_cast<std::uint8_t>(byte));
-  return text + (bytes.size() > bytes_max ? "...'" : "'");
+std::string pointer_to(const std::string& member) {
+  return member.starts_with('/') ? member : "/" + member;
 }
 
 }  // namespace faultline::harness

@@ -1,5 +1,5 @@
-// `Identity` assigns ids to a program's output records. It is configured by the keys `id` and
-// `confirms` in the scenario's [[program]] table.
+// `Identity` assigns ids to a program's output records. It is configured by the keys `id`,
+// `ignore` and `confirms` in the scenario's [[program]] table.
 //
 //   id = ""            the key and the value; with `confirms` or last-value, the value
 //   id = "key"         the key
@@ -18,8 +18,10 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include "base/result.h"
 #include "harness/programs/application/records/input_ids.h"
+#include "harness/programs/application/records/text.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/programs/program.h"
 
@@ -31,12 +33,15 @@ struct WrittenRecord {
   std::string key;
   std::string value;
   Time at{};
+  /// The record is a row of a query. Rows have no order, and the program can change or delete them.
+  bool is_row = false;
 };
 
 /// Specifies how the records of one output are compared.
 struct Comparison {
   enum class Unit : std::uint8_t {
     record,
+    each_item,  // A record is a batch, and each item of its JSON array `items` counts.
     /// A record counts once for each match of `id`. Without `id`, it counts once for each
     /// occurrence of an input's id.
     each_id,
@@ -46,20 +51,29 @@ struct Comparison {
   Unit unit = Unit::record;
   std::set<std::string> ignored{};  // Each entry is a JSON pointer or "key".
   bool ignores_times = false;       // Any text that looks like a time or a UUID is left out.
+  std::string items{};              // A JSON pointer.
 };
 
 class Identity {
  public:
+  /// `date` is what the program's wall clock shows at its start.
   /// Errors: invalid_argument, with a message that explains the invalid pattern or pointer.
   static Result<Identity> of(const Program& program,
-                             std::shared_ptr<const InputIds> ids = std::make_shared<InputIds>());
+                             std::shared_ptr<const InputIds> ids = std::make_shared<InputIds>(),
+                             WallTime date = {});
 
   /// Returns the output records that a written record represents. There is usually exactly one.
   std::vector<checkers::OutputRecord> of_record(const WrittenRecord& record) const;
+  /// Like of_record() for a whole output. Under last-value, rows with the same first column get
+  /// different keys, because none of them is the last. Adds the time of each result to `times`.
+  std::vector<checkers::OutputRecord> of_records(std::span<const WrittenRecord> records,
+                                                 std::vector<Time>* times = nullptr) const;
   /// Returns the id that a printed line confirms. The id is the pattern's first group, or otherwise
   /// the rest of the line.
   std::optional<std::string> confirmed_by(std::string_view line) const;
 
+  /// Returns whether the whole text is a time or a UUID.
+  bool is_time(std::string_view text) const { return without_times(text, date_) == "*"; }
   const InputIds& input_ids() const { return *input_ids_; }
   const PassedEnvironment& secrets() const { return secrets_; }
 
@@ -69,10 +83,13 @@ class Identity {
   struct Pattern;
 
   std::vector<std::string> find_in(std::string_view value, bool takes_all) const;
+  std::string compared_part_of(const std::string& value, const Comparison& comparison) const;
   std::vector<std::string> ids_of(const WrittenRecord& record, const Comparison& comparison) const;
 
   PassedEnvironment secrets_;  // Reports show records, so the secrets are masked in records too.
   std::string id_;
+  std::set<std::string> ignored_;  // The members that the user has named.
+  WallTime date_{};
   bool is_last_value_ = false;
   bool is_ordered_ = false;
   std::shared_ptr<const InputIds> input_ids_;
@@ -80,14 +97,7 @@ class Identity {
   std::shared_ptr<const Pattern> confirmation_;
 };
 
-/// Returns: the bytes with each time and each UUID replaced by a star.
-std::string without_times(std::string bytes);
-/// Returns whether `member` looks like a modification time, such as `updated_at`. Such a member
-/// might be set only when a record is reprocessed.
-bool is_time_of_update(const std::string& member);
-
-/// Returns: the bytes in quotes, for use in a sentence. Long input is shortened, and non-text bytes
-/// are escaped.
-std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max = 60);
+/// Returns the JSON pointer for an item of `ignore`, which may be a plain name.
+std::string pointer_to(const std::string& member);
 
 }  // namespace faultline::harness

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <sstream>
 #include "harness/campaign/files.h"
+#include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/input_line.h"
-#include "harness/programs/application/system.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {

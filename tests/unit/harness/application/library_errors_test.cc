@@ -1,8 +1,8 @@
 // A client library is blamed only if the requests show that it has broken the protocol.
-#include "harness/programs/application/kafka/library_errors.h"
+#include "harness/programs/application/explain/library_errors.h"
 
 #include "catch2.h"
-#include "harness/programs/application/findings/mistakes.h"
+#include "harness/programs/application/explain/mistakes.h"
 
 namespace faultline::harness {
 namespace {
@@ -10,10 +10,12 @@ namespace {
 using protocol::ApiKey;
 using protocol::ErrorCode;
 
-Observation one_process_with(std::deque<Exchange> exchanges) {
-  Observation seen(*Identity::of(Program()));
+AppTrace one_process_with(std::deque<Exchange> exchanges) {
+  AppTrace seen(*Identity::of(Program()));
   seen.starts.emplace_back();
-  seen.wire.exchanges = std::move(exchanges);
+  const auto wire = std::make_shared<WireLog>(seen.identity);
+  wire->exchanges = std::move(exchanges);
+  seen.broker_logs.push_back(wire);
   return seen;
 }
 
@@ -60,7 +62,7 @@ TEST_CASE("library errors: a forgotten OffsetFetch is a stall, unless the librar
   CHECK(mistake_in(find_forgotten_offset_fetch(one_process_with({failed}))) ==
         mistakes::lost_offset_fetch.id);
   CHECK(mistake_in(find_forgotten_offset_fetch(one_process_with({failed, repeated}))).empty());
-  CHECK(mistake_in(find_unavoidable_standstill(one_process_with({failed}))).empty());
+  CHECK_FALSE(wire_of(one_process_with({failed})).uses_librdkafka());
 }
 
 }  // namespace faultline::harness

@@ -1,15 +1,14 @@
-// Tests the pure decisions about an unmodified program: when it is done, when its input arrives,
-// and which errors it can get.
+// Tests the pure decisions about an unmodified program: when its input arrives, and which errors it
+// can get.
 #include <algorithm>
 #include <cstdlib>
 
 #include "broker/protocol/messages.h"
 #include "catch2.h"
-#include "harness/programs/application/completion.h"
+#include "harness/programs/application/check/baselines.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/kafka/responses.h"
-#include "harness/programs/application/progress.h"
-#include "harness/programs/application/records/input_schedule.h"
+#include "harness/programs/application/trace/input_schedule.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/programs/service_manager.h"
 
@@ -59,55 +58,6 @@ TEST_CASE("programs: a passed value is also masked when it is escaped for JSON o
     CHECK(passed.masked(line).find_first_not_of('*') == std::string::npos);
 }
 
-TEST_CASE("programs: silence alone does not end a run") {
-  using enum Completion;
-  const WaitLimits limits{
-      .surplus = 2s, .retry = 70s, .commit = 75s, .send = 310s, .standstill = 115s, .stall = 330s};
-  struct Row {
-    const char* situation;
-    ProgramStatus status;
-    Completion expected;
-  };
-  const auto with_input = [](ProgramStatus status) {
-    status.has_input_ended = true;
-    return status;
-  };
-  const Row rows[] = {
-      {"it has exited for good", {.has_finished = true}, done},
-      {"input is still to come",
-       {.has_consumed_input = true, .has_all_output = true, .silence = 1h},
-       working},
-      {"it holds records that it has not committed",
-       with_input({.silence = 320s, .standstill = 320s}), working},
-      {"it never writes them", with_input({.silence = 330s, .standstill = 330s}), stalled},
-      {"a committed record may still be sent",
-       with_input({.has_consumed_input = true, .silence = 300s}), working},
-      {"the timeout of that send has passed",
-       with_input({.has_consumed_input = true, .silence = 310s}), done},
-      {"only a dead process had that record",
-       with_input({.has_consumed_input = true, .may_hold_records = false, .silence = 70s}), done},
-      {"all is there", with_input({.has_consumed_input = true, .has_all_output = true}), done},
-      {"a copy may follow",
-       with_input({.has_consumed_input = true, .has_all_output = true, .forbids_surplus = true}),
-       working},
-      {"a retry may follow",
-       with_input({.has_consumed_input = true,
-                   .has_all_output = true,
-                   .forbids_surplus = true,
-                   .may_send_again = true,
-                   .silence = 60s}),
-       working},
-      {"only the last commit is missing",
-       with_input({.has_all_output = true, .silence = 75s, .standstill = 75s}), done},
-      {"it repeats its work for ever",
-       with_input({.has_all_output = true, .silence = 1s, .standstill = 330s}), stalled},
-  };
-  for (const Row& row : rows) {
-    INFO(row.situation);
-    CHECK(completion_of(row.status, limits) == row.expected);
-  }
-}
-
 TEST_CASE(
     "programs: the schedule writes each record once, and keeps the last one for the time after the "
     "faults") {
@@ -140,10 +90,10 @@ TEST_CASE("programs: a burst comes just before the next commit that is far enoug
 TEST_CASE("programs: only a program that holds records back has a batch") {
   // One record arrives in each second. `written_at` gives the time of its output.
   const auto largest_batch = [](const std::function<Duration(int)>& written_at) {
-    Observation seen(*Identity::of(Program()));
+    AppTrace seen(*Identity::of(Program()));
     for (int number = 0; number < 12; ++number) {
-      seen.input.push_back({"in-0", number, "", Time(number * 1s)});
-      seen.add_output({}, Time(written_at(number)));
+      seen.input.push_back({{"in-0", number}, "", Time(number * 1s)});
+      seen.add_written({"out", "", "", Time(written_at(number))});
     }
     return largest_batch_in(seen);
   };

@@ -1,0 +1,111 @@
+#include "cli/app/unchecked.h"
+
+#include <fmt/format.h>
+
+#include "harness/faults/words.h"
+#include "harness/programs/application/dependencies/addresses.h"
+#include "harness/programs/application/records/channel.h"
+
+namespace faultline::cli {
+namespace {
+
+std::string runs_text(std::uint64_t runs, std::string_view noun = "run") {
+  return harness::counted(static_cast<std::int64_t>(runs), noun);
+}
+
+void add_of_baseline(const harness::Baseline& baseline, std::vector<reports::Row>& rows) {
+  const auto& [trace, expectation] = baseline;
+  const harness::Program& program = expectation.program;
+  for (const auto& [output, comparison] : expectation.identity.comparisons) {
+    const std::string how = comparison_text(comparison);
+    if (!how.empty())
+      rows.push_back(
+          {"compared", "the records of " + harness::channels_text({output}) + " " + how});
+  }
+  if (!program.ignore.empty())
+    rows.push_back({"compared", "the records without " + harness::listed(program.ignore) +
+                                    ", as --ignore says"});
+
+  for (const std::string& output : expectation.empty_outputs)
+    rows.push_back(
+        {"not tested", harness::channels_text({output}) +
+                           " stays empty in the baseline, so a loss cannot be detected there"});
+  if (!expectation.filtered.empty()) {
+    const std::string& example =
+        expectation.identity.input_ids().id_of(*expectation.filtered.begin());
+    rows.push_back({"filtered",
+                    fmt::format("{}, such as {}, had no output without faults, so none is expected",
+                                harness::counted(std::ssize(expectation.filtered), "input"),
+                                harness::quoted_bytes(example))});
+  }
+
+  if (!trace.missing_addresses.empty())
+    rows.push_back({"not there", harness::missing_addresses_text(trace.missing_addresses)});
+  const std::set<std::string>& refused = trace.starts.back().refused_calls;
+  if (!refused.empty()) rows.push_back({"not simulated", harness::refused_calls_text(refused)});
+}
+
+void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& rows) {
+  for (const auto& [doubt, runs] : search.doubts)
+    rows.push_back({"inconclusive", fmt::format("in {}, {}", runs_text(runs), doubt)});
+
+  std::uint64_t missed = 0;
+  std::vector<std::string> kinds;
+  for (const harness::KindResult& kind : search.kinds) {
+    missed += kind.missed;
+    if (kind.missed > 0) kinds.push_back(kind.name);
+    if (kind.has_missed_settling)
+      rows.push_back({"not tested", "late duplicates after " + kind.name});
+  }
+  if (missed > 0)
+    rows.push_back(
+        {"not reached",
+         fmt::format("in {} of {}, the program never sent the request that a fault waited for",
+                     runs_text(missed, "required run"), harness::listed(kinds))});
+
+  if (search.required_left == 0) return;
+  const bool is_limited = !search.worst && !search.interrupted;
+  rows.push_back(
+      {"not run", fmt::format("the search ended before {} of its {}{}", search.required_left,
+                              runs_text(search.required, "required run"),
+                              is_limited ? ". Omit --budget and --runs to make them all" : "")});
+}
+
+}  // namespace
+
+std::vector<reports::Row> unchecked_in(const AppResult& result) {
+  std::vector<reports::Row> rows;
+  for (const harness::Baseline& baseline : result.prepared->baselines)
+    add_of_baseline(baseline, rows);
+
+  const harness::Expectation* irregular =
+      result.irregular != nullptr ? &result.irregular->expectation : nullptr;
+  if (irregular != nullptr && irregular->depends_on_positions &&
+      irregular->output_from_aborted.empty())
+    rows.push_back({"not tested",
+                    "faults on input with transactions or gaps, because the output "
+                    "changes with the offsets of the input"});
+
+  add_of_search(result.search, rows);
+  for (const std::string& message : unmet_assertions(result))
+    rows.push_back({"not reached",
+                    fmt::format("the assertion '{}' was never reached, or never true", message)});
+  return rows;
+}
+
+std::vector<std::string> unmet_assertions(const AppResult& result) {
+  std::map<std::string, bool> is_met = result.search.assertions;
+  for (const harness::Baseline& baseline : result.prepared->baselines) {
+    for (const auto& [message, assertion] : baseline.trace.assertions) {
+      if (assertion.must_be_met) is_met[message] = is_met[message] || assertion.is_met;
+    }
+  }
+
+  std::vector<std::string> unmet;
+  for (const auto& [message, was_met] : is_met) {
+    if (!was_met) unmet.push_back(message);
+  }
+  return unmet;
+}
+
+}  // namespace faultline::cli

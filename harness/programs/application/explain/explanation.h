@@ -1,0 +1,54 @@
+// Pure functions that use the network traffic to explain how a record of a program's output was
+// lost or duplicated.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/programs/application/kafka/wire_log.h"
+
+namespace faultline::harness {
+
+/// The harness examines at most this many records, because each search for a record's input scans
+/// the whole input.
+inline constexpr std::size_t records_examined_max = 1000;
+
+struct Explanation {
+  /// An optional text such as "it committed offset 20 of in-0, and was killed before ...".
+  std::string text{};
+  std::string_view mistake{};  // An id from mistakes.h, or an empty string if no mistake fits.
+  std::vector<const Exchange*> witness{};  // The exchanges that support the explanation.
+  std::vector<const ServerCall*> calls{};  // The server calls that support the explanation.
+};
+
+/// Requires: `lost` is not empty.
+Explanation explain_loss(const AppTrace& seen, std::span<const checkers::OutputRecord> lost);
+Explanation explain_duplicate(const AppTrace& seen, const checkers::OutputRecord& record);
+/// Explains a wrong last value, or a record that should not exist, by finding the first input that
+/// was processed twice.
+Explanation explain_repetition(const AppTrace& seen);
+Explanation explain_disorder(const AppTrace& seen, const checkers::OutputRecord& record);
+/// Explains why a program made no progress from `since` to the end of the run.
+Explanation explain_stall(const AppTrace& seen, Time since);
+/// Explains a standstill after which the program has made progress again.
+Explanation explain_standstill(const AppTrace& seen, const Standstill& standstill);
+
+/// Returns the last error response up to `time`, or nullptr if there is none.
+const Exchange* last_error_before(const AppTrace& seen, Time time);
+/// Returns "; its last line is '...'", or an empty string if the process printed nothing.
+std::string last_line_of(const ProgramStart& start);
+
+/// These report only what was sent and how the brokers responded. They are used when the program is
+/// not the suspect.
+Explanation responses_to(const AppTrace& seen, const checkers::OutputRecord& record);
+Explanation last_responses(const AppTrace& seen);
+
+/// Describes what the program did in an exchange, for example "committed offset 20 of in-0".
+std::string action_in(const Exchange& exchange);
+/// Converts an exchange to an operation for a report. Its times use the simulated world's clock.
+reports::Operation operation_of(const AppTrace& seen, const Exchange& exchange);
+
+}  // namespace faultline::harness

@@ -1,0 +1,21 @@
+// Pure functions that find requests in which a client library violates Kafka's protocol, regardless
+// of how the program uses the library.
+//
+// Sources: KIP-98 for sequence numbers and the states of a transaction, KIP-360 for new epochs.
+#pragma once
+
+#include <optional>
+
+#include "harness/programs/application/explain/explanation.h"
+
+namespace faultline::harness {
+
+/// Finds the first protocol error in a run, and names the library. Two other errors are certain
+/// only if they lost a record, so explain_loss() looks for them: a sequence number that is used
+/// twice, and a new epoch within a transaction.
+std::optional<Explanation> find_library_error(const AppTrace& seen);
+
+/// Finds a running process whose last OffsetFetch failed because the coordinator was unavailable.
+std::optional<Explanation> find_forgotten_offset_fetch(const AppTrace& seen);
+
+}  // namespace faultline::harness

@@ -1,0 +1,23 @@
+#include "harness/programs/application/explain/run_result.h"
+
+#include <nlohmann/json.hpp>
+
+namespace faultline::harness {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
+                                   dead_letters, failed_requests)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
+                                   doubts, needs_option, has_settled, assertions, faults_injected,
+                                   hash, diverges)
+
+// A program's own lines may be quoted in the sentences, and need not be UTF-8.
+std::string encode(const AppRunResult& result) {
+  return nlohmann::json(result).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+AppRunResult decode_app_run_result(const std::string& text) {
+  return nlohmann::json::parse(text).get<AppRunResult>();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,58 @@
+// AppRunResult is what `faultline app` keeps of one run. A worker process sends it to the search.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/programs/application/check/verdict.h"
+#include "harness/run/result.h"
+
+namespace faultline::harness {
+
+struct AppFinding {
+  std::string rule{};
+  std::string impact{};  // "3 of 120 records never reached 'invoices'"
+  std::string cause{};   // "it committed offset 20 of in-0, and ...". It may be empty.
+  std::string mistake{};
+  std::string application{};
+
+  std::string text() const { return cause.empty() ? impact : impact + ": " + cause; }
+};
+
+/// The counts of all applications of the run, up to the first one that fails.
+struct RecordCounts {
+  std::uint64_t expected = 0;
+  std::uint64_t lost = 0;
+  std::uint64_t duplicated = 0;
+  std::uint64_t wrong = 0;
+  std::uint64_t reordered = 0;
+  std::uint64_t dead_letters = 0;
+  std::uint64_t failed_requests = 0;
+};
+
+struct AppRunResult {
+  AppOutcome outcome = AppOutcome::held;
+  /// `internal` means that the program did what cannot be simulated, or that Faultline has failed.
+  RunResult::Outcome severity = RunResult::Outcome::valid;
+  std::vector<AppFinding> findings{};  // The first is the cause of the others.
+  RecordCounts counts{};
+  std::vector<Warning> warnings{};
+  std::vector<std::string> doubts{};  // Each says why the run is inconclusive.
+  bool needs_option = false;          // See Doubt::needs_option().
+  bool has_settled = false;
+  /// For each assertion that some run must meet, whether this run has met it.
+  std::map<std::string, bool> assertions{};
+
+  std::uint64_t faults_injected = 0;
+  std::uint64_t hash = 0;
+  bool diverges = false;  // The run was made twice, and gave two different hashes.
+
+  bool has_failed() const { return severity != RunResult::Outcome::valid; }
+};
+
+std::string encode(const AppRunResult& result);
+/// Requires: encode() has made the text.
+AppRunResult decode_app_run_result(const std::string& text);
+
+}  // namespace faultline::harness

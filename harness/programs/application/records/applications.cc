@@ -1,0 +1,58 @@
+#include "harness/programs/application/records/applications.h"
+
+#include <algorithm>
+#include "harness/programs/application/records/channel.h"
+
+namespace faultline::harness {
+
+bool reads_output_of(const Program& reader, const Program& writer) {
+  return std::ranges::find_first_of(reader.reads, outputs_of(writer)) != reader.reads.end();
+}
+
+std::vector<const Program*> applications_of(const Scenario& scenario) {
+  std::vector<const Program*> waiting;
+  for (const Program& program : spec_of(scenario).programs) {
+    if (program.role() == Role::client) waiting.push_back(&program);
+  }
+
+  const auto rank_of = [&](const Program* reader) {
+    const auto is_upstream = [&](const Program* writer) {
+      return writer != reader && reads_output_of(*reader, *writer);
+    };
+    return std::pair(std::ranges::any_of(waiting, is_upstream), reader->reads.empty());
+  };
+
+  std::vector<const Program*> sorted;
+  while (!waiting.empty()) {
+    sorted.push_back(*std::ranges::min_element(waiting, {}, rank_of));
+    std::erase(waiting, sorted.back());
+  }
+  return sorted;
+}
+
+const Program* program_named(const Scenario& scenario, std::string_view name) {
+  const auto found = std::ranges::find(spec_of(scenario).programs, name, &Program::name);
+  return found == spec_of(scenario).programs.end() ? nullptr : &*found;
+}
+
+bool has_input(const Scenario& scenario, const Program& application) {
+  return !application.reads.empty() ||
+         (application.confirms.empty() && !applications_of(scenario).front()->reads.empty());
+}
+
+bool takes_irregular_input(const Scenario& scenario) {
+  const std::vector<const Program*> all = applications_of(scenario);
+  return all.size() == 1 && !all.front()->reads.empty() &&
+         std::ranges::all_of(all.front()->reads, is_topic);
+}
+
+PassedEnvironment secrets_of(const Scenario& scenario) {
+  std::vector<std::string> names;
+  for (const Program& program : spec_of(scenario).programs)
+    names.insert(names.end(), program.pass_environment.begin(), program.pass_environment.end());
+
+  const Result<PassedEnvironment> passed = PassedEnvironment::of(names);
+  return passed ? *passed : PassedEnvironment();
+}
+
+}  // namespace faultline::harness

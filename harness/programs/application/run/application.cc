@@ -1,0 +1,226 @@
+#include "harness/programs/application/run/application.h"
+
+#include <algorithm>
+#include "harness/programs/application/io/requests.h"
+#include "harness/programs/application/run/feeder.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration input_preparation_time = 150s;
+constexpr Duration pending_interval = 250ms;
+
+std::vector<std::unique_ptr<BrokerClient>> clients_of(
+    std::span<const std::unique_ptr<MessageBroker>> brokers, const Program& program,
+    AppTrace& trace) {
+  std::vector<std::unique_ptr<BrokerClient>> clients;
+  for (const std::unique_ptr<MessageBroker>& broker : brokers)
+    clients.push_back(broker->client(program, trace));
+  return clients;
+}
+
+}  // namespace
+
+Application::Application(ApplicationContext& context,
+                         std::span<const std::unique_ptr<MessageBroker>> brokers,
+                         const Expectation& expectation, std::vector<InputRecord> input,
+                         bool is_first, ApplicationHooks hooks)
+    : context_(context),
+      expectation_(expectation),
+      program_(expectation.program),
+      input_(std::move(input)),
+      is_first_(is_first),
+      hooks_(std::move(hooks)),
+      trace_(expectation.identity),
+      brokers_(clients_of(brokers, program_, trace_)),
+      instances_(context, program_, trace_, brokers_,
+                 [this] {
+                   update_trace();
+                   return has_work_left(trace_, expectation_, now());
+                 }),
+      feeder_(context.run.add_node(is_first ? "input" : "input." + program_.name,
+                                   [this](Env& env) { feed(env); })),
+      output_(context, program_, trace_, brokers_, instances_, is_first ? "" : "." + program_.name,
+              [this](WrittenRecord record, Receipt receipt) {
+                const FedRecord as_input{std::move(receipt), record.value, record.at,
+                                         trace_.identity.input_ids().distinct_in(record.value)};
+                hooks_.offer(record.output, as_input, nullptr);
+                trace_.add_written(std::move(record));
+              }),
+      progress_(trace_, expectation) {
+  // A fault may wait for a request that only the later input causes, such as one large batch.
+  trace_.timing = expectation.timing;
+  trace_.timing.waits_for_faults = std::ranges::none_of(
+      context.run.scenario.faults,
+      [&](const FaultSpec& fault) { return expectation.late_probes.contains(fault.when); });
+  trace_.skipped.step_max = expectation.skip_step_max;
+
+  const RequestTarget target{context.run,        context.dependencies,
+                             instances_.nodes(), trace_,
+                             expectation,        input_.empty() ? 0 : input_.back().number};
+  requests_.push_back(http_input(target));
+  requests_.push_back(command_input(target));
+  for (const std::unique_ptr<BrokerClient>& broker : brokers_) inputs_.push_back(broker.get());
+  for (const std::unique_ptr<Input>& of_requests : requests_) inputs_.push_back(of_requests.get());
+
+  for (const InputRecord& one : input_) {
+    const auto carries = [&](const auto& broker) { return broker->carries(one.record.topic); };
+    if (std::ranges::none_of(brokers_, carries)) trace_.requests.unconfirmed.insert(one.number);
+  }
+}
+
+// --- the input ---
+
+Result<> Application::await_reader(Env& env) const {
+  for (const Input* input : inputs_) TRY(input->await_reader(env));
+  return {};
+}
+
+void Application::feed(Env& env) {
+  const FeederHooks hooks{
+      .on_prepared = [this] { is_input_prepared_ = true; },
+      .await_begin = [&] { return input_.empty() ? Result<>() : hooks_.await_begin(env); },
+      .on_fed =
+          [this](const InputRecord& input, Receipt receipt) {
+            FedRecord fed{std::move(receipt),
+                          std::string(client::text_of(input.record.value)),
+                          now(),
+                          {input.number}};
+            if (fed.is_request()) fed.value += input.text;
+            hooks_.offer(input.record.topic, fed, this);
+          }};
+
+  const Result<> fed = feed_input(env, context_.run, program_, input_, inputs_, trace_, hooks);
+  if (!fed && fed.error() != Errc::cancelled) trace_.failure = fed.error();
+  is_fed_ = fed.has_value();
+  if (is_fed_ && (is_first_ || !expectation_.has_input)) trace_.input_ended = now();
+}
+
+void Application::take_input(const std::string& channel, FedRecord record, const Application* fed) {
+  const bool is_relayed = fed != nullptr && expectation_.has_input && program_.reads.empty();
+  const bool is_read =
+      record.is_request() ? fed == this : std::ranges::count(program_.reads, channel) > 0;
+  if (fed != nullptr && input_.empty()) trace_.first_part_ended = fed->trace_.first_part_ended;
+  if (!is_read && !is_relayed) return;
+
+  if (is_relayed) record.receipt = {};
+  trace_.input.push_back(std::move(record));
+}
+
+// --- the state of the run ---
+
+/// Copies into the trace what the other parts know. After the end it would show the removal.
+void Application::update_trace() {
+  if (trace_.ended != Time{}) return;
+
+  InputProgress sum;
+  for (Input* input : inputs_) {
+    const InputProgress one = input->progress();
+    sum = {sum.queued + one.queued, sum.delivered + one.delivered,
+           sum.acknowledged + one.acknowledged, std::max(sum.longest_backlog, one.longest_backlog)};
+  }
+  trace_.progress = sum;
+  trace_.has_finished = instances_.have_finished();
+  for (const std::unique_ptr<BrokerClient>& broker : brokers_) broker->sum_up(false);
+  output_.note_stream_ends();
+}
+
+void Application::tick(bool can_serve) {
+  if (trace_.ended != Time{}) return;
+
+  for (const Nemesis::InForce& fault : context_.run.faults_in_force()) {
+    if (fault.kind == FaultKind::partition || fault.kind == FaultKind::no_leader)
+      trace_.was_cut_off = true;
+  }
+  for (const ProgramStart& start : trace_.starts) {
+    if (!can_serve && start.terminated && !start.ended)
+      trace_.disrupted_stops.insert(*start.terminated);
+  }
+
+  update_trace();
+  progress_.tick(now(), can_serve && !instances_.is_any_kept_down(),
+                 trace_.input_ended && hooks_.has_all_output());
+}
+
+bool Application::waits_for_time() const {
+  if (!trace_.input_ended || trace_.ended != Time{}) return false;
+  const std::optional<Pending> left = pending(trace_, expectation_, hooks_.has_all_output(), now());
+  return left && now() < left->until && left->reason != Pending::Reason::output_unread;
+}
+
+Duration Application::safe_part_of(Duration step) const {
+  if (instances_.has_request_in_flight(step)) return {};
+  for (const std::unique_ptr<BrokerClient>& broker : brokers_)
+    step = std::min(step, broker->room_for_skip(now()));
+  return step;
+}
+
+// --- the phases ---
+
+void Application::prepare() {
+  // Record the rows that exist before the program starts, so that they are not mistaken for its
+  // output.
+  if (expectation_.knowledge == Expectation::Knowledge::nothing && !hooks_.has_failed()) {
+    output_.run_queries();
+    trace_.written_before = std::exchange(trace_.written, {});
+    trace_.identify_anew(trace_.identity);
+  }
+
+  context_.run.world.restart(feeder_, Duration{});
+  context_.run.wait_until([this] { return is_input_prepared_ || hooks_.has_failed(); },
+                          after(now(), input_preparation_time));
+  output_.follow_streams();
+}
+
+void Application::heal() {
+  trace_.healed = now();
+  instances_.heal();
+}
+
+void Application::settle() {
+  const auto is_over = [this] {
+    update_trace();
+    const std::optional<Pending> left =
+        pending(trace_, expectation_, hooks_.has_all_output(), now());
+    return !left || now() >= left->until;
+  };
+
+  while (!hooks_.has_failed()) {
+    if (is_fed_ && !trace_.input_ended) trace_.input_ended = now();
+    output_.poll_queries();
+    // The rows may have changed since the last query, so the decision is made again after one.
+    if (is_over() && (!output_.run_queries() || is_over())) break;
+    context_.run.world.run_for(pending_interval);
+  }
+
+  update_trace();
+  trace_.ended = now();
+  for (const std::unique_ptr<BrokerClient>& broker : brokers_) broker->sum_up(true);
+  for (FedRecord& record : trace_.input) {
+    record.is_acknowledged = std::ranges::any_of(
+        inputs_, [&](const Input* input) { return input->is_acknowledged(record.receipt); });
+  }
+}
+
+// The rows are read before the instances are removed, because an output command may query the
+// program itself.
+void Application::remove(const std::set<SequenceColumn>& advanced) {
+  if (!hooks_.has_failed() && now() > trace_.ended) output_.run_queries();
+  if (!hooks_.has_failed() && expectation_.knowledge == Expectation::Knowledge::nothing)
+    output_.find_generated_columns(advanced);
+  if (trace_.unreadable_output && !expectation_.is_baseline() && !trace_.failure)
+    trace_.failure = trace_.unreadable_output;
+
+  output_.note_stream_ends();
+  was_read_at_removal_ =
+      trace_.output_read_until > std::max(now() - 1500ms, trace_.last_activity());
+  instances_.remove();
+}
+
+void Application::read_to_end() {
+  const bool may_have_written_since = !trace_.has_finished && !expectation_.has_input;
+  if (hooks_.has_failed() || (was_read_at_removal_ && !may_have_written_since)) return;
+  if (const Result<> read = output_.read_to_end(); !read) trace_.failure = read.error();
+}
+
+}  // namespace faultline::harness

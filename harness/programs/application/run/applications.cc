@@ -1,0 +1,197 @@
+#include "harness/programs/application/run/applications.h"
+
+#include <algorithm>
+
+#include "harness/programs/application/check/time_skip.h"
+#include "harness/programs/application/records/applications.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration outage_after_healing_max = 30min;
+
+}  // namespace
+
+Applications::Applications(Run& run, RunSetting setting,
+                           std::vector<std::unique_ptr<MessageBroker>> brokers)
+    : run_(run),
+      setting_(std::move(setting)),
+      brokers_(std::move(brokers)),
+      dependencies_(run, setting_.servers),
+      context_{run, dependencies_, {}},
+      compared_(setting_.expectations.size()) {
+  std::vector<const RequestKind*> of_brokers;
+  for (const std::unique_ptr<MessageBroker>& broker : brokers_)
+    std::ranges::copy(broker->request_kinds(), std::back_inserter(of_brokers));
+  context_.interception.kinds = with_server_requests(of_brokers);
+
+  for (std::size_t index = 0; index < setting_.expectations.size(); ++index)
+    applications_.emplace_back(context_, brokers_, setting_.expectations[index],
+                               setting_.input.of_application[index], index == 0, hooks_for(index));
+}
+
+ApplicationHooks Applications::hooks_for(std::size_t index) {
+  return {.has_all_output = [this, index] { return has_all_output(index); },
+          .has_failed = [this] { return failure().has_value(); },
+          .await_begin = [this](Env& env) { return await_begin(env); },
+          .offer =
+              [this](const std::string& channel, const FedRecord& record, const Application* fed) {
+                for (Application& one : applications_) one.take_input(channel, record, fed);
+              }};
+}
+
+// The input begins when all programs read, so that one which starts at the end misses nothing. By
+// then a program has usually also created its tables.
+Result<> Applications::await_begin(Env& env) {
+  for (const Application& application : applications_) {
+    if (application.expectation().program.input_time != Duration{})
+      TRY(application.await_reader(env));
+  }
+  if (!setting_.advances_sequences || advanced_) return {};
+
+  advanced_.emplace();
+  advanced_ = TRY(dependencies_.advance_sequences(env));
+  return {};
+}
+
+bool Applications::await_servers() {
+  const Result<> ready = dependencies_.await_ready();
+  if (!ready) dependency_failure_ = ready.error();
+  return ready.has_value();
+}
+
+std::optional<RunFailure> Applications::failure() const {
+  for (const Application& application : applications_) {
+    if (std::optional<Error> error = application.instances().failure())
+      return RunFailure{RunFailure::Cause::application, *error};
+  }
+  if (dependency_failure_) return RunFailure{RunFailure::Cause::dependency, *dependency_failure_};
+  return std::nullopt;
+}
+
+std::vector<TracedApp> Applications::traces() const {
+  std::vector<TracedApp> all;
+  for (const Application& one : applications_) all.push_back({one.trace(), one.expectation()});
+  return all;
+}
+
+/// The comparison is repeated only when an output has changed or a request has succeeded.
+bool Applications::has_all_output(std::size_t index) {
+  const std::vector<TracedApp> all = traces();
+  std::vector<std::size_t> sizes;
+  for (const auto& [trace, expectation] : all)
+    sizes.insert(sizes.end(), {trace.output.size(), trace.output_revision, trace.confirmed.size(),
+                               trace.requests.unconfirmed.size()});
+
+  Compared& known = compared_[index];
+  if (std::exchange(known.sizes, sizes) != sizes)
+    known.has_all_output = harness::has_all_output(all, index);
+  return known.has_all_output;
+}
+
+bool Applications::set_up() {
+  if (failure() || !await_servers()) return false;
+  for (Application& application : applications_) application.prepare();
+  return !failure();
+}
+
+void Applications::start_workload() {
+  for (Application& application : applications_)
+    application.trace().began = application.trace().last_progress = run_.world.now();
+}
+
+void Applications::stop_workload() {
+  for (Application& application : applications_) application.heal();
+}
+
+// An application can be done only after the applications that produce its input are done.
+void Applications::settle() {
+  const auto is_fault_under_way = [](const Application& one) {
+    return one.instances().delays_message() || one.instances().is_any_stopping();
+  };
+  run_.wait_until(
+      [&] { return failure() || std::ranges::none_of(applications_, is_fault_under_way); },
+      no_deadline);
+  if (!await_servers()) return;
+
+  for (Application& application : applications_) application.settle();
+}
+
+void Applications::audit() {
+  run_.events.add_phase(audit_phase, "the program is removed, and its output is read to the end");
+  for (Application& application : applications_)
+    application.remove(advanced_.value_or(std::set<SequenceColumn>()));
+  for (Application& application : applications_) application.read_to_end();
+}
+
+bool Applications::on_fault(const FaultSpec& fault, const std::string& node) {
+  for (Application& application : applications_) {
+    if (application.instances().on_fault(fault, node)) return true;
+  }
+
+  ProgramNode* server = dependencies_.server_on(node);
+  if (server != nullptr && fault.kind == FaultKind::stop) server->stop(fault.restart_after->low);
+  return server != nullptr;
+}
+
+void Applications::on_tick() {
+  bool can_serve = run_.faults_in_force().empty() && dependencies_.are_ready();
+  for (const std::unique_ptr<MessageBroker>& broker : brokers_)
+    can_serve = broker->can_serve() && can_serve;
+  for (const Application& one : applications_)
+    can_serve = can_serve && !one.instances().delays_message();
+
+  for (Application& application : applications_) application.tick(can_serve);
+  skip_time(can_serve);
+
+  // Such time does not count against the program, so without this limit the run would not end.
+  const Time previous = std::exchange(last_tick_, run_.world.now());
+  if (!can_serve && applications_.front().trace().healed)
+    outage_after_healing_ += last_tick_ - previous;
+  if (outage_after_healing_ > outage_after_healing_max && !dependency_failure_)
+    dependency_failure_ =
+        Error(Errc::timed_out,
+              "a broker or a server kept failing for 30 minutes after the faults had ended");
+}
+
+// All programs jump together, and so do the wall clocks of the servers, because a sweeper may
+// compare its rows with the database's time.
+void Applications::skip_time(bool can_serve) {
+  const Time now = run_.world.now();
+  Duration step = can_serve && !failure() ? Duration::max() : Duration{};
+  for (Application& application : applications_) {
+    AppTrace& trace = application.trace();
+    const Duration own = skip_step(trace, application.expectation(), now);
+    if (application.instances().take_abandoned_request() && own > Duration{})
+      trace.skipped.step_max = own / 2;
+    step = application.expectation().program.real_time
+               ? Duration{}
+               : std::min(step, skip_step(trace, application.expectation(), now));
+  }
+
+  Interception& interception = context_.interception;
+  const bool was_skipping = interception.is_skipping;
+  interception.is_skipping =
+      step > Duration{} && std::ranges::any_of(applications_, &Application::waits_for_time);
+  if (!interception.is_skipping) return interception.skipped.notify_all();
+  if (!was_skipping) {
+    for (const ProgramNode& node : applications_.front().instances().nodes())
+      run_.events.add({"program.skipped",
+                       node.name(),
+                       "was idle, so its clock began to run ahead",
+                       {about_program()},
+                       Weight::detail});
+  }
+
+  for (const Application& application : applications_) step = application.safe_part_of(step);
+  if (step < skip_step_min) return;
+
+  run_.world.advance_wall_clocks(step);
+  for (Application& application : applications_) {
+    if (application.trace().ended == Time{}) application.trace().skipped.add(now, step);
+    application.instances().skip_time(step);
+  }
+  interception.skipped.notify_all();
+}
+
+}  // namespace faultline::harness

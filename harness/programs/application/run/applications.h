@@ -1,0 +1,79 @@
+// Applications runs all applications of a scenario and their dependencies, and yields a trace for
+// each. A baseline and a run with faults differ only in the expectations that they are given.
+#pragma once
+
+#include <list>
+
+#include "harness/programs/application/check/difference.h"
+#include "harness/programs/application/run/application.h"
+
+namespace faultline::harness {
+
+/// What a run starts from.
+struct RunSetting {
+  const ServerData& servers;
+  const ScenarioInput& input;
+  std::vector<Expectation> expectations;  // One for each entry of applications_of().
+  bool advances_sequences = false;        // The databases' sequences skip values before the input.
+};
+
+/// Why a run has no traces.
+struct RunFailure {
+  enum class Cause : std::uint8_t {
+    application,  // It cannot be started or simulated, or its input or output has failed.
+    dependency,   // A server does not start.
+  };
+
+  Cause cause;
+  Error error;
+};
+
+class Applications {
+ public:
+  /// Adds the nodes. Requires: `run` and the references in `setting` outlive this object.
+  Applications(Run& run, RunSetting setting, std::vector<std::unique_ptr<MessageBroker>> brokers);
+  Applications(const Applications&) = delete;
+  Applications& operator=(const Applications&) = delete;
+
+  // These are the functions of a Deployment.
+  bool set_up();
+  void start_workload();
+  void stop_workload();
+  void settle();
+  void audit();
+  void on_tick();
+  /// Returns false if `node` is neither an application nor a dependency.
+  bool on_fault(const FaultSpec& fault, const std::string& node);
+  std::string server_with_id(std::int32_t id) const { return dependencies_.server_with_id(id); }
+
+  std::optional<RunFailure> failure() const;
+  std::vector<TracedApp> traces() const;
+
+ private:
+  /// The result of has_all_output(), and the sizes of the traces for which it was computed.
+  struct Compared {
+    std::vector<std::size_t> sizes;
+    bool has_all_output = false;
+  };
+
+  ApplicationHooks hooks_for(std::size_t index);
+  bool await_servers();
+  Result<> await_begin(Env& env);
+  bool has_all_output(std::size_t index);
+  void skip_time(bool can_serve);
+
+  Run& run_;
+  const RunSetting setting_;
+  const std::vector<std::unique_ptr<MessageBroker>> brokers_;
+  Dependencies dependencies_;
+  ApplicationContext context_;
+  std::list<Application> applications_;
+
+  Time last_tick_{};
+  Duration outage_after_healing_{};
+  std::optional<Error> dependency_failure_;
+  std::optional<std::set<SequenceColumn>> advanced_;
+  std::vector<Compared> compared_;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,26 @@
+// Writes an application's input at the times given by trace/input_schedule.h. No fault targets the
+// feeder.
+#pragma once
+
+#include <functional>
+#include <span>
+#include "harness/programs/application/io/input.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+
+struct FeederHooks {
+  /// Called once the input that must precede the program's start is written.
+  std::function<void()> on_prepared;
+  /// Returns when the input may begin. Suspends.
+  std::function<Result<>()> await_begin;
+  OnFed on_fed;
+};
+
+/// Writes the records according to `trace.timing`. Each goes to the first of `inputs` that carries
+/// it. Suspends. Errors: those of the inputs and the hooks.
+Result<> feed_input(Env& env, const Run& run, const Program& program,
+                    std::vector<InputRecord> records, std::span<Input* const> inputs,
+                    AppTrace& trace, const FeederHooks& hooks);
+
+}  // namespace faultline::harness

@@ -1,0 +1,191 @@
+#include "harness/programs/application/run/instances.h"
+
+#include <algorithm>
+#include "harness/programs/application/records/applications.h"
+#include "harness/programs/application/records/channel.h"
+
+namespace faultline::harness {
+
+Instances::Instances(ApplicationContext& context, const Program& program, AppTrace& trace,
+                     const std::vector<std::unique_ptr<BrokerClient>>& brokers,
+                     std::function<bool()> has_work_left)
+    : context_(context), program_(program), trace_(trace), brokers_(brokers) {
+  for (const std::string& name : program.nodes()) add(name, has_work_left);
+}
+
+/// Records an error as this application's failure. Cancellation is ignored.
+void Instances::check(const Result<>& done) {
+  if (!done && done.error() != Errc::cancelled) trace_.failure = done.error();
+}
+
+std::optional<Error> Instances::failure() const {
+  for (const ProgramNode& node : nodes_) {
+    if (!node.error()) continue;
+
+    Error error = *node.error();
+    if (error == Errc::unsupported || error == Errc::timed_out)
+      error.detail += ". Pass --real-time to run it without the simulator";
+    return error;
+  }
+  return trace_.failure;
+}
+
+void Instances::add(const std::string& name, const std::function<bool()>& has_work_left) {
+  using sim::process::Machine;
+  const Result<sim::process::MachineOptions> options =
+      context_.dependencies.machine_for(program_, name);
+  if (!options) {
+    context_.run.add_node(name, [](Env&) {});
+    return check(options.error());
+  }
+
+  const auto take_line = [this](const ProgramNode& node, sim::process::Output output,
+                                std::string_view line) {
+    // Python's Antithesis SDK and the JVM print notices about our variables.
+    const bool is_notice = line.find(assertions_file) != std::string_view::npos ||
+                           line.starts_with("Picked up JAVA_TOOL_OPTIONS");
+    if (!is_notice) on_line(node, output, line);
+    return is_notice;
+  };
+  const ProgramHooks hooks{
+      .make_machine = program_.real_time ? Machine::in_real_time : Machine::supervised,
+      .around_process = [this, name](Env& env,
+                                     const auto& run) { return run_process(env, name, run); },
+      .take_line = take_line,
+      .has_work_left = has_work_left,
+      .starts = &trace_.starts,
+      .secrets = secrets_of(context_.run.scenario),
+      .subjects = {about_program()}};
+
+  Machine* machine = nodes_.emplace_back(context_.run, program_, *options, hooks).machine();
+  if (machine != nullptr && program_.real_time)
+    context_.run.world.add_node("pace", {"pace"}, [machine](Env& env) { machine->keep_pace(env); });
+}
+
+Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& node,
+                                                  const ProgramHooks::RunProcess& run) {
+  // Collect the previous process's assertions now, because Go's SDK empties their file at startup.
+  take_assertions(*std::ranges::find(nodes_, node, &ProgramNode::name));
+
+  Interceptor interceptor(env, context_.run, trace_, context_.interception);
+  std::vector<std::unique_ptr<BrokerProxy>> proxies;
+  for (const std::unique_ptr<BrokerClient>& broker : brokers_)
+    proxies.push_back(broker->proxy(interceptor));
+  Gateway gateway(env, program_.tls ? context_.dependencies.certificates() : nullptr);
+  const auto network = std::make_shared<ApplicationNetwork>(interceptor, proxies, gateway,
+                                                            context_.dependencies, program_);
+  networks_[node] = network;
+
+  Env intercepted = with_network(env, *network);
+  return run(intercepted);
+}
+
+void Instances::on_line(const ProgramNode& node, sim::process::Output output,
+                        std::string_view line) {
+  if (trace_.written.size() + trace_.confirmed.size() >= output_records_max)
+    return check(too_much_output());
+
+  if (std::optional<std::string> id = trace_.identity.confirmed_by(line)) {
+    const std::size_t start = networks_.at(node.name()).lock()->interceptor().start;
+    if (trace_.confirmed.emplace(start, *std::move(id)).second) trace_.last_confirmation = now();
+  }
+  if (output == sim::process::Output::standard &&
+      std::ranges::count(program_.writes, standard_output) > 0)
+    trace_.add_written({/*output=*/"", /*key=*/"", std::string(line), now()});
+}
+
+void Instances::take_assertions(const ProgramNode& node) {
+  const std::string lines = node.machine()->take_file(assertions_file, assertions_bytes_max);
+  if (lines.size() == assertions_bytes_max)
+    check(Error(Errc::too_large, "the program writes more than 4 MiB of assertions"));
+  read_assertions(trace_.identity.secrets().masked(lines), trace_.assertions);
+}
+
+bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {
+  const auto instance = std::ranges::find(nodes_, node, &ProgramNode::name);
+  if (instance == nodes_.end()) return false;
+
+  if (fault.kind == FaultKind::wipe) {
+    take_assertions(*instance);
+    check(instance->machine()->erase_files());
+  } else if (fault.kind == FaultKind::unresolved_names) {
+    hide_names(*instance, fault.lasts->low);
+  } else if (fault.kind == FaultKind::stop) {
+    instance->stop(fault.restart_after->low);
+  } else if (const std::shared_ptr<ApplicationNetwork> network = networks_[node].lock()) {
+    network->inject(fault);
+  }
+  return true;
+}
+
+/// Makes host name resolution fail on `node` for at least `length`.
+void Instances::hide_names(const ProgramNode& node, Duration length) {
+  Time& until = names_hidden_until_[node.name()];
+  until = std::max(until, after(now(), length));
+  check(node.machine()->set_resolvable(false));
+
+  context_.run.world.schedule(until, [this, &node, &until] {
+    if (until == now()) check(node.machine()->set_resolvable(true));
+  });
+}
+
+void Instances::heal() {
+  for (Interceptor* interceptor : interceptors()) interceptor->cancel_waiting_faults();
+  for (const ProgramNode& node : nodes_) {
+    if (std::exchange(names_hidden_until_[node.name()], Time{}) >= now())
+      check(node.machine()->set_resolvable(true));
+  }
+}
+
+void Instances::remove() {
+  for (ProgramNode& node : nodes_) {
+    node.remove();
+    take_assertions(node);
+    trace_.missing_addresses.merge(node.notes().unknown_hosts);
+  }
+}
+
+/// Returns those of the running processes.
+std::vector<Interceptor*> Instances::interceptors() const {
+  std::vector<Interceptor*> all;
+  for (const auto& [node, of_node] : networks_) {
+    if (const std::shared_ptr<ApplicationNetwork> network = of_node.lock())
+      all.push_back(&network->interceptor());
+  }
+  return all;
+}
+
+bool Instances::have_finished() const {
+  return std::ranges::all_of(nodes_, &ProgramNode::has_finished);
+}
+
+bool Instances::is_any_kept_down() const {
+  return std::ranges::any_of(nodes_, &ProgramNode::is_kept_down);
+}
+
+bool Instances::is_any_stopping() const {
+  return std::ranges::any_of(nodes_, &ProgramNode::is_stopping);
+}
+
+bool Instances::delays_message() const {
+  return std::ranges::any_of(interceptors(), &Interceptor::delays_message);
+}
+
+bool Instances::has_request_in_flight(Duration unknown_for) const {
+  return std::ranges::any_of(interceptors(), [&](const Interceptor* interceptor) {
+    return interceptor->has_request_in_flight(unknown_for);
+  });
+}
+
+bool Instances::take_abandoned_request() {
+  bool has_any = false;
+  for (Interceptor* interceptor : interceptors())
+    has_any = std::exchange(interceptor->has_abandoned_request, false) || has_any;
+  return has_any;
+}
+
+void Instances::skip_time(Duration step) {
+  for (const ProgramNode& node : nodes_) node.machine()->skip_time(step);
+}
+
+}  // namespace faultline::harness

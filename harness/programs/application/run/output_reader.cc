@@ -1,0 +1,130 @@
+#include "harness/programs/application/run/output_reader.h"
+
+#include <algorithm>
+
+#include "harness/programs/application/io/queries.h"
+#include "harness/programs/application/records/channel.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration query_interval_min = 1s;
+constexpr Duration query_interval_max = 30s;
+constexpr Duration skipped_between_queries_max = 15min;
+constexpr Duration longest_transaction = 61min;  // The value exceeds transaction.max.timeout.ms.
+
+}  // namespace
+
+OutputReader::OutputReader(ApplicationContext& context, const Program& program, AppTrace& trace,
+                           const std::vector<std::unique_ptr<BrokerClient>>& brokers,
+                           const Instances& instances, const std::string& suffix,
+                           OutputStream::OnRecord on_record)
+    : context_(context), trace_(trace) {
+  std::vector<std::string> left = outputs_of(program);
+  std::erase(left, standard_output);
+
+  for (const std::unique_ptr<BrokerClient>& broker : brokers) {
+    const auto carries = [&](const std::string& channel) { return broker->carries(channel); };
+    std::vector<std::string> channels;
+    std::ranges::copy_if(left, std::back_inserter(channels), carries);
+    if (std::erase_if(left, carries) == 0) continue;
+
+    std::unique_ptr<OutputStream> stream = broker->output(std::move(channels));
+    const auto follow = [this, &followed = *stream, on_record](Env& env) {
+      followed.follow(env, on_record, [this] {
+        return trace_.healed && (trace_.input_ended || trace_.ended != Time{});
+      });
+    };
+    const std::string number = streams_.empty() ? "" : std::to_string(streams_.size());
+    streams_.emplace_back(context.run.add_node("output" + number + suffix, follow),
+                          std::move(stream));
+  }
+
+  if (left.empty() || instances.nodes().empty()) return;
+  for (const std::string& output : left)
+    queries_.emplace_back(output, query_for(output, context.run.scenario, context.dependencies,
+                                            instances.nodes().front()));
+  query_node_ = context.run.add_node("query" + suffix, [this](Env& env) {
+    if (query_work_) query_work_(env);
+    query_work_ = nullptr;
+  });
+}
+
+void OutputReader::follow_streams() {
+  for (const auto& [node, stream] : streams_) context_.run.world.restart(node, Duration{});
+}
+
+void OutputReader::note_stream_ends() {
+  trace_.output_read_until = no_deadline;
+  for (const auto& [node, stream] : streams_)
+    trace_.output_read_until = std::min(trace_.output_read_until, stream->read_until());
+}
+
+void OutputReader::run_on_query_node(std::function<void(Env&)> work) {
+  if (queries_.empty()) return;
+
+  Run& run = context_.run;
+  query_work_ = std::move(work);
+  run.world.restart(query_node_, Duration{});
+  run.wait_until([&] { return !query_work_ && !run.world.is_running(query_node_); }, no_deadline);
+}
+
+bool OutputReader::read_rows(Env& env) {
+  const Time previous_read = std::exchange(queried_at_, now());
+  bool has_changed = false;
+  trace_.unreadable_output.reset();
+
+  for (const auto& [output, query] : queries_) {
+    Result<std::vector<WrittenRecord>> rows = query->read(env);
+    if (!rows) trace_.unreadable_output = rows.error();
+    if (!rows) continue;
+
+    estimate_times(*rows, trace_, previous_read, now());
+    if (trace_.replace_written(output, *std::move(rows))) has_changed = true;
+  }
+  return has_changed;
+}
+
+bool OutputReader::run_queries() {
+  bool has_changed = false;
+  run_on_query_node([&](Env& env) { has_changed = read_rows(env); });
+  return has_changed;
+}
+
+void OutputReader::poll_queries() {
+  const auto has_written_since = [this](const ServerCall& call) {
+    return call.has_taken_effect && !call.is_idle && call.responded > queried_at_;
+  };
+  const Duration interval = !trace_.calls.empty() && has_written_since(trace_.calls.back())
+                                ? query_interval_min
+                                : query_interval_;
+  const bool is_due = now() >= queried_at_ + interval ||
+                      trace_.skipped.between(queried_at_, now()) >= skipped_between_queries_max;
+  if (!trace_.input_ended || !is_due) return;
+
+  query_interval_ = std::clamp(run_queries() ? query_interval_ / 2 : query_interval_ * 2,
+                               query_interval_min, query_interval_max);
+}
+
+void OutputReader::find_generated_columns(const std::set<SequenceColumn>& advanced) {
+  run_on_query_node([&](Env& env) {
+    const Result<std::set<SequenceColumn>> all = context_.dependencies.sequence_columns(env);
+    if (!all) return;
+
+    std::set<SequenceColumn> hidden;
+    std::ranges::set_difference(*all, advanced, std::inserter(hidden, hidden.end()));
+    for (const auto& [output, query] : queries_)
+      trace_.generated[output] = {members_among(*all, output), members_among(hidden, output)};
+  });
+}
+
+Result<> OutputReader::read_to_end() {
+  const auto is_read = [this, removed_at = now()] {
+    note_stream_ends();
+    return trace_.output_read_until > removed_at + 1s;
+  };
+  if (context_.run.wait_until(is_read, after(now(), longest_transaction))) return {};
+  return Error(Errc::timed_out, "the output could not be read to its end");
+}
+
+}  // namespace faultline::harness

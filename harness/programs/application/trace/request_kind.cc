@@ -1,0 +1,20 @@
+#include "harness/programs/application/trace/request_kind.h"
+
+namespace faultline::harness {
+
+std::vector<const RequestKind*> with_server_requests(RequestKinds of_brokers) {
+  using namespace request_kinds;
+  std::vector<const RequestKind*> all{&sql_commit, &sql_write, &http_write, &redis_write, &tcp};
+  all.insert(all.end(), of_brokers.begin(), of_brokers.end());
+  all.insert(all.end(), {&sql_read, &http_read, &redis_read});
+  return all;
+}
+
+const RequestKind* kind_with_probe(RequestKinds kinds, std::string_view name) {
+  for (const RequestKind* kind : kinds) {
+    if (kind->has_probe(name)) return kind;
+  }
+  return nullptr;
+}
+
+}  // namespace faultline::harness

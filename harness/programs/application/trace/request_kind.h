@@ -1,0 +1,61 @@
+// Defines the moments at which a fault can target an application. These are before and after each
+// kind of request, in any protocol.
+//
+//   "before COMMIT"   the program has written the request, and its last byte has not left the
+//                     machine
+//   "after COMMIT"    the server has carried it out. The response has come back, and the program
+//                     has not seen it
+//
+// The program is the `actor` of both probes, and the server is their `subject`.
+#pragma once
+
+#include <span>
+#include <vector>
+#include "base/probe.h"
+
+namespace faultline::harness {
+
+enum class Purpose : std::uint8_t {
+  other,
+  fetch,   // The program gets its input.
+  lookup,  // The program reads other data.
+  write,   // The program writes or commits its output, or commits its input.
+};
+
+struct RequestKind {
+  constexpr RequestKind(Purpose its_purpose, std::string_view before_name,
+                        std::string_view after_name)
+      : purpose(its_purpose),
+        before{before_name, "a program is about to send this request", true, true},
+        after{after_name, "a program is about to get the response to this request", true, true} {}
+
+  bool has_probe(std::string_view name) const { return before.name == name || after.name == name; }
+
+  Purpose purpose;
+  Probe before;
+  Probe after;
+};
+
+namespace request_kinds {
+inline constexpr RequestKind sql_commit{Purpose::write, "before COMMIT", "after COMMIT"};
+inline constexpr RequestKind sql_write{Purpose::write, "before SQL write", "after SQL write"};
+inline constexpr RequestKind sql_read{Purpose::lookup, "before SQL read", "after SQL read"};
+inline constexpr RequestKind redis_write{Purpose::write, "before Redis write", "after Redis write"};
+inline constexpr RequestKind redis_read{Purpose::lookup, "before Redis read", "after Redis read"};
+inline constexpr RequestKind http_write{Purpose::write, "before HTTP write", "after HTTP write"};
+inline constexpr RequestKind http_read{Purpose::lookup, "before HTTP read", "after HTTP read"};
+inline constexpr RequestKind tcp{Purpose::write, "before TCP request", "after TCP request"};
+}  // namespace request_kinds
+
+using RequestKinds = std::span<const RequestKind* const>;
+
+/// Returns the kinds above and those of the brokers, in order of importance.
+std::vector<const RequestKind*> with_server_requests(RequestKinds of_brokers);
+/// Returns the request kind that has a probe with this name, or nullptr if there is none.
+const RequestKind* kind_with_probe(RequestKinds kinds, std::string_view name);
+
+inline bool is_http(const RequestKind& kind) {
+  return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read;
+}
+
+}  // namespace faultline::harness

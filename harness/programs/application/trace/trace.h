@@ -1,0 +1,220 @@
+// AppTrace records what one application did in one run. The run fills it in, and all later steps
+// only read it. It knows no protocol: a broker keeps its own log in `broker_logs`, and sums it up
+// in `progress` and `client`.
+//
+// Times use the world's clock. The program's own clock is ahead of that by the skipped time.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/probe.h"
+#include "harness/programs/application/records/comparison.h"
+#include "harness/programs/application/trace/assertions.h"
+#include "harness/programs/application/trace/input_schedule.h"
+#include "harness/programs/application/trace/request_kind.h"
+#include "harness/programs/application/trace/skipped_time.h"
+#include "harness/programs/service_manager.h"
+
+namespace faultline::harness {
+
+inline constexpr std::size_t output_records_max = 500'000;
+inline Error too_much_output() {
+  return {Errc::too_large,
+          "the program writes more than 500,000 records in a run; give it less to do, or let it "
+          "sleep between them"};
+}
+
+/// Where a broker has stored an input record. Only that broker's code interprets it.
+struct Receipt {
+  std::string queue;  // Empty if no broker has the record, as for a request.
+  std::int64_t position = 0;
+};
+
+struct FedRecord {
+  Receipt receipt;
+  std::string value;
+  Time written{};
+  std::vector<std::size_t> inputs{};  // The scenario's inputs whose ids the record contains.
+  bool is_acknowledged = false;  // At the end of the run, the broker will not deliver it again.
+
+  bool is_request() const { return receipt.queue.empty(); }
+};
+
+/// Counts the input records that are in a broker. Always acknowledged <= delivered <= queued.
+struct InputProgress {
+  std::size_t queued = 0;
+  std::size_t delivered = 0;  // A process that has not failed has them, or they are acknowledged.
+  /// The broker will not deliver them again, because the program has committed or skipped them.
+  std::size_t acknowledged = 0;
+  std::size_t longest_backlog = 0;  // The most unacknowledged records in one queue.
+
+  bool is_delivered() const { return delivered == queued; }
+  bool is_acknowledged() const { return acknowledged == queued; }
+};
+
+/// A request with which the program commits input.
+struct InputCommit {
+  Time sent{};
+  std::size_t start = 0;  // An index into AppTrace::starts.
+  /// The number of input records that the program has committed so far, outside of transactions.
+  std::size_t records = 0;
+};
+
+/// The input that the harness sends as requests, statements or commands.
+struct RequestProgress {
+  bool is_waiting = false;  // A request is in progress, or the last one has failed.
+  std::size_t failed_in_row = 0;
+  std::string last_failure;           // What happened to the last request, if it did not succeed.
+  std::set<std::size_t> refused;      // The inputs that received a non-success status below 500.
+  std::set<std::size_t> unconfirmed;  // The inputs that have not succeeded so far.
+};
+
+/// The longest timeouts in the program's requests. A timeout is 0 if no request specified it.
+struct ClientTimeouts {
+  Duration session{};
+  Duration rebalance{};
+  Duration transaction{};
+  bool has_request_timeout = false;
+  Duration shortest = Duration::max();  // Of all session, rebalance and request timeouts.
+
+  /// For a KIP-848 member the brokers set the session timeout, so this falls back to their default.
+  Duration session_or_default() const { return session > Duration{} ? session : 45s; }
+};
+
+/// What the traffic to the brokers shows about the program's clients.
+struct ClientFacts {
+  ClientTimeouts timeouts;
+  std::optional<Time> first_delivery{};
+  Time last_transfer{};         // When the program last sent or received records.
+  bool may_send_again = false;  // A running process has sent records that were not acknowledged.
+  bool uses_security = false;   // The program has tried TLS or SASL.
+
+  // These members are set at the end of the run.
+  std::vector<std::string> unread_queues;  // They have input, and the program never asked for it.
+  std::size_t abandoned_sends = 0;
+  bool has_rewound = false;
+  bool reads_aborted = false;  // It asks for the records of aborted transactions too.
+  bool begins_at_end = false;  // It skipped input that was there before its start.
+  /// A known bug of the client library, which no program can avoid, has stopped the consumer.
+  bool is_stopped_by_library = false;
+};
+
+/// A broker's own record of the program's requests.
+class BrokerLog {
+ public:
+  virtual ~BrokerLog() = default;
+};
+
+/// A request from the program to a server other than a broker, or a request that is part of the
+/// program's input.
+struct ServerCall {
+  std::size_t start = 0;              // An index into AppTrace::starts.
+  std::string server{};               // The server's node. Empty for input over HTTP.
+  const RequestKind* kind = nullptr;  // Null for an input request.
+  std::string text{};
+  /// The inputs whose ids the call contains. A commit has the inputs of its transaction.
+  std::vector<std::size_t> inputs{};
+  Time sent{};
+  std::optional<Time> responded{};  // When the program received the response.
+  std::string error{};
+  bool has_left = false;
+  /// The call succeeded and needs no commit, whether or not the program knows that.
+  bool has_taken_effect = false;
+  bool is_idle = false;  // The call changed nothing and contains no id.
+};
+
+/// One occurrence of a probe, at time `at`. It triggers the faults that were armed between
+/// `previous` and `at`.
+struct Reached {
+  Time at{};
+  Time previous{};
+};
+
+/// A period in which the program had work but made no progress, although the cluster was available.
+struct Standstill {
+  Time began{};
+  Duration length{};  // On the program's own clock.
+  std::optional<Time> ended{};
+};
+
+struct AppTrace {
+  explicit AppTrace(Identity of_records) : identity(std::move(of_records)) {}
+
+  void add_written(WrittenRecord record);
+  /// Stores a new result of a query. Returns: whether it differs from the previous result.
+  bool replace_written(const std::string& of_output, std::vector<WrittenRecord> records);
+  /// Rebuilds `output` from `written`.
+  void identify_anew(const Identity& other);
+  /// Records that `probe` was reached. An empty `server` means any broker.
+  void add_moment(const Probe& probe, const std::string& server, Reached reached) {
+    moments[{probe.name, server}].push_back(reached);
+  }
+
+  Time last_output() const { return output_times.empty() ? Time{} : output_times.back(); }
+  Time last_input() const { return input.empty() ? began : input.back().written; }
+  /// Returns when the program last started, received input or wrote output, or the faults ended.
+  Time last_activity() const;
+
+  // --- time ---
+  Time began{};  // When the workload began.
+  std::optional<Time> healed{};
+  Time ended{};  // When the harness stopped waiting for the program.
+  SkippedTime skipped;
+  /// See check/progress.h. A time in which the program could not be served counts as progress.
+  Time last_progress{};
+  Standstill longest_standstill;
+  Duration longest_delay{};  // The longest standstill that has ended.
+
+  // --- processes ---
+  std::deque<ProgramStart> starts;
+  /// The time of each SIGTERM after which some server could not serve.
+  std::set<Time> disrupted_stops;
+  bool has_finished = false;  // Every instance has exited by itself with status 0.
+  Assertions assertions;
+  std::optional<Error> failure;  // This error is set if the program could not be run.
+
+  // --- input ---
+  InputTiming timing;  // The timing with which the input was written.
+  std::vector<FedRecord> input;
+  std::optional<Time> first_part_ended;  // When the first part of the default schedule ended.
+  std::optional<Time> input_ended;
+  InputProgress progress;
+  std::vector<InputCommit> commits;
+  RequestProgress requests;
+
+  // --- output ---
+  Identity identity;
+  std::vector<WrittenRecord> written;
+  std::vector<checkers::OutputRecord> output;  // `written`, as `identity` sees it.
+  std::vector<Time> output_times;              // One for each of `output`, in ascending order.
+  std::size_t output_revision = 0;             // Increases whenever `output` is rebuilt.
+  Time output_read_until = no_deadline;        // The streams have no earlier record that is unread.
+  std::optional<Error> unreadable_output;      // The last read of a query or a command has failed.
+  /// The records that the program has confirmed. Each entry holds an index into `starts` and the
+  /// record's id.
+  std::set<std::pair<std::size_t, std::string>> confirmed;
+  Time last_confirmation{};
+  /// Only the first baseline has the rows from before the program's start, and generated columns.
+  std::vector<WrittenRecord> written_before;
+  std::map<std::string, GeneratedColumns> generated;  // The key is the output.
+
+  // --- requests ---
+  /// The occurrences of each probe, keyed by probe name and server.
+  std::map<std::pair<std::string_view, std::string>, std::vector<Reached>> moments;
+  std::deque<ServerCall> calls;
+  std::string last_server_error;
+  /// Each HOST or HOST:PORT that the program tried and failed to reach.
+  std::set<std::string> missing_addresses;
+  bool was_cut_off = false;  // Whether the run had a network partition or a missing leader.
+  ClientFacts client;
+  std::vector<std::shared_ptr<BrokerLog>> broker_logs;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,93 @@
+"""Programs whose timers no baseline shows, or whose baselines differ. usage: timers.py NAME"""
+
+import os
+import pathlib
+import sys
+import time
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+
+NAME = sys.argv[1]
+CLUSTER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+SWEEP_AFTER = 3600
+STARTED = time.monotonic()
+
+
+def on_client_error(error):
+    if NAME == "strict" and time.monotonic() - STARTED > 30:  # The test's fault is over by then.
+        sys.exit(f"a client has failed: {error}")
+
+
+def on_loss(*_):
+    if NAME == "strict":
+        sys.exit("the partitions are gone")
+
+
+consumer = Consumer(
+    CLUSTER
+    | {
+        "group.id": "timers",
+        "auto.offset.reset": "earliest",
+        "enable.auto.commit": False,
+        "session.timeout.ms": 6_000,
+        "max.poll.interval.ms": 30_000,
+        "error_cb": on_client_error,
+    }
+)
+producer = Producer(CLUSTER | {"enable.idempotence": True, "error_cb": on_client_error})
+
+
+def send(value):
+    producer.produce("out", value, value, on_delivery=lambda error, _: error and sys.exit(1))
+    producer.flush()
+
+
+def polled(count=1):
+    return [record for record in consumer.consume(count, 0.5) if not record.error()]
+
+
+def sweep():
+    """Each record has a file, which is emptied after the send. Old files are sent again."""
+    folder = pathlib.Path("outbox")
+    folder.mkdir(exist_ok=True)
+    next_sweep = 0
+
+    def send_file(file):
+        send(file.name.encode())
+        file.write_text("")
+
+    while True:
+        for record in polled():
+            file = folder / record.value().decode()
+            if not file.exists():
+                file.write_text(str(time.time()))
+                send_file(file)
+            consumer.commit(record, asynchronous=False)
+
+        if time.monotonic() > next_sweep:
+            next_sweep = time.monotonic() + SWEEP_AFTER / 4
+            for file in sorted(folder.iterdir()):
+                if float(file.read_text() or "inf") < time.time() - SWEEP_AFTER:
+                    send_file(file)
+
+
+def copy():
+    mark = pathlib.Path("has-run")
+    if NAME == "greeting" and mark.exists():
+        send(b"hello: again")
+    mark.touch()
+    while True:
+        batch = polled(10)
+        for record in batch:
+            if NAME == "drop-rest" and record.value().endswith(b"3"):
+                break
+            send(record.value())
+        if batch:
+            consumer.commit(asynchronous=False)
+
+
+if NAME == "one-partition":
+    consumer.assign([TopicPartition("in", 0)])
+else:
+    consumer.subscribe(["in"], on_lost=on_loss)
+sweep() if NAME in ("sweeper", "strict") else copy()
