@@ -70,6 +70,12 @@ harness::AppSearch search_in_terminal(const AppOptions& options, const harness::
        .runs = options.runs,
        .jobs = options.jobs,
        .in_real_time = options.tested.real_time,
+       .seconds =
+           [] {
+             return std::chrono::duration<double>(
+                        std::chrono::steady_clock::now().time_since_epoch())
+                 .count();
+           },
        .is_interrupted = [&] { return interruption.requested(); },
        .on_progress = show});
 }

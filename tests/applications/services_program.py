@@ -143,7 +143,8 @@ class Servers(InFolder):
                 )
 
     def test_a_lost_delete_breaks_last_value(self):
-        rows = "insert into seen (word) select 'record-' || to_char(n, 'fm00') from generate_series(0, 29) n"
+        rows = "insert into seen (word) select 'record-' || to_char(n, 'fm00') "
+        rows += "from generate_series(0, 29) n"
         options = (*POSTGRES, "--setup", f"postgres:{rows}", *ROWS, "--guarantee", "last-value")
         result = self.app(1, *options, "--faults", "kill", "--runs", 2, *SERVICE, "delete", "early")
         self.assertEqual(result["failure"]["rule"], "output-unexpected")

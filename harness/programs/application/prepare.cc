@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <list>
 
 #include "harness/programs/application/check/baselines.h"
@@ -48,9 +47,8 @@ BaselineCheck check_each(const RunSetting& setting,
 std::vector<Expectation> first_expectations(const Scenario& scenario, const ScenarioInput& input) {
   std::vector<Expectation> all;
   for (const Program* program : applications_of(scenario)) {
-    const WallTime date = program->real_time
-                              ? WallTime(std::chrono::system_clock::now().time_since_epoch())
-                              : sim::Options().wall_start;
+    const std::optional<WallTime> date =
+        program->real_time ? std::nullopt : std::optional(sim::Options().wall_start);
     Expectation expectation{.program = *program,
                             .has_input = has_input(scenario, *program),
                             .upstream = {all.size()},

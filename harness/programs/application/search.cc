@@ -164,9 +164,7 @@ class AppSearcher {
     results_.emplace(number, std::move(result));
   }
 
-  double seconds() const {
-    return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
-  }
+  double seconds() const { return options_.seconds() - started_; }
 
   std::uint64_t finished_runs_below(std::uint64_t number) const {
     return static_cast<std::uint64_t>(
@@ -203,7 +201,7 @@ class AppSearcher {
   const AppSearchOptions& options_;
   const FaultPlan& plan_;
   const double budget_seconds_;
-  const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+  const double started_ = options_.seconds();
 
   std::map<std::uint64_t, AppRunResult> results_;  // The key is the number of the run.
   std::uint64_t wanted_;  // Only the runs with a lower number than this are needed.

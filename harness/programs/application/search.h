@@ -23,6 +23,7 @@ struct AppSearchOptions {
   std::uint64_t runs = UINT64_MAX;  // The most runs with faults.
   unsigned jobs = 1;
   bool in_real_time = false;
+  std::function<double()> seconds;  // Reads a monotonic clock of the real machine.
   std::function<bool()> is_interrupted;
   std::function<void(std::uint64_t runs, std::uint64_t failures, double seconds_left)> on_progress;
 };

@@ -75,7 +75,7 @@ struct Identity::Pattern : RE2 {
 };
 
 Result<Identity> Identity::of(const Program& program, std::shared_ptr<const InputIds> ids,
-                              WallTime date) {
+                              std::optional<WallTime> date) {
   Identity identity;
   if (Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment))
     identity.secrets_ = *std::move(passed);

@@ -56,11 +56,11 @@ struct Comparison {
 
 class Identity {
  public:
-  /// `date` is what the program's wall clock shows at its start.
+  /// `date` is what the program's wall clock shows at its start, if that is simulated.
   /// Errors: invalid_argument, with a message that explains the invalid pattern or pointer.
   static Result<Identity> of(const Program& program,
                              std::shared_ptr<const InputIds> ids = std::make_shared<InputIds>(),
-                             WallTime date = {});
+                             std::optional<WallTime> date = {});
 
   /// Returns the output records that a written record represents. There is usually exactly one.
   std::vector<checkers::OutputRecord> of_record(const WrittenRecord& record) const;
@@ -89,7 +89,7 @@ class Identity {
   PassedEnvironment secrets_;  // Reports show records, so the secrets are masked in records too.
   std::string id_;
   std::set<std::string> ignored_;  // The members that the user has named.
-  WallTime date_{};
+  std::optional<WallTime> date_;
   bool is_last_value_ = false;
   bool is_ordered_ = false;
   std::shared_ptr<const InputIds> input_ids_;

@@ -28,16 +28,18 @@ std::string one_line(std::string_view bytes, std::size_t bytes_max) {
   return line;
 }
 
-std::string without_times(std::string_view bytes, WallTime date) {
+std::string without_times(std::string_view bytes, std::optional<WallTime> date) {
   static const std::string time_of_day = R"(\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?)";
   static const RE2 form(
       R"(\d{4}-\d\d-\d\d(?:[T ])" + time_of_day + ")?|" + time_of_day +
           R"(|\b(\d{10})(?:\d{3})*(?:\.\d+)?\b|)"
           R"([[:xdigit:]]{8}(?:-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|\b[[:xdigit:]]{32}\b)",
       RE2::Latin1);
-  const auto is_near_date = [&](std::string_view seconds) {
-    const std::int64_t distance = *integer_value<std::int64_t>(seconds) - to_unix_ms(date) / 1000;
-    return std::chrono::seconds(std::abs(distance)) < std::chrono::years(2);
+  const auto is_near_date = [&](std::string_view digits) {
+    const std::int64_t seconds = *integer_value<std::int64_t>(digits);
+    if (!date) return seconds >= 1'577'836'800 && seconds < 4'102'444'800;
+    return std::chrono::seconds(std::abs(seconds - to_unix_ms(*date) / 1000)) <
+           std::chrono::years(2);
   };
 
   std::string masked;

@@ -113,6 +113,7 @@ TEST_CASE("records: a number is a Unix time if it is near the date of the run") 
   CHECK(without_times("at 1800000123 and 1800000123456.5, for 1234567890", in_2027) ==
         "at * and *, for 1234567890");
   CHECK(without_times("at 2100000000", WallTime(2'100'000'000s)) == "at *");
+  CHECK(without_times("at 2100000000, for 1234567890", std::nullopt) == "at *, for 1234567890");
 }
 
 TEST_CASE("records: the id of a file's record is found as a whole word, or after its length") {
