@@ -58,7 +58,8 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
   if (!options.system.empty()) return harness::system_named(systems, options.system);
 
   std::error_code ignored;
-  if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored)) {
+  if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored) &&
+      !std::filesystem::is_directory(options.focus.front(), ignored)) {
     const InputFile input = TRY(read_input(options.program, options.focus.front()));
     return TRY(parse_scenario(options.program, input.text, input.path, options.settings)).system;
   }
