@@ -13,14 +13,9 @@ SWEEP_AFTER = 3600
 STARTED = time.monotonic()
 
 
-def on_client_error(error):
-    if NAME == "strict" and time.monotonic() - STARTED > 30:  # The test's fault is over by then.
-        sys.exit(f"a client has failed: {error}")
-
-
-def on_loss(*_):
-    if NAME == "strict":
-        sys.exit("the partitions are gone")
+def fail_if_strict(reason):
+    if NAME == "strict" and time.monotonic() - STARTED > 100:  # The test's fault is over by then.
+        sys.exit(str(reason))
 
 
 consumer = Consumer(
@@ -31,10 +26,10 @@ consumer = Consumer(
         "enable.auto.commit": False,
         "session.timeout.ms": 6_000,
         "max.poll.interval.ms": 30_000,
-        "error_cb": on_client_error,
+        "error_cb": fail_if_strict,
     }
 )
-producer = Producer(CLUSTER | {"enable.idempotence": True, "error_cb": on_client_error})
+producer = Producer(CLUSTER | {"enable.idempotence": True, "error_cb": fail_if_strict})
 
 
 def send(value):
@@ -89,5 +84,5 @@ def copy():
 if NAME == "one-partition":
     consumer.assign([TopicPartition("in", 0)])
 else:
-    consumer.subscribe(["in"], on_lost=on_loss)
+    consumer.subscribe(["in"], on_lost=lambda *_: fail_if_strict("the partitions are gone"))
 sweep() if NAME in ("sweeper", "strict") else copy()

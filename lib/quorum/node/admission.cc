@@ -91,7 +91,7 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
   arrival.has_other_history = first.cluster_id != config_.cluster_id || divergence_of(first);
   arrival.own_location = process_.location;
   arrival.has_leader = live_leader(core_, env_.clock.now()).has_value();
-  arrival.knows_voters = core_.voters().size() > 0;
+  arrival.knows_voters = !core_.voters().empty();
   arrival.settings_confirm_moves = config_.settings_confirm_moves;
   arrival.admits_replacement_elsewhere = config_.admits_replacement_elsewhere;
   if (origin.dialled && to_string(*origin.dialled) == arrival.expected_address())

@@ -227,7 +227,8 @@ class VerdictReporter {
     const bool is_row = std::ranges::any_of(seen_.written, [&](const WrittenRecord& one) {
       return one.is_row && one.output == extra.topic;
     });
-    const std::string noun = is_row ? "row" : is_last_value() ? "key" : "record";
+    std::string noun = is_last_value() ? "key" : "record";
+    if (is_row) noun = "row";
     // An extra row may as well come from a delete that was lost, so no repetition is blamed.
     report(
         program_rules::unexpected,

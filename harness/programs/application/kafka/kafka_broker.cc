@@ -81,8 +81,11 @@ class KafkaClient final : public BrokerClient {
     constexpr Duration heartbeat_time = 500ms;
     Duration room = Duration::max();
     for (const auto& [member, session] : wire_->sessions) {
-      const Duration left = session.timeout - trace_.skipped.between(session.last_heartbeat, now);
-      if (left > Duration{}) room = std::min(room, left - heartbeat_time);
+      if (now - session.last_heartbeat > session.timeout) continue;  // The broker has dropped it.
+
+      // A heartbeat at the time of a skip has followed it, because a request would prevent it.
+      const Duration age = trace_.skipped.between(session.last_heartbeat + 1ns, now);
+      room = std::min(room, session.timeout - age - heartbeat_time);
     }
     return room;
   }

@@ -76,7 +76,7 @@ class ComparisonChooser {
       if (fits(of_items)) return of_items;
     }
 
-    const Comparison whole{.ignored = hidden_columns()};
+    Comparison whole{.ignored = hidden_columns()};
     if (fits(whole)) return whole;
     if (!program_.id.empty()) return fits({Unit::each_id}) ? Comparison{Unit::each_id} : whole;
 
