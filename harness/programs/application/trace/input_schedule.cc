@@ -73,11 +73,22 @@ Duration commit_interval_of(const AppTrace& seen) {
   return gaps[gaps.size() / 2];
 }
 
-/// Estimates how long the program took to process the initial backlog.
-Duration backlog_time_of(const AppTrace& seen) {
-  const std::size_t last =
-      std::max<std::size_t>(seen.output_times.size() * backlog_shares / all_shares, 1) - 1;
-  return seen.output_times[last] - seen.input.front().written;
+/// Returns the time from the arrival of the input that completes `shares` until its output.
+Duration delay_at(std::size_t shares, const AppTrace& seen) {
+  const auto last_of = [&](std::size_t count) {
+    return std::max<std::size_t>(count * shares / all_shares, 1) - 1;
+  };
+  return seen.output_times[last_of(seen.output_times.size())] -
+         seen.input[last_of(seen.input.size())].written;
+}
+
+/// Estimates how long the program works on a burst. The time for the backlog includes the start of
+/// its clients, and the time for the first burst includes any earlier work, so the shorter counts.
+Duration burst_time_of(const AppTrace& seen) {
+  const Duration by_backlog =
+      delay_at(backlog_shares, seen) * std::int64_t{burst_shares} / std::int64_t{backlog_shares};
+  const Duration by_burst = delay_at(backlog_shares + flow_shares + burst_shares, seen);
+  return by_burst > Duration{} ? std::min(by_backlog, by_burst) : by_backlog;
 }
 
 }  // namespace
@@ -88,11 +99,13 @@ InputTiming measure_timing(const AppTrace& seen) {
   if (interval < timer_interval_min || interval > period_max)
     return {.period = period_without_timer};
 
-  // The commit should fall into the middle of the work on a burst.
-  const Duration burst_time =
-      backlog_time_of(seen) * std::int64_t{burst_shares} / std::int64_t{backlog_shares};
-  return {.period = interval,
-          .commit_lead = std::clamp(burst_time / 2, commit_lead_min, interval / 4)};
+  // The commit should fall into the work on the middle record of a burst. Half of the burst's time
+  // would often be the moment between two records, when nothing can be lost.
+  const auto records = static_cast<std::int64_t>(
+      std::max<std::size_t>(records_in(burst_shares, seen.input.size()), 1));
+  const Duration per_record = burst_time_of(seen) / records;
+  const Duration lead = per_record * (records / 2) + per_record / 2;
+  return {.period = interval, .commit_lead = std::clamp(lead, commit_lead_min, interval / 4)};
 }
 
 std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing,
