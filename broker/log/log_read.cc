@@ -108,7 +108,7 @@ Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLim
 Result<> PartitionLog::check_epochs(Segment& segment, const ReadResult& result) const {
   for (const Slice& batch : result.batches) {
     const BatchHeader header = TRY(read_batch_header(batch));
-    const std::optional<std::int32_t> expected = epochs_.epoch_at(header.base_offset);
+    const std::optional<std::int32_t> expected = epochs_.epoch_at(header.last_offset());
     if (expected.has_value() && *expected != header.leader_epoch) {
       segment.suspects.insert(header.base_offset);
       return Error(Errc::corrupt, directory_ + ": leader epoch " +

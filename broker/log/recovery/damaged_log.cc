@@ -34,9 +34,10 @@ std::optional<std::int64_t> DamagedLog::noted_high_watermark() const {
 }
 
 // Checks the batch's leader epoch against the known epochs, because the checksum does not cover it.
+// The epochs begin at the log start, which may lie inside the batch. So its last offset decides.
 bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const {
   if (header.leader_epoch < std::max(epoch_before, 0)) return false;
-  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(header.base_offset);
+  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(header.last_offset());
   return saved ? *saved == header.leader_epoch : !(known_ && known_->rules_out(header));
 }
 

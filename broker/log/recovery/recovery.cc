@@ -153,7 +153,7 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
   }
 
   const std::optional<std::int32_t> latest = log_.epochs.latest();
-  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
+  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(header.last_offset());
   const bool epoch_decreases = header.leader_epoch < latest.value_or(0);
   const bool is_ruled_out = !saved && known_ && known_->rules_out(header);
   if (epoch_decreases || is_ruled_out) {

@@ -218,6 +218,21 @@ TEST_CASE_METHOD(
   CHECK(all_bytes() == good);
 }
 
+TEST_CASE_METHOD(RefusedLog, "damaged log: a stale batch that holds the log start is a gap") {
+  REQUIRE(open(LogOpen::existing).has_value());
+  in_fiber([&] { REQUIRE(log->delete_records_before(9, 18).has_value()); });
+  crash();
+  // A misdirected write can bring back a batch of an earlier leader that was truncated.
+  constexpr std::size_t leader_epoch_at = 12;
+  store_be<std::int32_t>(disk.bytes_of(second_segment).data() + batch_bytes + leader_epoch_at, 1);
+  in_fiber([&] {
+    const DamagedLog damaged = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value();
+    const SegmentInspection inspection = damaged.inspect(9).value();
+    REQUIRE(inspection.gaps.size() == 1);
+    CHECK(inspection.gaps[0].begin == 8);
+  });
+}
+
 TEST_CASE_METHOD(RefusedLog, "damaged log: a misdirected batch does not widen the gap") {
   std::vector<std::uint8_t>& bytes = disk.bytes_of(second_segment);
   std::copy_n(bytes.begin() + batch_bytes, batch_bytes, bytes.begin() + 3);
