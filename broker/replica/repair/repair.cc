@@ -158,9 +158,10 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
     if (!response->records.empty() || has_deleted_it) return offset;
   }
 
-  return any_responds && partition_.leads() && *offset >= partition_.high_watermark()
-             ? offset
-             : std::nullopt;
+  // The range may have more than one damaged batch, and a later one may be uncommitted.
+  if (!any_responds || !partition_.leads()) return std::nullopt;
+  return first_unreadable(partition_.log(), std::max(*offset, partition_.high_watermark()),
+                          damage.end);
 }
 
 /// Returns the broker that had an intact copy, or the error from the last broker that was asked.

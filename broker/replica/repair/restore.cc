@@ -116,8 +116,8 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
 
     if (has_no_source && log.can_cut(inspection)) {
       const DamagedLog::Source copy = batches_of_others(id, log);
-      const std::int64_t end =
-          compacted ? inspection.gaps.front().begin : TRY(log.first_lacking(inspection, copy));
+      // The gaps lie above the compacted part, so filling them brings back no removed record.
+      const std::int64_t end = TRY(log.first_lacking(inspection, copy));
       const bool is_uncommitted =
           end >= damage.committed_end || all_others_lack(id, target, log, end);
       if (is_uncommitted || other_leads(id, slot, target)) {

@@ -115,6 +115,33 @@ TEST_CASE(
   CHECK(cluster.log_of(1, name) == Values{"a", "b", "c"});
 }
 
+TEST_CASE("repair: a compacted log recovers from a committed and an uncommitted damaged batch") {
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2});
+  // The follower stays eligible only if it leaves the ISR below the minimum.
+  cluster.set_config("orders", "min.insync.replicas", GENERATE("1", "2"));
+  cluster.run_for(100ms);
+  cluster.world().crash(cluster.node(2));
+  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 1; }));
+  cluster.set_config("orders", "min.insync.replicas", "2");
+  cluster.run_for(100ms);
+  REQUIRE(cluster.produce_now(1, name, "d", 1) == ErrorCode::none);
+  cluster.set_config("orders", "cleanup.policy", "compact");
+  cluster.run_for(100ms);
+  cluster.forget_tail(1, name);
+  // Corrupt the value, the offset, the length or the magic byte.
+  cluster.rot(1, name, 1, GENERATE(as<std::size_t>(), 0, 3, 10, 16));
+  cluster.rot(1, name, 3);
+  if (GENERATE(false, true)) {
+    cluster.run_for(2s);
+    cluster.power_loss(1, 10ms);
+  }
+
+  cluster.start(2);
+  REQUIRE(cluster.run_until([&] { return cluster.up(2) && cluster.settled(name); }));
+  for (const BrokerId id : {1, 2}) CHECK(cluster.log_of(id, name) == Values{"a", "b", "c"});
+}
+
 TEST_CASE(
     "repair: the only eligible replica discards an irreparable record, unless it is known to be "
     "committed") {
