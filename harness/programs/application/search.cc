@@ -62,6 +62,19 @@ std::uint64_t runs_needed_for(std::uint64_t runs_with_faults, const FaultPlan& p
   return needed;
 }
 
+/// Returns the scenario with its killed servers down for so much longer that no timer of the
+/// program can fire at the healing of both.
+Scenario with_later_healing(Scenario scenario) {
+  constexpr Duration delay = 2 * (healing_delay + recovery_time);
+  scenario.duration += delay;
+  for (FaultSpec& fault : scenario.faults) {
+    if (!fault.restart_after) continue;
+    fault.restart_after->low += delay;
+    fault.restart_after->high += delay;
+  }
+  return scenario;
+}
+
 class AppSearcher {
  public:
   AppSearcher(const FaultPlan& plan, const AppSearchOptions& options)
@@ -150,6 +163,13 @@ class AppSearcher {
     const auto run = [&] { return run_and_check(plan_.scenario(number), plan_.seed(number)); };
     AppRunResult result = run();
     if (number == 0 && !options_.in_real_time) result.diverges = run().hash != result.hash;
+
+    // The program has waited for the healing only if it also waits for a later one.
+    if (result.has_stalled_until_healing && result.findings.size() == 1 && !result.diverges) {
+      AppRunResult control =
+          run_and_check(with_later_healing(plan_.scenario(number)), plan_.seed(number));
+      if (!control.has_failed()) result = std::move(control);
+    }
     return encode(result);
   }
 

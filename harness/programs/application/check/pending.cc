@@ -48,7 +48,7 @@ Time settle_deadline(const AppTrace& trace, const WaitLimits& limits) {
 Time busy_deadline(const AppTrace& trace, const WaitLimits& limits) {
   // A new process is not idle at once. Only the first restarts count, so that a crash loop ends.
   const Time waits = waits_since(trace);
-  Time since = std::max(waits, trace.skipped.last());
+  Time since = std::max({waits, trace.skipped.last(), trace.skipped.last_held_up});
   std::int64_t restarts = 0;
   for (const ProgramStart& start : trace.starts) {
     if (start.began > waits && ++restarts < crashes_max) since = std::max(since, start.began);

@@ -11,10 +11,6 @@ namespace {
 // Broken connections in a pool could explain fewer consecutive failures.
 constexpr std::size_t failed_requests_of_stall = 4;
 constexpr Duration failing_time_of_stall = 1min;
-// A client notices within this time that a broker is back.
-constexpr Duration recovery_time = 70s;
-// A planned fault ends this long before the healing, at most.
-constexpr Duration healing_delay = 5s;
 
 bool fails_each_request(const AppTrace& trace) {
   return trace.requests.failed_in_row >= failed_requests_of_stall &&
@@ -22,7 +18,8 @@ bool fails_each_request(const AppTrace& trace) {
 }
 
 /// Returns whether a long standstill lasted only as long as the faults. Then the program has waited
-/// for a broker that it did not need. If it ended at another time, a timer of the program ended it.
+/// for a broker that it did not need, or a timer of its own has fired just then. The search tells
+/// the two apart with a second run, in which the broker returns later.
 bool has_waited_for_healing(const AppTrace& trace, const Expectation& expectation) {
   const Standstill& longest = trace.longest_standstill;
   return longest.length >= expectation.limits.stall && longest.ended && trace.healed &&

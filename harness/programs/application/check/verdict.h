@@ -9,6 +9,11 @@ namespace faultline::harness {
 
 enum class AppOutcome : std::uint8_t { held, broken, inconclusive };
 
+/// A standstill that ends from `healing_delay` before the healing until `recovery_time` after it
+/// may have been ended by the healing. A client notices within that time that a broker is back.
+inline constexpr Duration healing_delay = 5s;
+inline constexpr Duration recovery_time = 70s;
+
 struct AppVerdict {
   AppOutcome outcome = AppOutcome::held;
   Excuses excuses;

@@ -131,6 +131,7 @@ class VerdictReporter {
 
   void report_stall() {
     const Standstill& longest = seen_.longest_standstill;
+    result_.has_stalled_until_healing = !verdict_.is_stuck;
     if (!verdict_.is_stuck)
       return report(program_rules::stalled, standstill_text(longest.length),
                     explain_standstill(seen_, longest));

@@ -41,6 +41,7 @@ struct AppRunResult {
   std::vector<std::string> doubts{};  // Each says why the run is inconclusive.
   bool needs_option = false;          // See Doubt::needs_option().
   bool has_settled = false;
+  bool has_stalled_until_healing = false;
   /// For each assertion that some run must meet, whether this run has met it.
   std::map<std::string, bool> assertions{};
 

@@ -169,6 +169,13 @@ void Applications::skip_time(bool can_serve) {
                : std::min(step, skip_step(trace, application.expectation(), now));
   }
 
+  for (Application& application : applications_) {
+    AppTrace& trace = application.trace();
+    const bool is_idle = skip_step(trace, application.expectation(), now) > Duration{};
+    if (is_idle && step == Duration{} && !application.expectation().program.real_time)
+      trace.skipped.last_held_up = now;
+  }
+
   Interception& interception = context_.interception;
   const bool was_skipping = interception.is_skipping;
   interception.is_skipping =

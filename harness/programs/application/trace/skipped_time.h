@@ -22,6 +22,8 @@ class SkippedTime {
   /// Returns when `wait` will have passed since `from` for the program, if nothing more is skipped.
   Time deadline(Time from, Duration wait) const { return from + wait - (total() - before(from)); }
 
+  /// When the clock could last have jumped, if another application had been idle too.
+  Time last_held_up{};
   /// The longest step that has made no request of the program expire.
   Duration step_max = Duration::max();
 
