@@ -1,7 +1,9 @@
 #include "checkers/output_guarantee.h"
 
 #include <algorithm>
+#include <deque>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -23,21 +25,27 @@ std::map<OutputName, std::size_t> last_of_each_key(std::span<const OutputRecord>
   return last;
 }
 
+// An empty value is a tombstone, which leaves no key behind. So a key that the program creates and
+// deletes needs no records at all.
 OutputDifference compare_last_values(const OutputPromise& promise,
                                      std::span<const OutputRecord> written) {
   const std::span<const OutputRecord> required = promise.required;
   OutputDifference difference;
   const std::map<OutputName, std::size_t> last_written = last_of_each_key(written);
+  std::set<OutputName> created;
+  for (const OutputRecord& record : required) {
+    if (!record.id.empty()) created.emplace(record.topic, record.key);
+  }
   for (const auto& [key, position] : last_of_each_key(required)) {
     const auto last = last_written.find(key);
     if (last == last_written.end()) {
-      difference.lost.push_back(position);
+      if (!required[position].id.empty() || !created.contains(key))
+        difference.lost.push_back(position);
     } else if (written[last->second].id != required[position].id) {
       difference.wrong_last.push_back(last->second);
     }
   }
 
-  // An empty value is a tombstone, which leaves no key behind.
   const std::map<OutputName, std::size_t> permitted = last_of_each_key(promise.permitted);
   for (const auto& [key, position] : last_written) {
     if (!permitted.contains(key) && !written[position].id.empty())
@@ -69,6 +77,27 @@ std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required,
     if (first_copy.mapped() < reached) reordered.push_back(i);
     reached = std::max(reached, first_copy.mapped());
   }
+  return reordered;
+}
+
+// Checks the keys whose records repeat, such as "on", "off", "on". If the first copies are in
+// order, the expected records of a key are a subsequence of its written ones. Returns the last
+// written record of each key for which they are not. Requires: no record is lost.
+std::vector<std::size_t> out_of_sequence(std::span<const OutputRecord> required,
+                                         std::span<const OutputRecord> written) {
+  std::map<OutputName, std::deque<std::string_view>> awaited;
+  for (const OutputRecord& record : required)
+    awaited[{record.topic, record.key}].push_back(record.id);
+  for (const OutputRecord& record : written) {
+    std::deque<std::string_view>& ids = awaited[{record.topic, record.key}];
+    if (!ids.empty() && ids.front() == record.id) ids.pop_front();
+  }
+
+  std::vector<std::size_t> reordered;
+  for (const auto& [key, last] : last_of_each_key(written)) {
+    if (!awaited[key].empty()) reordered.push_back(last);
+  }
+  std::ranges::sort(reordered);
   return reordered;
 }
 
@@ -105,6 +134,9 @@ OutputDifference compare_output(const OutputPromise& promise,
   }
 
   if (promise.ordered) difference.reordered = out_of_order(promise.required, written);
+  if (promise.ordered && difference.lost.empty() && difference.reordered.empty() &&
+      copies_in(promise.required).size() < promise.required.size())
+    difference.reordered = out_of_sequence(promise.required, written);
   return difference;
 }
 

@@ -22,6 +22,13 @@ void add_of_baseline(const harness::Baseline& baseline, std::vector<reports::Row
       rows.push_back(
           {"compared", "the records of " + harness::channels_text({output}) + " " + how});
   }
+  std::set<std::string> with_headers;
+  for (const harness::WrittenRecord& record : trace.written) {
+    if (record.has_headers) with_headers.insert(record.output);
+  }
+  for (const std::string& output : with_headers)
+    rows.push_back({"compared", "the records of " + harness::channels_text({output}) +
+                                    " without their headers"});
   if (!program.ignore.empty())
     rows.push_back({"compared", "the records without " + harness::listed(program.ignore) +
                                     ", as --ignore says"});

@@ -72,16 +72,12 @@ void add_dead_letters(const TracedApp& application, DeadLetters which, Excuses& 
   excuses.dead_letters += dead_letters.size();
 }
 
-/// Returns the expected records, except those that `excuses` covers.
+/// Returns the expected records, except those that `excuses` covers or may cover.
 std::vector<OutputRecord> unexcused(const AppTrace& trace, const Expectation& expectation,
-                                    const Excuses& excuses) {
+                                    const Excuses& excuses, std::set<Doubt>& doubts) {
   if (excuses == Excuses()) return expectation.records;
 
-  // A request without an id may be a whole script, which can produce any number of records.
-  const auto has_id = [&](std::size_t input) { return trace.identity.input_ids().has_id(input); };
-  const std::size_t without_id_max = std::ranges::all_of(excuses.inputs, has_id)
-                                         ? excuses.dead_letters + excuses.unconfirmed
-                                         : SIZE_MAX;
+  const std::size_t without_id_max = excuses.dead_letters + excuses.unconfirmed;
 
   // Records without an id are matched by count. A count cannot tell which last value has changed.
   const bool counts = expectation.program.guarantee != Guarantee::last_value;
@@ -91,7 +87,13 @@ std::vector<OutputRecord> unexcused(const AppTrace& trace, const Expectation& ex
   const auto is_excused = [&](const OutputRecord& record) {
     if (has_any_input(record, inputs)) return true;
     if (!counts || written.contains({record.topic, record.id})) return false;
-    if (record.inputs.empty()) return without_id[record.topic]++ < without_id_max;
+    if (record.inputs.empty()) {
+      // One input may have several records, so more missing ones prove no loss either.
+      if (++without_id[record.topic] > without_id_max && without_id_max > 0)
+        doubts.insert(trace.input.size() > 1 ? Doubt{Doubt::Kind::untraced_records, record.topic}
+                                             : Doubt{Doubt::Kind::failed_input});
+      return without_id_max > 0;
+    }
     // Each dead letter without an id excuses one further input.
     return inputs.size() < excuses.inputs.size() + excuses.dead_letters_without_id &&
            inputs.insert(record.inputs.front()).second;
@@ -218,6 +220,28 @@ void doubt_unset_times(const AppTrace& trace, Difference& difference) {
   });
 }
 
+// After an input has failed, the records of the other inputs may rightly differ, as a running
+// balance does.
+void doubt_changed_records(const AppTrace& trace, Difference& difference) {
+  checkers::OutputDifference& records = difference.records;
+  using Origin = std::pair<std::string_view, std::vector<std::size_t>>;
+  std::multimap<Origin, std::size_t> unexpected;
+  for (const std::size_t index : records.unexpected) {
+    const OutputRecord& record = trace.output[index];
+    if (!record.inputs.empty()) unexpected.insert({{record.topic, record.inputs}, index});
+  }
+
+  std::set<std::size_t> replacements;
+  std::erase_if(records.lost, [&](std::size_t missing) {
+    const OutputRecord& record = difference.required[missing];
+    const auto instead = unexpected.extract({record.topic, record.inputs});
+    return instead && replacements.insert(instead.mapped()).second;
+  });
+  std::erase_if(records.unexpected,
+                [&](std::size_t index) { return replacements.contains(index); });
+  if (!replacements.empty()) difference.doubts.insert({Doubt::Kind::failed_input});
+}
+
 Excuses collect_excuses(std::span<const TracedApp> applications, std::size_t index,
                         DeadLetters which) {
   const Expectation& expectation = applications[index].expectation;
@@ -244,7 +268,8 @@ Difference difference_of(const AppTrace& trace, const Expectation& expectation,
   const Program& program = expectation.program;
   if (!program.confirms.empty()) return difference_of_confirmed(trace, expectation);
 
-  Difference difference{unexcused(trace, expectation, excuses), {}, {}};
+  Difference difference;
+  difference.required = unexcused(trace, expectation, excuses, difference.doubts);
   checkers::OutputDifference& records = difference.records;
   records = compare_output(
       {program.guarantee, program.ordered, difference.required, expectation.records}, trace.output);
@@ -263,6 +288,7 @@ Difference difference_of(const AppTrace& trace, const Expectation& expectation,
   std::erase_if(records.unexpected, is_of_excused_input);
   std::erase_if(records.wrong_last, is_of_excused_input);
   doubt_unset_times(trace, difference);
+  if (excuses.unconfirmed + excuses.dead_letters > 0) doubt_changed_records(trace, difference);
 
   // An extra record in such an output, or a missing one elsewhere, needs the user's word.
   for (const std::string& output : excuses.undeclared) {
@@ -313,7 +339,10 @@ bool has_all_output(std::span<const TracedApp> applications, std::size_t index) 
   // The second baseline cannot compare its records yet, because their changing parts are unknown.
   if (counts && expectation.identity.comparisons.empty()) return true;
 
-  const checkers::OutputDifference records = difference_of(trace, expectation, excuses).records;
+  const Difference difference = difference_of(trace, expectation, excuses);
+  const checkers::OutputDifference& records = difference.records;
+  if (std::ranges::count(difference.doubts, Doubt::Kind::untraced_records, &Doubt::kind) > 0)
+    return false;
   if (!records.lost.empty() || !records.wrong_last.empty()) return false;
   if (program.guarantee == Guarantee::last_value) return records.unexpected.empty();
   if (program.guarantee == Guarantee::at_least_once || !program.confirms.empty()) return true;

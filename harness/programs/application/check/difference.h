@@ -35,7 +35,8 @@ Excuses excuses_of(std::span<const TracedApp> applications, std::size_t index);
 /// A reason why the comparison of a run cannot decide.
 struct Doubt {
   enum class Kind : std::uint8_t {
-    failed_input,            // A last value differs, and an input has failed or is a dead letter.
+    failed_input,      // A value differs, and another input has failed or is a dead letter.
+    untraced_records,  // Records of `subject` without ids are missing, and so are some inputs.
     undeclared_dead_letter,  // The inputs of missing records are in the output `subject`.
     unset_time,              // The member `subject` has a time, and is null in the baseline.
     aborted_input,           // The program reads aborted records, whose number faults change.
@@ -47,7 +48,8 @@ struct Doubt {
 
   /// Returns whether an option of the test can remove the doubt.
   bool needs_option() const {
-    return kind == Kind::undeclared_dead_letter || kind == Kind::unset_time;
+    return kind == Kind::undeclared_dead_letter || kind == Kind::unset_time ||
+           kind == Kind::untraced_records;
   }
   auto operator<=>(const Doubt&) const = default;
 };

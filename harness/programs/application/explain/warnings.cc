@@ -9,6 +9,7 @@
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
 #include "harness/programs/application/kafka/exchanges.h"
+#include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {
 namespace {
@@ -107,7 +108,13 @@ std::string standstill_text(Duration length) {
 std::string doubt_text(const Doubt& doubt) {
   switch (doubt.kind) {
     case Doubt::Kind::failed_input:
-      return "an input failed or became a dead letter, so the right last values are not known";
+      return "an input failed or became a dead letter, so the right values of other records are "
+             "not known";
+    case Doubt::Kind::untraced_records:
+      return fmt::format(
+          "inputs failed or became dead letters, and more records than that are missing from {}. "
+          "To tell whose they are, let each input and its records contain an id such as order-17",
+          channels_text({doubt.subject}));
     case Doubt::Kind::undeclared_dead_letter:
       return fmt::format(
           "records went to '{}', which stays empty in the baseline. If it holds dead letters, name "

@@ -12,14 +12,19 @@ namespace {
 
 class MockServerCalls final : public OutputQuery {
  public:
-  MockServerCalls(const MockServer& server, std::string prefix)
-      : server_(server), prefix_(std::move(prefix)) {}
+  MockServerCalls(const MockServer& server, std::string prefix, const Program& program)
+      : server_(server),
+        prefix_(std::move(prefix)),
+        is_last_value_(program.guarantee == checkers::Guarantee::last_value) {}
 
-  Result<std::vector<WrittenRecord>> read(Env&) override { return server_.calls(prefix_); }
+  Result<std::vector<WrittenRecord>> read(Env&) override {
+    return server_.calls(prefix_, is_last_value_);
+  }
 
  private:
   const MockServer& server_;
   const std::string prefix_;
+  const bool is_last_value_;
 };
 
 /// A database's own client prints the rows of a query, as a command prints its lines.
@@ -53,7 +58,8 @@ std::unique_ptr<OutputQuery> query_for(const std::string& output, const Scenario
                                        Dependencies& dependencies, const ProgramNode& instance) {
   const IoChannel channel(output);
   if (const MockServer* mock = dependencies.mock_server_named(channel.prefix))
-    return std::make_unique<MockServerCalls>(*mock, channel.text);
+    return std::make_unique<MockServerCalls>(*mock, channel.text,
+                                             static_cast<const Program&>(instance.program()));
 
   const Program* server = program_named(scenario, channel.prefix);
   const auto print = [server, text = channel.text, &dependencies, &instance](Env& env) {

@@ -94,7 +94,8 @@ class TopicReader final : public OutputStream {
     while (const client::ClientResult<client::Polled> polled = consumer.poll(poll_time)) {
       for (const client::ConsumerRecord& record : polled->records)
         on_record({record.partition.topic, std::string(client::text_of(record.key)),
-                   std::string(client::text_of(record.value)), run_.world.now()},
+                   std::string(client::text_of(record.value)), run_.world.now(), /*is_row=*/false,
+                   !record.headers.empty()},
                   {to_string(record.partition), record.offset});
       if (!polled->errors.empty() && !sleep_until(env.clock.now() + poll_time)) return;
       if (!looks_for_end() || !polled->records.empty()) continue;

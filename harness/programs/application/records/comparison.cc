@@ -118,7 +118,8 @@ class ComparisonChooser {
     if (first.empty() || compare_output({strictest, false, first, first}, second).breaks(strictest))
       return false;
     if (is_last_value_)
-      return std::ranges::all_of(second, [&](const auto& record) { return !record.id.empty(); });
+      return std::ranges::all_of(
+          second, [&](const auto& record) { return !record.id.empty() || record.value.empty(); });
 
     // Each input may have several records, and two inputs may be equal.
     const auto has_input = [](const checkers::OutputRecord& record) {

@@ -179,6 +179,11 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
 
   const bool is_line = record.output.empty();
   if (is_line && (ids.empty() || record.value.empty())) return {};
+  const bool is_empty_batch =
+      ids.empty() && found != comparisons.end() &&
+      found->second.unit == Comparison::Unit::each_item &&
+      member_at(parse_json(record.value), found->second.items) == JsonValue::array();
+  if (is_empty_batch) return {};
   if (ids.empty()) ids.push_back(record.value);
 
   // Under the last-value guarantee, `id` extracts the key from a printed line.

@@ -35,6 +35,7 @@ struct WrittenRecord {
   Time at{};
   /// The record is a row of a query. Rows have no order, and the program can change or delete them.
   bool is_row = false;
+  bool has_headers = false;  // Headers are not compared.
 };
 
 /// Specifies how the records of one output are compared.
@@ -74,6 +75,7 @@ class Identity {
 
   /// Returns whether the whole text is a time or a UUID.
   bool is_time(std::string_view text) const { return without_times(text, date_) == "*"; }
+  bool is_last_value() const { return is_last_value_; }
   const InputIds& input_ids() const { return *input_ids_; }
   const PassedEnvironment& secrets() const { return secrets_; }
 

@@ -55,7 +55,13 @@ TEST_CASE("verdict: each guarantee against each change of the output") {
       {"extra, and its input failed", usual_and(row("id0003", "1")), {3}, held, held, held},
       {"doubled, and its input failed", usual_and(usual_rows[1]), {1}, held, broken, broken},
       {"lost, and another input failed", without_second, {5}, broken, broken, broken},
-      {"changed, and another input failed", second_changed, {5}, broken, broken, broken},
+      // It may be a running balance.
+      {"changed, and another input failed",
+       second_changed,
+       {5},
+       inconclusive,
+       inconclusive,
+       broken},
       {"extra, and another input failed", usual_and(row("id0003", "1")), {5}, held, broken, broken},
   };
 
@@ -89,6 +95,41 @@ TEST_CASE("verdict: under last-value a key of a topic may repeat, and a tombston
   CHECK(verdict_for(program, usual, {usual[1], {"out", "b", "1"}}).outcome == broken);
   CHECK(verdict_for(program, usual, {usual[1], {"out", "b", "1"}, {"out", "b", ""}}).outcome ==
         held);
+}
+
+TEST_CASE("verdict: a key that ends with a tombstone need not be written at all") {
+  const Records deleted{{"out", "a", "1"}, {"out", "a", ""}};
+  CHECK(verdict_for(program_with(Guarantee::last_value), deleted, {}).outcome == held);
+  CHECK(verdict_for(program_with(Guarantee::last_value), deleted, {deleted[0]}).outcome == broken);
+  // This key has existed before the test, so its tombstone must arrive.
+  CHECK(verdict_for(program_with(Guarantee::last_value), {deleted[1]}, {}).outcome == broken);
+}
+
+TEST_CASE("verdict: failed inputs excuse as many records without ids, and leave more in doubt") {
+  const Program program = program_with();
+  const Records usual{{"out", "", "debit"}, {"out", "", "credit"}, {"out", "", "fee"}};
+
+  CHECK(verdict_for(program, usual, {usual[0], usual[1]}, {5}).outcome == held);
+  CHECK(verdict_for(program, usual, {usual[0]}, {5}).outcome == inconclusive);
+  CHECK(verdict_for(program, usual, {usual[0], usual[1]}).outcome == broken);
+}
+
+TEST_CASE("verdict: the order of a key counts even if its values repeat") {
+  Program program = program_with();
+  program.ordered = true;
+  const WrittenRecord on{"out", "lamp", "on"};
+  const WrittenRecord off{"out", "lamp", "off"};
+
+  CHECK(verdict_for(program, {on, off, on, off}, {on, off, on, off, on, off}).outcome == held);
+  CHECK(verdict_for(program, {on, off, on, off}, {on, on, off, off}).outcome == broken);
+}
+
+TEST_CASE("verdict: an empty batch has no record") {
+  Identity identity = identity_of(program_with());
+  identity.comparisons["out"] = {.unit = Comparison::Unit::each_item, .items = "/orders"};
+
+  CHECK(identity.of_record({"out", "", R"({"orders": []})"}).empty());
+  CHECK(identity.of_record({"out", "", R"({"error": 1})"}).size() == 1);
 }
 
 TEST_CASE("verdict: a time that only a fault sets needs the user's word") {
