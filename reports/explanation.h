@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/time.h"
@@ -24,6 +25,9 @@ struct Cause {
   std::string text;     // "broker-1 lost power with 161 records of orders-0 unsynced"
   std::string id{};     // The kind of the event, or the name of the violated rule.
 };
+
+/// The `Cause::id` of the first error that a program received after a fault.
+inline constexpr std::string_view first_error_id = "program.first_error";
 
 /// `failed` out of `runs` runs showed the same impact.
 struct Odds {
@@ -63,10 +67,35 @@ struct Decision {
   Duration until{};
 };
 
+/// What happened to one record of a program, in the baseline and in the failing run.
+struct RecordHistory {
+  std::string subject;  // "record 7 of orders-0"
+  std::vector<std::string> baseline;
+  std::vector<std::string> run;
+  /// An index into both lists. It is beyond their ends if they do not differ.
+  std::uint32_t first_difference = 0;
+};
+
+struct StackFrame {
+  std::string file;
+  std::uint32_t line = 0;
+  std::string function;
+  std::string source{};  // The text of that line, if the frame is in the user's own code.
+  bool is_own = false;
+};
+
+/// Where a program was when it sent the request that decided a failure.
+struct StackTrace {
+  std::string heading;  // This sentence says what the frames show, or why there are none.
+  std::vector<StackFrame> frames{};  // The innermost frame comes first.
+};
+
 struct Explanation {
   std::string rule;
   std::vector<Cause> chain;  // The causes in chronological order. The last entry is the violation.
   std::string fix;           // The usual fix, if the failure looks like a known mistake.
+  std::optional<RecordHistory> history;
+  std::optional<StackTrace> stack;
   std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.
   Odds whole;  // The failure rate of the complete scenario, under fresh random streams.
   std::vector<Outlook> curve;  // Sorted by time. Empty if there was no time for experiments.

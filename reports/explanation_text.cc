@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <sstream>
+#include <utility>
 
 namespace faultline::reports {
 namespace {
@@ -73,6 +74,79 @@ std::string wrapped(std::string line, const std::string& text) {
   return lines + line + "\n";
 }
 
+std::size_t line_count(std::string_view text) {
+  return static_cast<std::size_t>(std::ranges::count(text, '\n'));
+}
+
+// The first links show the faults and the last ones the impact, so the middle is left out first.
+std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
+  const bool is_of_program = std::ranges::any_of(
+      chain, [](const Cause& cause) { return cause.id.starts_with("program."); });
+  std::vector<std::string> links;
+  std::vector<std::size_t> optional;
+  std::size_t lines = 0;
+  for (const Cause& cause : chain) {
+    const bool is_needed = cause.kind == Cause::Kind::fault || cause.id == first_error_id;
+    if (&cause != &chain.back() && !(is_of_program && is_needed)) optional.push_back(links.size());
+    links.push_back(
+        wrapped(fmt::format("  {:>9} {}", instant_text(cause.at), links.empty() ? "  " : "->"),
+                cause.text));
+    lines += line_count(links.back());
+  }
+
+  if (lines > lines_max) ++lines;  // One line says how many links are left out.
+  while (lines > lines_max && !optional.empty()) {
+    const auto middle = optional.begin() + static_cast<std::ptrdiff_t>(optional.size() / 2);
+    lines -= line_count(std::exchange(links[*middle], {}));
+    optional.erase(middle);
+  }
+
+  std::string text;
+  std::size_t left_out = 0;
+  for (const std::string& link : links) {
+    if (link.empty()) ++left_out;
+    if (!link.empty() && left_out > 0) {
+      text += fmt::format("{:12}... {} more event{}\n", "", left_out, left_out == 1 ? "" : "s");
+      left_out = 0;
+    }
+    text += link;
+  }
+  return text;
+}
+
+std::string history_text(const Explanation& explanation) {
+  constexpr std::size_t step_columns = 48;
+  if (!explanation.history) return {};
+  const RecordHistory& history = *explanation.history;
+  const auto step = [](const std::vector<std::string>& steps, std::size_t index) {
+    if (index >= steps.size()) return std::string();
+    return steps[index].size() <= step_columns ? steps[index]
+                                               : steps[index].substr(0, step_columns - 3) + "...";
+  };
+
+  std::string text = fmt::format("\nWhat the program did with {}:\n  {:<{}}     in this run\n",
+                                 history.subject, "in the baseline", step_columns);
+  for (std::size_t index = 0; index < std::max(history.baseline.size(), history.run.size());
+       ++index) {
+    text += fmt::format("  {:<{}}  {:<2} {}", step(history.baseline, index), step_columns,
+                        index == history.first_difference ? "!=" : "", step(history.run, index));
+    text.resize(text.find_last_not_of(' ') + 1);
+    text += '\n';
+  }
+  return text;
+}
+
+// The frames of libraries are only in the report.
+std::string stack_text(const Explanation& explanation) {
+  constexpr std::size_t frames_max = 4;
+  if (!explanation.stack) return {};
+  std::string frames;
+  for (const StackFrame& frame : explanation.stack->frames) {
+    if (frame.is_own && line_count(frames) < frames_max) frames += "  " + frame_text(frame) + "\n";
+  }
+  return "\n" + wrapped("Stack trace:", explanation.stack->heading) + frames;
+}
+
 }  // namespace
 
 std::string_view need_text(PartExperiment::Need need) {
@@ -92,12 +166,15 @@ std::string baseline_text(const Explanation& explanation) {
 
 std::string fix_text(const std::string& fix) { return fix.empty() ? "" : wrapped("Fix:", fix); }
 
-std::string chain_text(const Explanation& explanation) {
-  std::string text;
-  for (const Cause& cause : explanation.chain)
-    text += wrapped(fmt::format("  {:>9} {}", instant_text(cause.at), text.empty() ? "  " : "->"),
-                    cause.text);
-  return text + fix_text(explanation.fix);
+std::string frame_text(const StackFrame& frame) {
+  return fmt::format("{}:{} in {}{}{}", frame.file, frame.line, frame.function,
+                     frame.source.empty() ? "" : ": ", frame.source);
+}
+
+std::string chain_text(const Explanation& explanation, std::size_t lines_max) {
+  const std::string evidence = history_text(explanation) + stack_text(explanation);
+  return links_text(explanation.chain, lines_max) + evidence +
+         (evidence.empty() || explanation.fix.empty() ? "" : "\n") + fix_text(explanation.fix);
 }
 
 std::string explanation_text(const Explanation& explanation) {

@@ -9,8 +9,12 @@
 
 namespace faultline::reports {
 
-/// Formats the causal chain: one line for each link, with its time.
-std::string chain_text(const Explanation& explanation);
+/// Formats the causal chain: one line for each link, with its time. The history of a program's
+/// record, its stack trace and the fix follow. A chain that would have more than `lines_max` lines
+/// loses links in its middle, but keeps a program's faults and its first error.
+std::string chain_text(const Explanation& explanation, std::size_t lines_max = SIZE_MAX);
+/// Returns text such as "app.py:21 in main: consumer.commit(order)".
+std::string frame_text(const StackFrame& frame);
 /// The lines with which chain_text() ends; empty if there is no fix.
 std::string fix_text(const std::string& fix);
 /// Formats the results of the experiments, followed by the causal chain.

@@ -72,4 +72,8 @@ struct JsonFields {
   }
 };
 
+struct RecordHistory;
+/// Both a report and the record of a run have a history.
+void list_fields(const JsonFields& field, RecordHistory& it);
+
 }  // namespace faultline::reports

@@ -55,6 +55,30 @@ const Result<harness::Prepared, BaselineFailure>& prepared_for(const harness::Sc
   return harness::prepare_applications(harness::sample(scenario, harness::baseline_seed).scenario);
 }
 
+// The files are not masked, so they stay outside the folder of the report, which users pass on.
+std::string kept_folder_of(const AppOptions& options) {
+  const std::filesystem::path out =
+      (std::filesystem::absolute(options.out) / "").lexically_normal();
+  return std::filesystem::proximate(out.parent_path().string() + "-files").string();
+}
+
+/// Removes the files of an earlier test, which would otherwise be taken for this one's.
+Result<> prepare_kept_folder(const AppOptions& options) {
+  if (options.keep.empty()) return {};
+  if (options.tested.real_time)
+    return Error(Errc::invalid_argument, "--keep: in real time the program writes its own files");
+
+  const std::filesystem::path folder = kept_folder_of(options);
+  const std::filesystem::path mark = folder / ".faultline-kept";
+  std::error_code ignored;
+  if (std::filesystem::exists(folder) && !std::filesystem::exists(mark))
+    return Error(Errc::already_exists,
+                 "--keep: " + folder.string() + " is not from Faultline; move it, or change --out");
+  std::filesystem::remove_all(folder, ignored);
+  std::filesystem::create_directories(folder, ignored);
+  return harness::save_text(mark.string(), "");
+}
+
 harness::AppSearch search_in_terminal(const AppOptions& options, const harness::FaultPlan& plan,
                                       std::span<const harness::FaultCategory> categories) {
   const Interruption interruption;
@@ -70,6 +94,8 @@ harness::AppSearch search_in_terminal(const AppOptions& options, const harness::
        .runs = options.runs,
        .jobs = options.jobs,
        .in_real_time = options.tested.real_time,
+       .kept = {options.keep_from == "all" ? options.keep : std::vector<std::string>(),
+                kept_folder_of(options)},
        .seconds =
            [] {
              return std::chrono::duration<double>(
@@ -91,6 +117,7 @@ class AppTest {
     if (!searched) return give_up(searched.error());
     if (result_.search.worst) explain(*result_.search.worst);
 
+    keep_files();
     result_.seconds = seconds();
     print_result(options_.json ? stderr : stdout, result_);
     if (options_.json) fmt::print("{}\n", reports::json_text(result_json(result_), 2));
@@ -107,6 +134,7 @@ class AppTest {
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
     if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
 
+    TRY(prepare_kept_folder(options_));
     result_.program = spec_of(fault_free).programs.front();
     if (!has_servers(fault_free) && options_.faults.empty())
       std::erase(categories, harness::FaultCategory::server_down);
@@ -228,6 +256,25 @@ class AppTest {
         harness::run_and_check(result_.failure->scenario, result_.failure->seed).findings;
     const auto same = std::ranges::find(shrunk, result_.finding.rule, &harness::AppFinding::rule);
     if (same != shrunk.end()) result_.finding = *same;
+  }
+
+  // The search has already saved the files of all runs, if it was asked to.
+  void keep_files() {
+    if (options_.keep.empty() || (options_.keep_from != "all" && !result_.failure)) return;
+    result_.kept_folder = kept_folder_of(options_);
+    if (options_.keep_from != "all")
+      harness::run_and_check(result_.failure->scenario, result_.failure->seed,
+                             {options_.keep, result_.kept_folder + "/failure"});
+
+    std::error_code ignored;
+    for (std::filesystem::recursive_directory_iterator entry(result_.kept_folder, ignored), end;
+         entry != end; ++entry) {
+      if (entry->path().filename() == harness::not_kept_file) {
+        fmt::print(stderr, "--keep: some files are missing; see {}\n", entry->path().string());
+      } else if (entry.depth() > 0 && entry->is_regular_file()) {
+        ++result_.kept_files;
+      }
+    }
   }
 
   const AppOptions& options_;

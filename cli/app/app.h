@@ -36,6 +36,8 @@ struct AppOptions {
   unsigned jobs = 1;
   std::string out = "app-report";
   std::string save;
+  std::vector<std::string> keep;      // The paths of files that the program writes.
+  std::string keep_from = "failure";  // Or "all".
   bool json = false;
   CiOptions ci;
 };

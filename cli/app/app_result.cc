@@ -384,6 +384,9 @@ void print_result(std::FILE* to, const AppResult& result) {
   print_table(to, result);
   fmt::print(to, "\n{}", reports::rows_text(conditions_of(result)));
   print_warnings(to, result);
+  if (!result.kept_folder.empty())
+    fmt::print(to, "\nKept {} in {}{}\n", count_text(result.kept_files, "file"), result.kept_folder,
+               result.kept_files == 0 ? ": no path of --keep existed at the end of a run" : "");
 
   if (result.failure) {
     const std::vector<std::string>& passed = result.program.pass_environment;
@@ -426,6 +429,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"wall_seconds", result.seconds}};
 
   for (const reports::Row& row : conditions_of(result)) json["conditions"][row.label] = row.text;
+  if (!result.kept_folder.empty())
+    json["kept"] = {{"folder", result.kept_folder}, {"files", result.kept_files}};
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);
@@ -441,6 +446,19 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                      {"application", subject_of(result).name}};
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
+  const reports::Explanation& explanation = result.failure->explanation;
+  if (const std::optional<reports::RecordHistory>& history = explanation.history)
+    json["failure"]["history"] = {{"subject", history->subject},
+                                  {"baseline", history->baseline},
+                                  {"run", history->run},
+                                  {"first_difference", history->first_difference}};
+  if (const std::optional<reports::StackTrace>& stack = explanation.stack) {
+    std::vector<std::string> frames;
+    for (const reports::StackFrame& frame : stack->frames) {
+      if (frame.is_own) frames.push_back(reports::frame_text(frame));
+    }
+    json["failure"]["stack"] = {{"heading", stack->heading}, {"frames", frames}};
+  }
   json["failure"]["report"] = report_path(result);
   json["failure"]["command"] = command_of(result);
   return json;

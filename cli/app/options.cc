@@ -158,6 +158,13 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   sub->add_option("--save", options.save,
                   "Save the test as a scenario file, for run, shrink, why and hunt")
       ->type_name("FILE");
+  add_repeated("--keep", options.keep, "PATH",
+               "Save this file or folder that the application writes, in a folder beside the\n"
+               "report. The last part of PATH may have wildcards. Can be repeated");
+  sub->add_option("--keep-from", options.keep_from, "The runs whose files --keep saves")
+      ->check(CLI::IsMember({"failure", "all"}))
+      ->type_name("")
+      ->capture_default_str();
   add_output_options(*sub, options.json, options.ci);
 
   set_heading(*sub, "Inputs, outputs and guarantee",
@@ -169,7 +176,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       {"--with", "--setup", "--respond", "--broker-address", "--tls", "--tls-ca", "--login",
        "--name", "--partitions", "--topic", "--instances", "--env", "--like", "--real-time"});
   set_heading(*sub, "Search", {"--faults", "--fatal-faults", "--budget", "--runs", "--jobs"});
-  set_heading(*sub, "Output", {"--save"});
+  set_heading(*sub, "Output", {"--save", "--keep", "--keep-from"});
   sub->footer(
       "Example: faultline app --reads in --writes out -- python3 app.py\n"
       "Your application can reach the brokers at $KAFKA_BOOTSTRAP_SERVERS, localhost:9092 or "

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
-#include <sstream>
 #include <string_view>
 
 #include "cli/common/colour.h"
@@ -31,34 +30,6 @@ std::string clipped(const std::string& list) {
   const std::size_t comma = list.rfind(", ", row_columns - 5);
   return comma == std::string::npos ? list.substr(0, list.rfind(' ', row_columns - 4)) + " ..."
                                     : list.substr(0, comma) + ", ...";
-}
-
-// Shortens a causal chain by omitting its middle. The first events show the faults, and the last
-// events show the impact. The heading and the final event are always kept.
-std::string shortened(const std::string& cause, std::size_t max_lines) {
-  if (lines_in(cause) <= max_lines) return cause;
-
-  const std::string wrapped_line(12, ' ');  // A line with this prefix continues the previous event.
-  std::vector<std::string> events;
-  std::istringstream lines(cause);
-  for (std::string line; std::getline(lines, line);) {
-    if (events.empty() || !line.starts_with(wrapped_line)) events.emplace_back();
-    events.back() += line + "\n";
-  }
-
-  std::size_t left_out = 0;
-  for (std::size_t count = lines_in(cause) + 1; count > max_lines && events.size() > 2;
-       ++left_out) {
-    const auto middle = events.begin() + static_cast<std::ptrdiff_t>(events.size() / 2);
-    count -= lines_in(*middle);
-    events.erase(middle);
-  }
-  if (left_out == 0) return cause;
-
-  events.insert(
-      events.begin() + static_cast<std::ptrdiff_t>((events.size() + 1) / 2),
-      fmt::format("{}... {} more event{}\n", wrapped_line, left_out, left_out == 1 ? "" : "s"));
-  return fmt::format("{}", fmt::join(events, ""));
 }
 
 std::string fault_rates(const harness::Scenario& sampled) {
@@ -104,7 +75,8 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
     cause = fmt::format("Two runs of seed {} differ: {}\n", report.seed, report.divergence);
   } else if (!failure.explanation.chain.empty()) {
     if (!failure.origin.empty()) cause = failure.origin + "\n";
-    cause += fmt::format("Why {}:\n{}", failure.rule, reports::chain_text(failure.explanation));
+    cause += fmt::format("Why {}:\n", failure.rule);
+    explanation = failure.explanation;
     if (!report.crash.empty()) notes.push_back({"crash", "its process was " + report.crash});
   } else if (const std::string complaint = campaign.complaint(report); !complaint.empty()) {
     cause = reports::rows_text(
@@ -137,8 +109,9 @@ void RunOutput::print(std::FILE* to, bool verbose) const {
                         coloured(to, Colour::plain, command));
 
   // The cause gets the screen lines left over by the verdict line and the other output.
-  const std::size_t taken = std::min(1 + lines_in(rest), screen_lines);
-  fmt::print(to, "{}{}", verbose ? cause : shortened(cause, screen_lines - taken), rest);
+  const std::size_t taken = std::min(1 + lines_in(cause) + lines_in(rest), screen_lines);
+  fmt::print(to, "{}{}{}", cause,
+             reports::chain_text(explanation, verbose ? SIZE_MAX : screen_lines - taken), rest);
 }
 
 }  // namespace faultline::cli

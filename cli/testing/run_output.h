@@ -29,7 +29,8 @@ struct RunOutput {
   std::vector<reports::Row> notes{};  // Notes contain file names, so they are never shortened.
   // The following fields describe the displayed seed. They are empty if no seed is displayed.
   std::string cause{};
-  std::string details{};  // The additional text for --verbose.
+  reports::Explanation explanation{};  // Its chain follows `cause`.
+  std::string details{};               // The additional text for --verbose.
   std::string command{};
 
   /// Sets `cause` and `details`. `failure` holds what is known about the seed of `report`.

@@ -38,12 +38,16 @@ void list_fields(const JsonFields& field, RunOutcome& it) {
                                                                                         it.impact);
 }
 
+void list_fields(const JsonFields& field, DecisiveRequest& it) {
+  field("node", it.node)("probe", it.probe)("occurrence", it.occurrence)("text", it.text);
+}
+
 void list_fields(const JsonFields& field, Violation& it) {
   field("rule", it.rule)("subjects", it.subjects)("text", it.text)("from_ns", it.from)("at_ns",
                                                                                        it.at);
   field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
       "witness", it.witness)("spans", it.spans);
-  field("interests", it.interests)("fix", it.fix);
+  field("interests", it.interests)("fix", it.fix)("history", it.history)("decisive", it.decisive);
 }
 
 void list_fields(const JsonFields& field, RunRecord& it) {

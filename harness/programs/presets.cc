@@ -51,8 +51,12 @@ Result<Program> preset_for(std::string_view word) {
   if (is_mock_server) program.name = name_of_mock_server(url->address);
 
   const std::string database = url->target.substr(1, url->target.find('?') - 1);
-  for (const auto& [name, value] :
-       {std::pair("user", url->user), {"password", url->password}, {"database", database}}) {
+  const std::string options =
+      url->target.substr(std::min(url->target.find('?'), url->target.size()));
+  for (const auto& [name, value] : {std::pair("user", url->user),
+                                    {"password", url->password},
+                                    {"database", database},
+                                    {"options", options}}) {
     if (!value.empty() && program.parameters.contains(name)) program.parameters[name] = {value};
   }
   return program;

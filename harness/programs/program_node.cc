@@ -119,7 +119,7 @@ void ProgramNode::keep_running(Env& env) {
   while (state_ == State::down && !error_) {
     const Result<sim::process::Exit> exit = run_once(env);
     if (!exit && exit.error() != Errc::cancelled) error_ = exit.error();
-    if (!exit) return;
+    if (!exit || state_ == State::removed) return;
 
     if (has_refused_root()) {
       run_.events.add("program.ended", "refuses to run as root, and is started as nobody", {},
@@ -231,8 +231,7 @@ void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_vie
   if (awaits_line_ && RE2::PartialMatch(line, program_.ready.line)) awaits_line_ = false;
 
   const bool is_notable = hooks_.subjects.empty() && run_.events.has_listener() && is_warning(line);
-  log_.add(run_, line, start_->last_lines, hooks_.subjects,
-           is_notable ? Weight::routine : Weight::detail);
+  log_.add(run_, line, *start_, hooks_.subjects, is_notable ? Weight::routine : Weight::detail);
   if (is_server_ && is_fatal(line)) fatal_line_ = start_->last_lines.back();
 }
 
@@ -273,6 +272,12 @@ void ProgramNode::finish() {
   is_last_start_ = true;
   if (state_ == State::down) state_ = State::finished;
   stop(Duration{});
+}
+
+void ProgramNode::begin_removal() {
+  if (has_finished()) return;
+  state_ = State::removed;
+  machine_->terminate();
 }
 
 void ProgramNode::remove() {

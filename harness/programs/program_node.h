@@ -91,6 +91,9 @@ class ProgramNode {
   /// Kills the program permanently, at the end of the run. Its last `ProgramStart` is not marked as
   /// ended.
   void remove();
+  /// Sends SIGTERM before remove(), so that the program can write files such as its coverage. Its
+  /// exit is not recorded, and it is not restarted.
+  void begin_removal();
 
  private:
   enum class State : std::uint8_t { down, starting, ready, stopping, finished, removed };

@@ -13,6 +13,7 @@ constexpr Duration restart_delay_max = 16s;
 constexpr std::size_t last_lines_kept = 12;
 constexpr std::size_t logged_lines_max = 5000;  // At most this many lines become events.
 constexpr std::size_t logged_line_bytes_max = 300;
+constexpr std::size_t log_bytes_max = 256 << 20;
 
 constexpr TracePoint program_printed{"program.printed"};
 
@@ -44,8 +45,18 @@ void hash_line(Env& env, std::string_view line) {
   env.trace.emit(program_printed, {{"line", line}});
 }
 
-void ProgramLog::add(Run& run, std::string_view line, std::deque<std::string>& last_lines,
+void ProgramLog::add(Run& run, std::string_view line, ProgramStart& start,
                      std::vector<Subject> subjects, Weight weight) {
+  if (run.keeps_trace() && bytes_ <= log_bytes_max) {
+    bytes_ += sizeof(PrintedLine) + line.size();
+    run.result.program.logs[start.node].push_back(
+        {run.world.now(), bytes_ <= log_bytes_max
+                              ? std::string(line)
+                              : fmt::format("[Faultline keeps {} MiB of a log. The rest is cut.]",
+                                            log_bytes_max >> 20)});
+  }
+
+  std::deque<std::string>& last_lines = start.last_lines;
   const std::string& shown = last_lines.emplace_back(line.substr(0, logged_line_bytes_max));
   if (++lines_ <= logged_lines_max)
     run.events.add(std::string(printed_event), std::string(printed_prefix) + shown,

@@ -64,13 +64,14 @@ inline constexpr std::string_view printed_prefix = "printed: ";
 
 class ProgramLog {
  public:
-  /// Records the line as an event of the node, unless there are too many lines. Also adds it to
-  /// `last_lines`, which keeps twelve lines.
-  void add(Run& run, std::string_view line, std::deque<std::string>& last_lines,
-           std::vector<Subject> subjects, Weight weight);
+  /// Adds the line to the log of a run that keeps its trace. The beginning of the line also becomes
+  /// an event, unless there are too many, and one of the process's last twelve lines.
+  void add(Run& run, std::string_view line, ProgramStart& start, std::vector<Subject> subjects,
+           Weight weight);
 
  private:
   std::size_t lines_ = 0;
+  std::size_t bytes_ = 0;
 };
 
 }  // namespace faultline::harness

@@ -1,6 +1,8 @@
 #include "harness/report/artifact.h"
 
+#include <fmt/format.h>
 #include <algorithm>
+
 #include <filesystem>
 #include <fstream>
 #include <span>
@@ -20,6 +22,7 @@ namespace {
 
 // The number of events that the timeline of a crash shows.
 constexpr std::size_t last_events = 60;
+constexpr const char* logs_folder = "logs";
 
 // Returns the events to show. It omits `step` events, which are too numerous, and `circumstance`
 // events, whose texts are not sentences.
@@ -54,6 +57,20 @@ Result<> write_reports(const std::filesystem::path& folder, const reports::Summa
   return save_output(folder / "report.html", render_report(summary, diagram));
 }
 
+Result<> write_program_files(const std::filesystem::path& folder, const RunResult& result) {
+  for (const auto& [name, content] : result.program.files) TRY(save_output(folder / name, content));
+  for (const auto& [node, lines] : result.program.logs) {
+    TRY(write_output(folder / logs_folder / (node + ".log"), [&](std::ostream& file) {
+      for (const PrintedLine& line : lines) {
+        const std::chrono::duration<double> at = line.at - Time(result.set_up_time);
+        file << fmt::format("{:10.6f}  {}\n", at.count(), line.text);
+      }
+      return Result<>();
+    }));
+  }
+  return {};
+}
+
 Result<> run_and_write(const std::filesystem::path& folder, const Failure& failure,
                        const RunRecord& record) {
   const SampledRun run = run_for_diagram(failure, record);
@@ -68,6 +85,7 @@ Result<> run_and_write(const std::filesystem::path& folder, const Failure& failu
   if (!files.history.empty()) TRY(save_output(folder / "history.jsonl", files.history));
   if (!files.picture.empty())
     TRY(save_output(folder / "finding.dot", head_text(summary, "// ") + files.picture));
+  TRY(write_program_files(folder, run.result));
   return write_reports(folder, summary, run.diagram, events, files.timelines);
 }
 
@@ -95,7 +113,8 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
 Result<> prepare_artifact_folder(const std::string& folder) {
   return prepare_folder(folder,
                         {"scenario.toml", "events.txt", "timeline.txt", "report.txt", "report.json",
-                         "report.html", "trace.txt", "history.jsonl", "finding.dot", "stderr.txt"});
+                         "report.html", "trace.txt", "history.jsonl", "finding.dot", "stderr.txt",
+                         "expected.txt", "output.txt", "output.diff"});
 }
 
 Result<> write_artifact(const std::string& folder, const Failure& asked, const RunRecord& record) {
@@ -104,8 +123,13 @@ Result<> write_artifact(const std::string& folder, const Failure& asked, const R
   Failure failure = asked;
   if (failure.command.empty())
     failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
-  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt"})
+  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt",
+                            "expected.txt", "output.txt", "output.diff"})
     remove_output(path / stale);
+  std::error_code no_logs;
+  const std::vector<std::filesystem::directory_entry> logs(
+      std::filesystem::directory_iterator(path / logs_folder, no_logs), {});
+  for (const std::filesystem::directory_entry& log : logs) remove_output(log.path());
 
   if (!record.outcome.crash.empty())
     return write_crash(path, failure, record, record.outcome.crash);

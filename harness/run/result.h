@@ -13,6 +13,7 @@
 #include "checkers/history.h"
 #include "checkers/service.h"
 #include "checkers/verdict.h"
+#include "harness/run/program_evidence.h"
 #include "harness/scenario/scenario.h"
 #include "reports/html/diagram.h"
 #include "sim/trace_log.h"
@@ -74,8 +75,8 @@ struct RunResult {
   /// `operations`.
   bool is_log = false;
   checkers::LogHistory history;
-  checkers::Verdict log;                        // The verdict on `history`.
-  std::vector<reports::MissingRecord> missing;  // The first records that a program failed to write.
+  checkers::Verdict log;  // The verdict on `history`.
+  ProgramEvidence program;
   std::vector<Metric> metrics;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.

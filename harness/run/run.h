@@ -83,6 +83,8 @@ class Run {
   bool wait_until(const std::function<bool()>& condition, Time deadline);
   bool is_running(const std::string& node) const { return world.is_running(nodes_.at(node)); }
 
+  /// Returns whether the run is made for a report, which needs details that no check does.
+  bool keeps_trace() const { return options_.keep_trace; }
   /// Returns when the workload began, or the start of the run if the workload has not begun yet.
   Time began() const { return began_; }
   /// Converts a time on the world's clock to the time used in results.

@@ -134,6 +134,7 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
   reports::Explanation explanation;
   explanation.rule = signature.rule;
   explanation.fix = violation.fix;
+  explanation.history = violation.history;
   explanation.chain = causal_chain(record.events, violation);
   if (budget <= Duration{}) return explanation;
 

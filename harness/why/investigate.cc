@@ -115,6 +115,9 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
     explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature,
                           budget, options);
     failure.rule = explanation.rule;
+    if (const auto& decisive = recorded.record.violation_of(failure.rule)->decisive)
+      explanation.stack = explainer_of(recorded.sampled)
+                              .stack_at(*decisive, recorded.sampled, failure.seed, options.jobs);
   }
 
   const bool improves_report = explanation.complete && failure.build == reports::assets::build;

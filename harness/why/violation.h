@@ -10,6 +10,7 @@
 
 #include "checkers/verdict.h"
 #include "harness/run/event_log.h"
+#include "harness/run/program_evidence.h"
 
 namespace faultline::harness {
 
@@ -41,6 +42,8 @@ struct Violation {
   std::optional<RunEvent> root{};     // The first earlier violation that has the same subject.
   // The system under test may set the following fields.
   std::string fix{};  // The usual fix, if the finding looks like a known mistake.
+  std::optional<reports::RecordHistory> history{};
+  std::optional<DecisiveRequest> decisive{};
   /// The offset of the affected item. The chain follows the steps of that item.
   std::optional<std::int64_t> offset{};
   std::vector<RunEvent> witness{};  // The client operations that the chain always includes.

@@ -135,9 +135,10 @@ struct Lifetime {
   bool offending = false;  // Whether the finding is about this object.
 };
 
-/// A record that a program should have written. All fields are human-readable text.
-struct MissingRecord {
-  std::string topic;
+/// A difference between a program's output and the expected one. All fields are readable text.
+struct OutputChange {
+  std::string what;  // "missing", "twice", "unexpected" or "wrong"
+  std::string output;
   std::string key;
   std::string value;
 };
@@ -145,7 +146,7 @@ struct MissingRecord {
 /// The data that a page shows about an unmodified program, besides its operations.
 struct ProgramOutput {
   std::vector<Mark> printed{};  // The printed lines, in chronological order.
-  std::vector<MissingRecord> missing{};
+  std::vector<OutputChange> changes{};
 };
 
 struct Diagram {

@@ -26,7 +26,16 @@ std::string list_items(std::span<const std::string> items) {
   return html;
 }
 
-std::string chain_html(const Explanation& explanation, const Diagram& diagram) {
+/// The last link of a program's chain repeats the headline before its cause. Returns only the
+/// cause.
+std::string_view link_text(const Cause& cause, const Summary& summary, const Diagram& diagram) {
+  const std::string prefix = summary.headline + ": ";
+  const bool repeats = diagram.program && cause.text.starts_with(prefix);
+  return std::string_view(cause.text).substr(repeats ? prefix.size() : 0);
+}
+
+std::string chain_html(const Summary& summary, const Diagram& diagram) {
+  const Explanation& explanation = summary.explanation;
   constexpr std::array kinds{"fault", "reaction", "violation"};
   const std::optional<Decision>& decided = explanation.decided;
   // Find the last link of the chain within the interval where the failure became likely.
@@ -41,7 +50,8 @@ std::string chain_html(const Explanation& explanation, const Diagram& diagram) {
   for (const Cause& cause : explanation.chain) {
     html += fmt::format("<li class=\"{}\">{} <span>{}{}</span></li>\n",
                         kinds.at(static_cast<std::size_t>(cause.kind)),
-                        element("time", moment_text(diagram, Time(cause.at))), markup(cause.text),
+                        element("time", moment_text(diagram, Time(cause.at))),
+                        markup(link_text(cause, summary, diagram)),
                         &cause == decisive ? " <mark>decided here</mark>" : "");
   }
   return html;
@@ -160,6 +170,9 @@ std::string entries_html(std::span<const IndexEntry> entries, std::span<const Ov
 std::string render_report(const Summary& summary, const Diagram& diagram) {
   const std::vector<Cause>& chain = summary.explanation.chain;
   const auto shown = [](std::string_view text) { return markup(shortened(text, max_shown_bytes)); };
+  const bool is_sentence_redundant =
+      summary.sentence.ends_with(summary.headline) ||
+      (diagram.program && !chain.empty() && chain.back().text == summary.sentence);
   return fill_slots(
       assets::report_html,
       {{"name", shown(summary.name)},
@@ -168,9 +181,9 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"anomaly", shown(summary.anomaly)},
        {"seed", summary.seed ? std::to_string(*summary.seed) : ""},
        {"headline", shown(summary.headline)},
-       {"sentence", summary.sentence.ends_with(summary.headline) ? "" : shown(summary.sentence)},
+       {"sentence", is_sentence_redundant ? "" : shown(summary.sentence)},
        {"caveat", shown(summary.caveat)},
-       {"chain", chain_html(summary.explanation, diagram)},
+       {"chain", chain_html(summary, diagram)},
        {"fix", shown(summary.explanation.fix)},
        {"guarantee", shown(summary.promise)},
        {"source", shown(summary.source)},
@@ -181,7 +194,10 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"baseline", baseline_text(summary.explanation)},
        {"scenario", shown(summary.scenario)},
        {"command", shown(summary.command)},
-       {"missing", missing_records_html(diagram)},
+       {"subject", summary.explanation.history ? shown(summary.explanation.history->subject) : ""},
+       {"history", history_html(summary.explanation)},
+       {"stack", stack_html(summary.explanation)},
+       {"changes", output_changes_html(diagram)},
        {"transcript", transcript_html(diagram, chain)},
        {"picture", picture_svg(diagram, chain)},
        {"service", facts_html(summary.service)},

@@ -37,10 +37,22 @@ void list_fields(const JsonFields& field, Outlook& it) {
 void list_fields(const JsonFields& field, Decision& it) {
   field("from_ns", it.from)("until_ns", it.until);
 }
+void list_fields(const JsonFields& field, RecordHistory& it) {
+  field("subject", it.subject)("baseline", it.baseline)("run", it.run);
+  field("first_difference", it.first_difference);
+}
+void list_fields(const JsonFields& field, StackFrame& it) {
+  field("file", it.file)("line", it.line)("function", it.function)("source", it.source);
+  field("is_own", it.is_own);
+}
+void list_fields(const JsonFields& field, StackTrace& it) {
+  field("heading", it.heading)("frames", it.frames);
+}
 void list_fields(const JsonFields& field, Explanation& it) {
   field("rule", it.rule)("chain", it.chain)("parts", it.parts)("curve", it.curve)("decided",
                                                                                   it.decided);
   field("whole", it.whole)("runs", it.runs)("complete", it.complete)("fix", it.fix);
+  field("history", it.history)("stack", it.stack);
 }
 void list_fields(const JsonFields& field, Summary& it) {
   field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)(

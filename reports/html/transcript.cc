@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "reports/explanation_text.h"
 #include "reports/html/markup.h"
 #include "reports/html/picture.h"
 
@@ -21,6 +22,16 @@ struct TranscriptRow {
   std::string cells;
   bool follows_gap = false;  // Whether earlier rows of the same column were omitted.
 };
+
+/// Returns the text in an element. A long text shows its beginning, and the rest after a click.
+std::string folded(std::string_view tag, std::string_view text) {
+  constexpr std::size_t folded_bytes = 200;
+  constexpr std::size_t unfolded_bytes_max = 64 << 10;
+  if (text.size() <= folded_bytes) return element(tag, text);
+  return fmt::format("<details><summary>{}</summary>{}</details>",
+                     element(tag, shortened(text, folded_bytes)),
+                     element(tag, shortened(text, unfolded_bytes_max)));
+}
 
 /// Returns the rows stably sorted by time.
 std::vector<TranscriptRow> by_time(const std::vector<TranscriptRow>& rows) {
@@ -55,7 +66,7 @@ std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain
 
   std::vector<TranscriptRow> requests;
   for (const Operation& request : diagram.operations) {
-    const std::string text = request.offending ? element("b", request.text) : markup(request.text);
+    const std::string text = folded(request.offending ? "b" : "span", request.text);
     requests.push_back(
         {request.end, fmt::format("{}<td>{}</td><td></td>", element("td", request.lane), text)});
   }
@@ -63,7 +74,7 @@ std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain
   std::vector<TranscriptRow> lines;
   for (const Mark& line : diagram.program->printed)
     lines.push_back({line.at, fmt::format("{}<td></td><td>{}</td>", element("td", line.lane),
-                                          element("samp", line.text))});
+                                          folded("samp", line.text))});
 
   std::vector<TranscriptRow> rows;
   add_near_links(rows, by_time(requests), chain);
@@ -82,14 +93,57 @@ std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain
   return html;
 }
 
-std::string missing_records_html(const Diagram& diagram) {
+std::string output_changes_html(const Diagram& diagram) {
+  constexpr std::size_t changes_max = 10;
   if (!diagram.program) return {};
 
+  const std::span<const OutputChange> changes = diagram.program->changes;
   std::string html;
-  for (const MissingRecord& record : diagram.program->missing) {
-    html += fmt::format("<tr>{}<td>{}</td><td>{}</td></tr>\n", element("td", record.topic),
-                        element("samp", record.key), element("samp", record.value));
+  for (const OutputChange& change : changes.first(std::min(changes.size(), changes_max))) {
+    html += fmt::format("<tr>{}{}<td>{}</td><td>{}</td></tr>\n", element("td", change.what),
+                        element("td", change.output), folded("samp", change.key),
+                        folded("samp", change.value));
   }
+  if (changes.size() > changes_max)
+    html += fmt::format(R"(<tr class="after-gap"><td colspan="4">{} more</td></tr>)",
+                        changes.size() - changes_max);
+  return html;
+}
+
+std::string history_html(const Explanation& explanation) {
+  if (!explanation.history) return {};
+
+  const RecordHistory& history = *explanation.history;
+  const auto cell = [](const std::vector<std::string>& steps, std::size_t index) {
+    return index < steps.size() ? folded("span", steps[index]) : "";
+  };
+  std::string html;
+  for (std::size_t index = 0; index < std::max(history.baseline.size(), history.run.size());
+       ++index) {
+    const bool differs = index == history.first_difference;
+    html += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n", index + 1,
+                        cell(history.baseline, index), cell(history.run, index),
+                        differs ? "<mark>first difference</mark>" : "");
+  }
+  return html;
+}
+
+std::string stack_html(const Explanation& explanation) {
+  if (!explanation.stack) return {};
+
+  std::string own;
+  std::string all;
+  bool has_others = false;
+  for (const StackFrame& frame : explanation.stack->frames) {
+    if (frame.is_own) own += frame_text(frame) + "\n";
+    has_others = has_others || !frame.is_own;
+    all += frame_text(frame) + "\n";
+  }
+  std::string html = element("p", explanation.stack->heading);
+  if (!own.empty()) html += element("pre", own);
+  if (has_others)
+    html += "<details><summary>With the frames of libraries</summary>" + element("pre", all) +
+            "</details>";
   return html;
 }
 

@@ -1,6 +1,6 @@
-// Builds two HTML tables for the report on an unmodified program. One shows the program's requests
-// next to its printed output. The other lists the records that it failed to write. The functions
-// return the table rows, or an empty string for a run without a program.
+// Builds the parts of the report on an unmodified program: its requests next to its printed output,
+// the differences in its output, the history of a record, and a stack trace. The functions return
+// an empty string for a run without a program.
 #pragma once
 
 #include <span>
@@ -14,6 +14,8 @@ namespace faultline::reports {
 /// the chain's faults.
 std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain);
 
-std::string missing_records_html(const Diagram& diagram);
+std::string output_changes_html(const Diagram& diagram);
+std::string history_html(const Explanation& explanation);
+std::string stack_html(const Explanation& explanation);
 
 }  // namespace faultline::reports

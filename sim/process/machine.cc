@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/process/container/copy_out.h"
 #include "sim/process/supervisor.h"
 
 namespace faultline::sim::process {
@@ -28,6 +29,16 @@ class SupervisedMachine final : public Machine {
 
   std::string take_file(const std::string& name, std::size_t bytes_max) override {
     return container_->take_file(name, bytes_max);
+  }
+
+  Result<std::size_t> copy_out(const std::string& path, const std::string& target,
+                               std::uint64_t bytes_max) override {
+    return copy_from_container(*container_, path, target, bytes_max);
+  }
+
+  bool signal_handlers(int signal) override {
+    const std::shared_ptr<Supervisor> supervisor = running_.lock();
+    return supervisor && supervisor->signal_handlers(signal);
   }
 
   void terminate() override {

@@ -114,6 +114,18 @@ class Machine {
     return {};
   }
 
+  /// Copies the file or the directory `path` out of the machine, to `target`. A relative path
+  /// starts at the program's directory, and its last part may have wildcards. Symbolic links are
+  /// left out. Returns: the number of files. Errors: too_large, beyond `bytes_max`; io_error.
+  virtual Result<std::size_t> copy_out(const std::string& /*path*/, const std::string& /*target*/,
+                                       std::uint64_t /*bytes_max*/) {
+    return Error(Errc::unsupported, "in real time the program has the machine's own files");
+  }
+
+  /// Sends `signal` to each process of the program that has a handler for it. Returns: whether
+  /// there is such a process.
+  virtual bool signal_handlers(int /*signal*/) { return false; }
+
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
   /// Sets the program's monotonic clock forward, and fires the timers that are then due. The wall

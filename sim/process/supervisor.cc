@@ -47,6 +47,11 @@ void Supervisor::terminate() {
   changed_.notify_all();
 }
 
+bool Supervisor::signal_handlers(int signal) {
+  changed_.notify_all();
+  return handlers_.processes.signal_handlers(signal);
+}
+
 Result<Exit> Supervisor::run_to_end(const Command* other) {
   // An additional command shares the program's clocks, which must not go backwards.
   if (other == nullptr) scheduler_.reset_clocks();

@@ -25,6 +25,7 @@ class Supervisor {
   /// Machine::exec().
   Result<Exit> run(const Command* other = nullptr);
   void terminate();
+  bool signal_handlers(int signal);
   /// Makes an idle program read its clocks again.
   void wake() { changed_.notify_all(); }
 

@@ -31,6 +31,26 @@ for number in range(20):
     print(f"confirmed payment-{number}")
 producer.flush()
 """
+CHATTY = """
+import os, pathlib, signal
+TOKEN = os.environ["TOKEN"]
+print(*(f"{number} {'x' * 400} {TOKEN}" for number in range(6000)), sep="\\n")
+signal.signal(signal.SIGTERM, lambda *_: (pathlib.Path("at-exit.out").write_text(TOKEN), exit()))
+"""
+COMMITS_IN_TASK = """
+import asyncio, confluent_kafka
+KAFKA = {"bootstrap.servers": "localhost:9092"}
+settings = {"group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False}
+consumer, producer = confluent_kafka.Consumer(KAFKA | settings), confluent_kafka.Producer(KAFKA)
+consumer.subscribe(["in"])
+async def main():
+    while True:
+        if record := await asyncio.to_thread(consumer.poll, 1):
+            await asyncio.to_thread(consumer.commit, record, asynchronous=False)
+            producer.produce("out", record.value())
+            producer.flush()
+asyncio.run(main())
+"""
 
 
 def processes_with(word):
@@ -263,6 +283,16 @@ class Evidence(InFolder):
         )
         self.assertEqual(result["settled_runs"], 1)
 
+    def test_a_timer_that_fires_when_a_broker_returns_is_no_stall(self):
+        options = (*IN_AND_OUT, "--faults", "broker-down", "--runs", 1)
+        result = self.app(0, *options, "--", PYTHON, TIMERS, "cautious")
+        self.assertEqual(result["faults"]["broker-down"]["warnings"].get("standstill"), 1)
+
+    def test_a_process_id_in_a_record_is_not_compared(self):
+        options = (*IN_AND_OUT, "--faults", "kill", "--runs", 1)
+        result = self.app(0, *options, "--", PYTHON, TIMERS, "signed")
+        self.assertIn("without /pid", result["conditions"]["compared"])
+
     def test_input_that_the_baseline_never_fetches_is_an_error(self):
         result = self.app(2, *IN_AND_OUT, "--", PYTHON, TIMERS, "one-partition")
         self.assertIn("never fetched from in-1 and in-2", result["reason"])
@@ -291,6 +321,57 @@ class Evidence(InFolder):
             self.assertIn(f'name="{label}: ', junit)
 
 
+class Explanations(InFolder):
+    def failure_of(self, *arguments):
+        return self.app(1, *IN_AND_OUT, "--faults", "kill", "--runs", 6, *arguments)["failure"]
+
+    def test_no_line_is_blamed_for_a_commit_in_the_background(self):
+        stack = self.failure_of("--", PYTHON, COPIER, "auto-commit")["stack"]
+        self.assertEqual(stack["frames"], [])
+        self.assertIn("No line is blamed", stack["heading"])
+
+    def test_a_coroutine_that_awaits_the_commit_is_shown(self):
+        (self.folder / "later.py").write_text(COMMITS_IN_TASK)
+        frames = self.failure_of("--", PYTHON, "later.py")["stack"]["frames"]
+        self.assertTrue(any("commit" in frame for frame in frames), frames)
+
+    def test_the_log_the_output_and_the_kept_files_are_whole(self):
+        (self.folder / "chatty.py").write_text(CHATTY + EXAMPLE.command[1].read_text())
+        options = (
+            "--faults",
+            "kill",
+            "--runs",
+            2,
+            "--env",
+            "TOKEN=a-long-secret",
+            "--keep",
+            "*.out",
+        )
+        result = self.app(1, *EXAMPLE.options, *options, "--", PYTHON, "chatty.py")
+
+        report = self.folder / "app-report"
+        log = (report / "logs/app-0.log").read_text()
+        self.assertIn(f"5999 {'x' * 400} ***\n", log)
+        self.assertNotIn("a-long-secret", log)
+        lines = {
+            name: len((report / name).read_text().splitlines())
+            for name in ("expected.txt", "output.txt", "output.diff")
+        }
+        self.assertEqual(lines["expected.txt"], 120)
+        self.assertEqual(lines["output.diff"] - 2, 120 - lines["output.txt"])
+
+        self.assertEqual(result["kept"], {"folder": "app-report-files", "files": 1})
+        kept = self.folder / "app-report-files/failure/app-0/at-exit.out"
+        self.assertEqual(kept.read_text(), "a-long-secret")
+
+    def test_what_faultline_has_defaulted_is_named_first(self):
+        asks = "import urllib.request as web; web.urlopen('http://peer:8080/about')"
+        result = self.app(
+            1, "--with", "http://peer:8080", "--writes", "out", "--", PYTHON, "-c", asks
+        )
+        self.assertRegex(result["reason"], r"to 'out'\. The mock server has answered GET /about")
+
+
 class App(InFolder):
     def test_the_example_of_the_readme_loses_records_until_it_flushes(self):
         found = self.app(
@@ -311,12 +392,14 @@ class App(InFolder):
         )
         self.assertIn("<failure", (self.folder / "junit.xml").read_text())
         page = (self.folder / found["failure"]["report"]).read_text()
-        for part in ("printed: billed record-", '"OffsetCommit"', "flush()"):
+        for part in ("billed record-", '"OffsetCommit"', "flush()"):
             self.assertIn(part, page)
         text = re.sub(r"(?s)<script.*?</script>", "", page)
         self.assertRegex(text, r"<samp>billed record-\d+</samp>")
         self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
         self.assertNotIn("auto.commit", found["failure"]["fix"])
+        self.assertEqual(found["failure"]["history"]["run"][-1], "was killed")
+        self.assertRegex(found["failure"]["stack"]["frames"][0], r"app.py:\d+ .*consumer.commit")
         self.assertIn(
             "event for event", self.call(1, "run", found["failure"]["report"], "--allow-commands")
         )

@@ -85,7 +85,7 @@ class Servers(InFolder):
         )
         self.assertRegex(
             result["failure"]["text"],
-            r"committed offset \d+ of in-\d, and was killed before COMMIT",
+            r"committed offset \d+ of in-\d, and was killed before the COMMIT of",
         )
         self.assertIn("without /at and /id", result["conditions"]["compared"])
         self.assertTrue(result["deterministic"])

@@ -1,5 +1,6 @@
 """Programs whose timers no baseline shows, or whose baselines differ. usage: timers.py NAME"""
 
+import json
 import os
 import pathlib
 import sys
@@ -13,7 +14,13 @@ SWEEP_AFTER = 3600
 STARTED = time.monotonic()
 
 
+paused_until = None
+
+
 def fail_if_strict(reason):
+    global paused_until
+    if NAME == "cautious" and paused_until is None:
+        paused_until = time.monotonic() + 410  # `broker-down` lasts about 400 s.
     if NAME == "strict" and time.monotonic() - STARTED > 100:  # The test's fault is over by then.
         sys.exit(str(reason))
 
@@ -32,12 +39,17 @@ consumer = Consumer(
 producer = Producer(CLUSTER | {"enable.idempotence": True, "error_cb": fail_if_strict})
 
 
-def send(value):
-    producer.produce("out", value, value, on_delivery=lambda error, _: error and sys.exit(1))
+def send(value, key=None):
+    key = key if NAME == "signed" else value
+    producer.produce("out", value, key, on_delivery=lambda error, _: error and sys.exit(1))
     producer.flush()
 
 
 def polled(count=1):
+    if paused_until and time.monotonic() < paused_until:
+        consumer.pause(consumer.assignment())
+    elif paused_until:
+        consumer.resume(consumer.assignment())
     return [record for record in consumer.consume(count, 0.5) if not record.error()]
 
 
@@ -76,7 +88,8 @@ def copy():
         for record in batch:
             if NAME == "drop-rest" and record.value().endswith(b"3"):
                 break
-            send(record.value())
+            signed = json.dumps({"id": record.value().decode(), "pid": os.getpid()})
+            send(signed if NAME == "signed" else record.value(), record.key())
         if batch:
             consumer.commit(asynchronous=False)
 

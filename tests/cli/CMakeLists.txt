@@ -53,6 +53,7 @@ program_test(app_sample applications/app_program.py
 slow_test(app_program applications/app_program.py App)
 slow_test(app_mistakes applications/app_program.py Mistakes)
 slow_test(app_verdicts applications/app_program.py Verdicts)
+slow_test(app_explanations applications/app_program.py Explanations)
 slow_test(app_evidence applications/app_program.py Evidence)
 # In real time, this test takes port 9092.
 set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)

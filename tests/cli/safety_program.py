@@ -74,9 +74,8 @@ class ReportOfProgram(InFolder):
         shutil.copytree(self.origin / "report", self.folder / "report")
 
     def test_no_file_has_the_value_of_a_variable(self):
-        texts = "".join(
-            path.read_text(errors="replace") for path in (self.folder / "report").iterdir()
-        )
+        files = [path for path in (self.folder / "report").rglob("*") if path.is_file()]
+        texts = "".join(path.read_text(errors="replace") for path in files)
         self.assertIn("login with ***", texts)
         self.assertNotIn(SECRET, texts + self.found.stdout + self.found.stderr)
         self.assertNotIn("--allow-commands", texts)

@@ -1,5 +1,7 @@
 """Tests runtimes under `faultline app`. These tests need no cluster: the simulator has its own."""
 
+import pathlib
+import shutil
 import subprocess
 
 from applications import runtimes
@@ -7,6 +9,7 @@ from applications.mistakes import MISTAKES, app, check_mistake
 from ecosystem.fixture import Unavailable, expect
 
 SEEDS = 20
+STACKS = pathlib.Path(runtimes.__file__).with_name("stacks")
 
 
 def built(runtime, folder):
@@ -37,6 +40,31 @@ def find_mistake(runtime, program, folder):
     )
     expect(result.get("failure", {}).get("mistake") == example.mistake, result["text"])
     return f"found in {result['runs']} runs; {count_repeats(program, folder)}"
+
+
+def build_early_programs(folder):
+    """Each program of applications/stacks gets the libraries of its language's example."""
+    shutil.copytree(STACKS, folder, dirs_exist_ok=True)
+    shutil.copy(runtimes.EXAMPLES / "applications/go/go.mod", folder)
+    runtimes.build(folder, "go", "mod", "tidy")
+    runtimes.build(folder, "go", "build", "-o", "early")
+    runtimes.node(folder)
+    runtimes.java(folder)
+    runtimes.build(folder, "javac", "-cp", "jars/*", "-d", "classes", "Early.java")
+    return {
+        "Go": ["./early"],
+        "Node": ["node", "early.js"],
+        "Java": ["java", "-cp", "classes:jars/*", "Early"],
+    }
+
+
+def stack_traces(program, folder):
+    options = ("--reads", "orders", "--writes", "-", "--faults", "kill", "--runs", 1)
+    for language, command in built(build_early_programs, folder).items():
+        result = app(program, folder, *options, "--", *command)
+        frames = result.get("failure", {}).get("stack", {}).get("frames")
+        expect(frames and "too early" in frames[0], f"{language}: {result['text']}")
+    return "the commit's line is shown in Go, Node and Java"
 
 
 def outages(program, folder):

@@ -290,6 +290,11 @@ TESTS = {
         "`faultline app` finds the mistake in `examples/applications/java`, and its seeds repeat",
         nodes=(),
     ),
+    "app-stacks": EcosystemTest(
+        applications.stack_traces,
+        "`faultline app` shows the line of an early commit in Go, Node and Java",
+        nodes=(),
+    ),
     "app-outages": EcosystemTest(
         applications.outages,
         "`faultline app` names the known mistakes that need an outage, and their fixes hold",

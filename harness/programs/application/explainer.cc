@@ -5,6 +5,7 @@
 #include "harness/programs/application/explain/mistakes.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/stack_trace.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/service_manager.h"
 #include "harness/programs/url.h"
@@ -74,6 +75,19 @@ class ServerDecoder {
   bool is_routine_ = true;  // Whether the last request was routine.
 };
 
+// The report shows the whole text of a request, and the chain only its beginning and its end.
+std::string brief(const std::string& text) {
+  constexpr std::size_t head_bytes = 130;
+  constexpr std::size_t tail_bytes = 70;
+  if (text.size() <= head_bytes + tail_bytes) return text;
+  return one_line(text, head_bytes) + " " + text.substr(text.size() - tail_bytes);
+}
+
+FindingEvidence evidence_of(const checkers::Finding& finding, const RunResult& result) {
+  const auto found = result.program.of_rule.find(finding.anomaly);
+  return found == result.program.of_rule.end() ? FindingEvidence() : found->second;
+}
+
 class ApplicationExplainer final : public KafkaExplainer {
  public:
   reports::Decoder add_event_sources(RunOptions& options, const Scenario& sampled) const override {
@@ -88,6 +102,9 @@ class ApplicationExplainer final : public KafkaExplainer {
     // The output is checked at the end.
     violation.at = Time(result.simulated - result.set_up_time);
     violation.fix = mistakes::fix_of(finding.variant);
+    const FindingEvidence evidence = evidence_of(finding, result);
+    violation.history = evidence.history;
+    violation.decisive = evidence.decisive;
     return violation;
   }
 
@@ -101,15 +118,26 @@ class ApplicationExplainer final : public KafkaExplainer {
     std::set<std::string_view> told;
     for (const std::uint32_t index : finding.witness) {
       const reports::Operation& request = result.operations[index];
-      const std::string text = (told.insert(request.text).second ? "" : "again ") + request.text;
+      const std::string text =
+          (told.insert(request.text).second ? "" : "again ") + brief(request.text);
+      const bool is_first_error = evidence_of(finding, result).first_error == index;
       // A fault with the same timestamp was triggered by the next request, so this request must
       // sort before the fault.
       violation.witness.push_back(
-          {.kind = "program.request", .node = request.lane, .text = text, .at = request.end - 1ns});
+          {.kind = std::string(is_first_error ? reports::first_error_id : "program.request"),
+           .node = request.lane,
+           .text = text,
+           .at = request.end - 1ns});
     }
     violation.interests = {{about_program()}};
     if (finding.variant == mistakes::weak_acks.id)
       violation.interests.push_back({about::partition(), Weight::alarming});
+  }
+
+  std::optional<reports::StackTrace> stack_at(const DecisiveRequest& request,
+                                              const Scenario& sampled, std::uint64_t seed,
+                                              unsigned jobs) const override {
+    return take_stack_trace(request, sampled, seed, jobs);
   }
 
   DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,
@@ -128,12 +156,21 @@ class ApplicationExplainer final : public KafkaExplainer {
       for (const RunEvent& event : record.events) {
         if (event.is_about(about_program()))
           diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
-        if (event.kind == printed_event && event.at >= Time{})
-          lines.push_back({.at = event.at,
-                           .lane = event.node,
-                           .text = event.text.substr(printed_prefix.size())});
       }
-      diagram.program = {lines, run.missing};
+
+      std::multimap<Time, reports::Mark> by_time;
+      for (const Program* program : applications_of(run.sampled)) {
+        for (const std::string& node : program->nodes()) {
+          const auto log = run.program.logs.find(node);
+          if (log == run.program.logs.end()) continue;
+          for (const PrintedLine& line : log->second)
+            by_time.emplace(
+                line.at,
+                reports::Mark{.at = line.at - run.set_up_time, .lane = node, .text = line.text});
+        }
+      }
+      for (auto& [at, line] : by_time) lines.push_back(std::move(line));
+      diagram.program = {lines, run.program.changes};
     };
     return {ServerDecoder(scenario, sources.decoder), fill};
   }

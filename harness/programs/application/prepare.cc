@@ -105,7 +105,8 @@ RunSetting drafted_from(RunSetting setting, const Traces& traces) {
   return setting;
 }
 
-/// Runs two baselines that differ in all that may differ: seed, date, pace and sequences.
+/// Runs two baselines that differ in all that may differ: seed, date, pace, process ids and
+/// sequences.
 OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
                                                   const RunSetting& setting,
                                                   bool& has_other_behaviour) {
@@ -115,7 +116,9 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
   }
 
   has_other_behaviour = true;
-  Traces first = TRY(run_baseline(slower, setting, baseline_seed + 1, other_date));
+  RunSetting shifted = setting;
+  shifted.shifts_process_ids = true;
+  Traces first = TRY(run_baseline(slower, shifted, baseline_seed + 1, other_date));
   has_other_behaviour = false;
   TRY(check_each(setting, [&](std::size_t index) {
     return check_identities(setting.expectations[index].program, first[index]);
@@ -229,7 +232,8 @@ const OrFailure<Prepared>& cached(const Scenario& fault_free,
 
 RunSetting Prepared::setting() const {
   RunSetting setting{*servers, *input, {}};
-  for (const Baseline& baseline : baselines) setting.expectations.push_back(baseline.expectation);
+  for (const Baseline& baseline : baselines)
+    setting.expectations.emplace_back(baseline.expectation).baseline = &baseline.trace;
   return setting;
 }
 

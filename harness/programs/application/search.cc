@@ -160,7 +160,11 @@ class AppSearcher {
 
   /// This function runs in a worker process.
   std::string work(std::uint64_t number) const {
-    const auto run = [&] { return run_and_check(plan_.scenario(number), plan_.seed(number)); };
+    const KeptFiles kept{options_.kept.paths,
+                         options_.kept.folder + "/run-" + std::to_string(number)};
+    const auto run = [&] {
+      return run_and_check(plan_.scenario(number), plan_.seed(number), kept);
+    };
     AppRunResult result = run();
     if (number == 0 && !options_.in_real_time) result.diverges = run().hash != result.hash;
 
@@ -245,12 +249,14 @@ std::vector<AppFinding> findings_of(const RunResult& run, const AppRunResult& ow
 
 }  // namespace
 
-AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed) {
+AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const KeptFiles& kept) {
   const SampledScenario sampled = sample(scenario, seed);
+  RunSetting setting = prepare_applications(sampled.scenario)->setting();
+  setting.kept = kept;
   AppRunResult result;
-  const RunResult run =
-      run_applications(sampled, prepare_applications(sampled.scenario)->setting(), {},
-                       [&](Run& ended, const RunEnd& end) { result = report_run(ended, end); });
+  const RunResult run = run_applications(sampled, setting, {}, [&](Run& ended, const RunEnd& end) {
+    result = report_run(ended, end);
+  });
 
   // A dependency that does not start again is no finding about the application.
   result.findings = findings_of(run, result);

@@ -11,11 +11,13 @@
 
 #include "harness/programs/application/explain/run_result.h"
 #include "harness/programs/application/plan/fault_plan.h"
+#include "harness/programs/application/run/kept_files.h"
 
 namespace faultline::harness {
 
 /// Makes one run, and checks it. Requires: the scenario's applications can be prepared.
-AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed);
+AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed,
+                           const KeptFiles& kept = {});
 
 struct AppSearchOptions {
   /// Without a budget, all required runs are made, however long they take.
@@ -23,6 +25,7 @@ struct AppSearchOptions {
   std::uint64_t runs = UINT64_MAX;  // The most runs with faults.
   unsigned jobs = 1;
   bool in_real_time = false;
+  KeptFiles kept{};                 // Each run gets a folder below `kept.folder`, such as run-7.
   std::function<double()> seconds;  // Reads a monotonic clock of the real machine.
   std::function<bool()> is_interrupted;
   std::function<void(std::uint64_t runs, std::uint64_t failures, double seconds_left)> on_progress;

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #include <cstring>
+#include <fstream>
 #include <ranges>
 
 #include "sim/process/command.h"
@@ -90,6 +91,26 @@ void Processes::terminate() {
   if (scheduler_.end) return;
   ::kill(first_process_, SIGTERM);
   scheduler_.expect_signals();
+}
+
+bool Processes::signal_handlers(int signal) {
+  bool has_any = false;
+  for (const Thread& thread : scheduler_.threads) {
+    if (!thread.is_leader() || thread.state == Thread::State::ended) continue;
+
+    // The line "SigCgt:" has the mask of the signals that are caught (proc_pid_status(5)).
+    std::ifstream status("/proc/" + std::to_string(thread.process->id) + "/status");
+    std::string word;
+    while (status >> word && word != "SigCgt:") continue;
+    std::uint64_t caught = 0;
+    status >> std::hex >> caught;
+    if ((caught >> (signal - 1) & 1) == 0) continue;
+
+    ::kill(thread.process->id, signal);
+    has_any = true;
+  }
+  if (has_any) scheduler_.expect_signals();
+  return has_any;
 }
 
 void Processes::kill_all() {

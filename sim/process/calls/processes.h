@@ -28,6 +28,8 @@ class Processes {
   /// Makes the first process. Errors: as Container::spawn().
   Result<> start(const Command* other);
   void terminate();
+  /// See Machine::signal_handlers().
+  bool signal_handlers(int signal);
   void kill_all();
 
   /// Waits until a resumed thread stops again. Returns: the status from waitpid(), or nothing if

@@ -21,13 +21,25 @@ VALUES = {
     "timer_ms": (100, 1_000, 5_000, 60_000, 240_000, 600_000, 1_800_000),
     "guarantee": ("at-least-once", "exactly-once"),
 }
-FLAWS = (
-    "starts at the end",
-    "commits unfinished work",
-    "drops failed writes",
-    "marks before the work",
-    "repeats work",
-)
+# Each flaw has the mistakes of docs/applications/mistakes.md that describe it rightly.
+FLAWS = {
+    "starts at the end": ("reset-to-latest",),
+    "commits unfinished work": (
+        "commit-before-processing",
+        "no-flush",
+        "auto-commit",
+        "commit-past-unfinished-work",
+    ),
+    "drops failed writes": ("delivery-error-ignored", "failed-write-skipped"),
+    "marks before the work": ("marked-before-processing",),
+    "repeats work": (
+        "no-transaction",
+        "work-after-revoke",
+        "retry-as-new-record",
+        "write-not-idempotent",
+        "no-idempotency-key",
+    ),
+}
 QUERIES = {"update": "select * from orders", "delete": "select * from tickets"}
 
 
@@ -126,7 +138,8 @@ def draw(source, flaws):
 def sample(seed, count):
     """Every second program is correct. The others have one flaw, so that none hides another."""
     source = random.Random(seed)
-    return [draw(source, [source.choice(FLAWS)] if number % 2 else []) for number in range(count)]
+    flaws = list(FLAWS)
+    return [draw(source, [source.choice(flaws)] if number % 2 else []) for number in range(count)]
 
 
 def input_lines():

@@ -1,5 +1,6 @@
 """./dev bench app generated: tests generated programs whose guarantees are known, and counts the
-right and the wrong verdicts. Results are kept in build/generated, so the next call resumes."""
+right and the wrong verdicts and causes. Results are kept in build/generated, so the next call
+resumes."""
 
 import argparse
 import collections
@@ -12,11 +13,12 @@ import re
 import shutil
 import subprocess
 
-from .choices import input_lines, sample
+from .choices import FLAWS, input_lines, sample
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILT = HERE.parents[2] / "build/generated"
 SCORES = ("right", "false alarm", "wrong held", "inconclusive")
+CAUSES = ("right cause", "false cause", "no cause")
 
 
 def build():
@@ -62,12 +64,23 @@ def score_of(choices, result):
     return "inconclusive"
 
 
+def cause_of(choices, result):
+    """Scores the mistake that a right failure names. Other results have no score."""
+    if not result.get("violated") or not choices.flaws():
+        return ""
+    mistake = result["failure"].get("mistake")
+    if not mistake:
+        return "no cause"
+    return "right cause" if mistake in FLAWS[choices.flaws()[0]] else "false cause"
+
+
 def main(arguments):
     parser = argparse.ArgumentParser(prog="./dev bench app generated", description=__doc__)
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--seed", type=int, default=1, help="draws the sample; default: 1")
     parser.add_argument("--count", type=int, default=40, help="programs; default: 40")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="programs at a time")
+    parser.add_argument("--faulty", action="store_true", help="skip the slow, correct programs")
     options = parser.parse_args(arguments)
 
     build()
@@ -75,6 +88,7 @@ def main(arguments):
     version = hashlib.sha256(program.read_bytes() + (BUILT / "generated").read_bytes())
     results = BUILT / "results" / version.hexdigest()[:12]
     programs = sample(options.seed, options.count)
+    programs = [choices for choices in programs if choices.flaws() or not options.faulty]
 
     counts = collections.Counter()
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
@@ -82,12 +96,17 @@ def main(arguments):
         for choices, result in zip(programs, tested):
             score = score_of(choices, result)
             counts["faulty" if choices.flaws() else "correct", score] += 1
+            cause = cause_of(choices, result)
+            counts[cause] += 1
             truth = ", ".join(choices.flaws()) or "correct"
             seconds = result.get("wall_seconds", 0)
-            print(f"{score:<13}{seconds:4.0f} s  {truth:<24}{choices.name()}", flush=True)
+            print(
+                f"{score:<13}{cause:<12}{seconds:4.0f} s  {truth:<24}{choices.name()}", flush=True
+            )
 
     print(f"\n{'':<10}" + "".join(f"{score:>14}" for score in SCORES))
     for truth in ("correct", "faulty"):
         print(f"{truth:<10}" + "".join(f"{counts[truth, score]:>14}" for score in SCORES))
-    print(f"\nEach program's output is in {results}.")
-    return 1 if counts["correct", "false alarm"] else 0
+    print("\nOf the failures: " + ", ".join(f"{counts[cause]} {cause}" for cause in CAUSES))
+    print(f"Each program's output is in {results}.")
+    return 1 if counts["correct", "false alarm"] or counts["false cause"] else 0

@@ -26,12 +26,36 @@ std::string last_words_of(const ProgramStart& start) {
                      fmt::join(start.last_lines, "\n  "));
 }
 
+/// Returns sentences on what Faultline itself has refused, defaulted or replaced. Each sentence
+/// starts with a space.
+std::string interference_in(const AppTrace& seen) {
+  const auto& [versions, responses, variables] = seen.interference;
+  std::string text;
+  if (!versions.empty())
+    text += fmt::format(
+        " The brokers have refused {}, as Kafka 4 does. Upgrade the client, or let it negotiate "
+        "its "
+        "versions.",
+        listed({versions.begin(), versions.end()}));
+  if (!responses.empty())
+    text += fmt::format(
+        " The mock server has answered {} with its default, 200 and {{}}. Use --respond to change "
+        "that.",
+        listed({responses.begin(), responses.end()}));
+  if (!seen.missing_addresses.empty())
+    text += " " + missing_addresses_text(seen.missing_addresses) + ".";
+  if (!variables.empty() && !seen.calls.empty())
+    text += fmt::format(
+        " Faultline has set {}, which a framework prefers to the URL in its own settings. If that "
+        "URL has options, pass the whole URL to --with.",
+        listed({variables.begin(), variables.end()}));
+  return text;
+}
+
 /// Returns sentences that describe the program's unsuccessful requests. Each sentence starts with a
 /// space.
 std::string obstacles_in(const AppTrace& seen) {
   std::string text;
-  if (!seen.missing_addresses.empty())
-    text += " " + missing_addresses_text(seen.missing_addresses) + ".";
   if (!seen.requests.refused.empty())
     text += " Use --input-template to change the body of the requests.";
   if (!seen.last_server_error.empty()) text += " " + seen.last_server_error + ".";
@@ -228,7 +252,8 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
       !seen.requests.last_failure.empty() &&
       (seen.requests.is_waiting || seen.requests.refused.size() == seen.input.size());
   const std::string work_left = work_left_in(seen, expectation);
-  const std::string obstacles = obstacles_in(seen);
+  const std::string interference = interference_in(seen);
+  const std::string obstacles = interference + obstacles_in(seen);
 
   const std::string crashes = crashes_in(seen);
   const bool lacks_commits =
@@ -258,8 +283,11 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   if (is_empty) {
     return BaselineFailure(
         Kind::tested_nothing,
-        fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",
-                    channels_text(program.writes), why_nothing(program, seen), details));
+        fmt::format(
+            "in the fault-free baseline, the program wrote nothing to {}.{}{}{}{}",
+            channels_text(program.writes), interference,
+            seen.interference.refused_versions.empty() ? " " + why_nothing(program, seen) : "",
+            obstacles_in(seen), last_words_of(seen.starts.back())));
   }
   if (!seen.client.unread_queues.empty()) {
     return BaselineFailure(

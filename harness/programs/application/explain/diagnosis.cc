@@ -7,11 +7,14 @@
 #include <set>
 
 #include "harness/faults/words.h"
-#include "harness/programs/application/explain/calls.h"
+#include "harness/programs/application/explain/cause.h"
 #include "harness/programs/application/explain/explanation.h"
 #include "harness/programs/application/explain/mistakes.h"
+#include "harness/programs/application/explain/output_files.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/explain/warnings.h"
+#include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {
@@ -20,7 +23,6 @@ namespace {
 using checkers::Guarantee;
 using checkers::OutputRecord;
 
-constexpr std::size_t missing_records_shown = 10;
 constexpr std::size_t missing_bytes_shown = 200;
 
 class VerdictReporter {
@@ -76,6 +78,9 @@ class VerdictReporter {
     result_.has_settled = result_.has_settled || verdict_.has_settled;
     if (result_.outcome != AppOutcome::broken && verdict_.outcome != AppOutcome::held)
       result_.outcome = verdict_.outcome;
+    if (has_failed_ && run_.keeps_trace())
+      add_output_files(run_.result.program, seen_, expectation_, verdict_.difference,
+                       secrets_of(run_.scenario));
     return has_failed_;
   }
 
@@ -111,8 +116,7 @@ class VerdictReporter {
   // the brokers' responses for `record` instead.
   Explanation explained(const OutputRecord& record,
                         const Explanation& as_mistake_of_program) const {
-    return is_broker_suspected() ? responses_to(seen_, record)
-                                 : with_fix_for(record, as_mistake_of_program);
+    return is_broker_suspected() ? responses_to(seen_, record) : as_mistake_of_program;
   }
 
   std::string share_of(std::size_t records) const {
@@ -126,7 +130,7 @@ class VerdictReporter {
     const OutputRecord& late = seen_.output[difference_.reordered.front()];
     report(program_rules::reordered,
            share_of(difference_.reordered.size()) + " came after later records of their keys",
-           explained(late, explain_disorder(seen_, late)));
+           explained(late, follower().explain_disorder(late)));
   }
 
   void report_stall() {
@@ -144,60 +148,43 @@ class VerdictReporter {
         is_broker_suspected() ? last_responses(seen_) : explain_stall(seen_, seen_.last_progress));
   }
 
-  void add_missing(const std::vector<OutputRecord>& lost) {
-    for (const OutputRecord& record :
-         std::span(lost).first(std::min(lost.size(), missing_records_shown))) {
-      const std::string topic =
-          record.topic.empty() ? channels_text(program_.writes) : record.topic;
-      const std::string key =
-          record.key.empty() ? "none" : quoted_bytes(record.key, missing_bytes_shown);
-      run_.result.missing.push_back({topic, key, quoted_bytes(record.value, missing_bytes_shown)});
-    }
-  }
-
-  /// Explains a missing record that was replaced by a different record in the same output.
-  std::optional<Explanation> explain_change(const OutputRecord& missing) const {
+  /// Describes the unexpected record that may have replaced a missing one.
+  std::optional<std::string> other_form_of(const OutputRecord& missing) const {
+    std::optional<std::string> text;
     for (const std::size_t index : difference_.unexpected) {
+      // Unexpected printed lines are often just log messages.
       const OutputRecord& other = seen_.output[index];
-      if (other.topic != missing.topic || other.topic.empty() || other.inputs.empty() ||
-          other.inputs != missing.inputs)
-        continue;
-      return Explanation{
-          fmt::format("the output has {} instead of {}. Only if that difference does not matter, "
-                      "leave it out with --ignore, or select the relevant part with --id",
-                      quoted_bytes(other.id, missing_bytes_shown),
-                      quoted_bytes(missing.id, missing_bytes_shown))};
+      if (other.topic != missing.topic || other.topic.empty()) continue;
+      if (!other.inputs.empty() && other.inputs == missing.inputs)
+        return fmt::format(
+            "the output has {} instead of {}. Only if that difference does not matter, leave it "
+            "out with --ignore, or select the relevant part with --id",
+            quoted_bytes(other.id, missing_bytes_shown),
+            quoted_bytes(missing.id, missing_bytes_shown));
+      if (!text && !is_last_value())
+        text = fmt::format(
+            "it wrote others instead, such as {}. If those are the same records, select their "
+            "identifying part with --id. If they are sums, use --guarantee last-value",
+            quoted_bytes(other.id));
     }
-    return std::nullopt;
+    return text;
   }
 
   void report_missing() {
     if (!difference_.lost.empty()) {
-      std::vector<OutputRecord> lost;
-      for (const std::size_t index : difference_.lost) lost.push_back(required_[index]);
-      add_missing(lost);
-      Explanation explanation = explain_loss(seen_, lost);
-
-      // Unexpected printed lines are often just log messages. But unexpected records in a topic may
-      // be the missing records in another form.
-      const auto is_of_topic = [&](std::size_t index) {
-        return !seen_.output[index].topic.empty() && !is_last_value();
-      };
-      if (const auto other = std::ranges::find_if(difference_.unexpected, is_of_topic);
-          other != difference_.unexpected.end()) {
-        explanation = {fmt::format(
-            "it wrote others instead, such as {}. If those are the same records, select their "
-            "identifying part with --id. If they are sums, use --guarantee last-value",
-            quoted_bytes(seen_.output[*other].id))};
+      const OutputRecord& first = required_[difference_.lost.front()];
+      Explanation explanation = follower().explain_loss(first);
+      // A record that looks lost may be there in another form, unless its history has a cause.
+      if (explanation.mistake.empty()) {
+        if (std::optional<std::string> other = other_form_of(first)) explanation.text = *other;
       }
-      if (std::optional<Explanation> changed = explain_change(lost.front())) explanation = *changed;
 
       const std::string outputs = program_.confirms.empty()
                                       ? outputs_text(required_, difference_.lost)
                                       : channels_text(program_.writes);
       report(program_rules::lost,
              fmt::format("{} never reached {}", share_of(difference_.lost.size()), outputs),
-             explained(lost.front(), explanation));
+             explained(first, explanation));
     }
 
     if (difference_.wrong_last.empty()) return;
@@ -210,7 +197,7 @@ class VerdictReporter {
            fmt::format("{} ended with a wrong value, such as {} with {} instead of {}",
                        share_of(difference_.wrong_last.size()), quoted_bytes(wrong.key),
                        quoted_bytes(wrong.id), quoted_bytes(right.id)),
-           explained(wrong, explain_repetition(seen_)));
+           explained(wrong, follower().explain_wrong(wrong)));
   }
 
   void report_surplus() {
@@ -220,7 +207,7 @@ class VerdictReporter {
       report(program_rules::duplicated,
              fmt::format("{} reached {} twice", share_of(difference_.duplicated.size()),
                          outputs_text(seen_.output, difference_.duplicated)),
-             explained(copy, explain_duplicate(seen_, copy)));
+             explained(copy, follower().explain_duplicate(copy)));
     }
 
     if (difference_.unexpected.empty()) return;
@@ -230,13 +217,12 @@ class VerdictReporter {
     });
     std::string noun = is_last_value() ? "key" : "record";
     if (is_row) noun = "row";
-    // An extra row may as well come from a delete that was lost, so no repetition is blamed.
     report(
         program_rules::unexpected,
         fmt::format("{} has {} that the baseline does not have, such as {}",
                     channels_text({extra.topic}), counted(std::ssize(difference_.unexpected), noun),
                     quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
-        explained(extra, is_row ? Explanation() : explain_repetition(seen_)));
+        explained(extra, follower().explain_wrong(extra)));
   }
 
   void report_warnings() {
@@ -279,13 +265,45 @@ class VerdictReporter {
     return channels_text({outputs.begin(), outputs.end()});
   }
 
-  /// If the record was written to a database or a mock server, recommends idempotent writes instead
-  /// of a Kafka transaction, which would not cover that write.
-  static Explanation with_fix_for(const OutputRecord& record, Explanation explanation) {
-    const bool is_of_server = !record.topic.empty() && !is_topic(record.topic);
-    if (is_of_server && explanation.mistake == mistakes::no_transaction.id)
-      explanation.mistake = mistakes::write_not_idempotent.id;
-    return explanation;
+  const RecordFollower& follower() {
+    ENSURE(expectation_.baseline != nullptr);
+    return follower_ ? *follower_ : follower_.emplace(seen_, *expectation_.baseline);
+  }
+
+  /// Returns the first error response that the baseline does not have, as an operation.
+  std::optional<std::uint32_t> first_error() const {
+    const AppTrace& baseline = *expectation_.baseline;
+    std::optional<std::pair<Time, std::uint32_t>> first;
+    const auto consider = [&](const auto& request, bool is_usual) {
+      if (is_usual || !operation_of_.contains(&request)) return;
+      if (!first || *request.responded < first->first)
+        first = {*request.responded, operation_of_.at(&request)};
+    };
+
+    std::set<std::pair<protocol::ApiKey, protocol::ErrorCode>> usual_codes;
+    for (const Exchange& one : wire_of(baseline).exchanges) usual_codes.emplace(one.api, one.error);
+    for (const Exchange& one : wire_of(seen_).exchanges) {
+      if (one.error != protocol::ErrorCode::none)
+        consider(one, usual_codes.contains({one.api, one.error}));
+    }
+    std::set<std::string_view> usual_errors;
+    for (const ServerCall& call : baseline.calls) usual_errors.insert(call.error);
+    for (const ServerCall& call : seen_.calls) {
+      if (call.kind != nullptr && !call.error.empty())
+        consider(call, usual_errors.contains(call.error));
+    }
+    return first ? std::optional(first->second) : std::nullopt;
+  }
+
+  std::optional<DecisiveRequest> decisive_request(const Explanation& explanation) const {
+    const auto [exchange, call] = explanation.decisive;
+    if (exchange != nullptr)
+      return DecisiveRequest{seen_.starts[exchange->start].node,
+                             std::string(probes_of(exchange->api)->before.name),
+                             exchange->occurrence, request_text(*exchange)};
+    if (call == nullptr || call->kind == nullptr) return std::nullopt;
+    return DecisiveRequest{seen_.starts[call->start].node, std::string(call->kind->before.name),
+                           call->occurrence, request_text(*call)};
   }
 
   void report(std::string_view rule, const std::string& impact, const Explanation& explanation) {
@@ -300,6 +318,10 @@ class VerdictReporter {
     for (const ServerCall* call : explanation.calls) {
       if (operation_of_.contains(call)) witness.insert(operation_of_.at(call));
     }
+    const FindingEvidence evidence{explanation.history, decisive_request(explanation),
+                                   first_error()};
+    if (evidence.first_error) witness.insert(*evidence.first_error);
+    run_.result.program.of_rule.try_emplace(found.rule, evidence);
     finding.witness.assign(witness.begin(), witness.end());
 
     if (std::ranges::count(run_.scenario.tolerate, rule) == 0) has_failed_ = true;
@@ -316,6 +338,7 @@ class VerdictReporter {
   const std::vector<OutputRecord>& required_;
   const checkers::OutputDifference& difference_;
   std::map<const void*, std::uint32_t> operation_of_;  // The key is an exchange or a call.
+  std::optional<RecordFollower> follower_;
   bool has_failed_ = false;
 };
 

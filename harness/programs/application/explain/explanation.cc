@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "harness/faults/words.h"
-#include "harness/programs/application/explain/calls.h"
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
 #include "harness/programs/application/kafka/exchanges.h"
@@ -18,32 +17,7 @@ using checkers::OutputRecord;
 using protocol::ApiKey;
 using protocol::ErrorCode;
 
-// A record that is sent again sooner than this cannot have timed out in between.
-constexpr Duration send_timeout_min = 1s;
 constexpr std::size_t line_bytes_quoted = 160;
-
-// Returns whether the client library resent the record with a new epoch, because a broker had
-// rejected a batch as out of order.
-bool was_epoch_raised(const AppTrace& seen, const Exchange& first, const Exchange& second,
-                      const OutputRecord& record) {
-  const ProducedBatch& earlier = *batch_with(first, record);
-  const ProducedBatch& later = *batch_with(second, record);
-  if (earlier.producer_id != later.producer_id || earlier.epoch == later.epoch) return false;
-  return std::ranges::any_of(wire_of(seen).exchanges, [&](const Exchange& one) {
-    const bool is_between =
-        one.start == first.start && one.responded >= first.sent && one.responded <= second.sent;
-    return is_between && one.error == ErrorCode::out_of_order_sequence_number;
-  });
-}
-
-/// Returns the id of the mistake that best explains why the retry `second` went wrong, or an empty
-/// string.
-std::string_view mistake_of_retry(const AppTrace& seen, const Exchange& first,
-                                  const Exchange& second, const OutputRecord& record) {
-  if (batch_with(first, record)->producer_id < 0) return mistakes::no_idempotence.id;
-  if (was_epoch_raised(seen, first, second, record)) return mistakes::raised_epoch.id;
-  return second.sent - first.sent >= send_timeout_min ? mistakes::own_retry.id : std::string_view();
-}
 
 /// Returns whether the error is fatal for a client. A retry or a rebalance resolves the other
 /// errors.
@@ -77,141 +51,24 @@ std::string response_in(const Exchange& exchange) {
   return exchange.is_acknowledged() ? "acknowledged" : "no response";
 }
 
-/// Finds a JoinGroup that the process of `second` sent between `first` and `second`.
-const Exchange* find_rejoin(const AppTrace& seen, const Exchange& first, const Exchange& second) {
-  const Exchanges joins = exchanges_where(seen, [&](const Exchange& one) {
-    const bool is_rejoin = one.api == ApiKey::join_group ||
-                           (one.api == ApiKey::consumer_group_heartbeat && !one.was_carried_out);
-    return is_rejoin && one.start == second.start && one.responded >= first.sent &&
-           one.sent <= second.sent;
-  });
-  return joins.empty() ? nullptr : joins.back();
-}
+std::string call_text(const AppTrace& seen, const ServerCall& call) {
+  std::string what = call.text.find(' ') == std::string::npos ? call.text : '"' + call.text + '"';
+  if (!call.data.empty() && call.kind != &request_kinds::tcp) what += " with " + call.data;
+  const std::string id =
+      call.inputs.size() == 1 ? seen.identity.input_ids().id_of(call.inputs.front()) : "";
+  if (what.find(id) == std::string::npos) what += " for " + id;
 
-// Explains how the program committed the same input twice, although its transactions include its
-// offsets.
-Explanation explain_unfenced(const AppTrace& seen, const Exchange& first, const Exchange& second,
-                             const std::string& what, Exchanges witness) {
-  const Exchange* rejoin = find_rejoin(seen, first, second);
-  const auto lacks_generation = [](const Exchange& one) {
-    return one.api == ApiKey::txn_offset_commit && !one.has_generation;
-  };
-  if (rejoin == nullptr || std::ranges::none_of(wire_of(seen).exchanges, lacks_generation))
-    return {fmt::format("it processed {} twice, although its transactions hold the offsets", what),
-            {},
-            std::move(witness)};
-
-  witness.push_back(rejoin);
-  return {fmt::format("it processed {} before and after it joined its group again. Its "
-                      "transactions carry no generation of the group, so the broker accepted both",
-                      what),
-          mistakes::unfenced_transaction.id, std::move(witness)};
-}
-
-bool has_changed_group(const AppTrace& seen, std::size_t first, std::size_t second) {
-  const auto before = wire_of(seen).groups.find(first);
-  const auto after = wire_of(seen).groups.find(second);
-  if (before == wire_of(seen).groups.end() || after == wire_of(seen).groups.end()) return false;
-  return std::ranges::none_of(
-      before->second, [&](const std::string& group) { return after->second.contains(group); });
-}
-
-// Explains how the same input was processed twice, by one process or by two. `first` and `second`
-// are the two fetches or sends.
-Explanation explain_reprocessing(const AppTrace& seen, const Exchange& first,
-                                 const Exchange& second, const std::string& what,
-                                 Exchanges witness) {
-  const ProgramStart& earlier = seen.starts[first.start];
-  const bool had_ended = earlier.ended && *earlier.ended <= second.sent;
-  const auto any = [&](ApiKey api) {
-    return std::ranges::count(wire_of(seen).exchanges, api, &Exchange::api) > 0;
-  };
-
-  if (std::optional<Explanation> error = find_library_error(seen)) return *error;
-  if (has_changed_group(seen, first.start, second.start))
-    return {fmt::format("it processed {} again under another group.id", what),
-            mistakes::changed_group.id, std::move(witness)};
-  if (any(ApiKey::txn_offset_commit))
-    return explain_unfenced(seen, first, second, what, std::move(witness));
-
-  const bool is_outside = any(ApiKey::end_txn) && !seen.input.empty();
-  const std::string wrote = is_outside ? "committed the transaction with " : "processed ";
-  const std::string then = had_ended ? how_it_ended(earlier) : "lost its partition";
-  if (seen.progress.queued == 0)
-    return {fmt::format("it wrote {}, {}, and wrote it again", what, had_ended ? then : "went on"),
-            {},
-            std::move(witness)};
-  if (!had_ended && first.start == second.start && find_rejoin(seen, first, second) == nullptr)
-    return {fmt::format("it processed {} twice, without a restart or a rebalance in between", what),
-            {},
-            std::move(witness)};
-
-  const mistakes::Mistake& without_transaction =
-      had_ended ? mistakes::no_transaction : mistakes::work_after_revoke;
-  const mistakes::Mistake& mistake = is_outside ? mistakes::offsets_outside : without_transaction;
-  return {
-      fmt::format(
-          "it {}{}, and {} before it had committed the offset; so the input was processed again",
-          wrote, what, then),
-      mistake.id, std::move(witness)};
+  if (call.kind == nullptr)
+    return fmt::format("received the input {}, which {}", what,
+                       call.error.empty() ? "succeeded" : call.error);
+  if (!call.error.empty())
+    return fmt::format("sent {} to {}, and received {}", what, call.server, call.error);
+  if (!call.has_left) return fmt::format("was about to send {} to {}", what, call.server);
+  return fmt::format("sent {} to {}{}", what, call.server,
+                     call.responded ? "" : ", and received no response");
 }
 
 }  // namespace
-
-Explanation explain_duplicate(const AppTrace& seen, const OutputRecord& record) {
-  if (std::optional<Explanation> of_calls = explain_repeated_call(seen, record)) return *of_calls;
-
-  const Exchanges sends = sends_of(seen, record);
-  const FedRecord* source = source_of(seen, record);
-  Exchanges witness = fetches_of(seen, source);
-  const Exchanges& turns = sends.size() >= 2 ? sends : witness;
-  if (turns.size() < 2) return explain_repetition(seen);
-
-  const Exchange& first = *turns.front();
-  const Exchange& second = *turns.back();
-  const bool is_retry =
-      sends.size() >= 2 && first.start == second.start && !first.is_acknowledged();
-  if (is_retry && !first.traits.is_transactional && witness.size() < 2) {
-    const ProducedBatch& batch = *batch_with(first, record);
-    return {fmt::format("it sent {} to {}, received {}, and sent it again; the broker had written "
-                        "it both times",
-                        quoted_bytes(record.id), batch.partition,
-                        first.responded ? to_string(first.error) : "no response"),
-            mistake_of_retry(seen, first, second, record),
-            {&first, &second}};
-  }
-
-  if (sends.size() >= 2) witness.insert(witness.end(), {&first, &second});
-  if (const Exchange* end = end_of_transaction(seen, first)) witness.push_back(end);
-  const std::string what =
-      source != nullptr && !source->receipt.queue.empty()
-          ? fmt::format("record {} of {}", source->receipt.position, source->receipt.queue)
-          : quoted_bytes(record.id);
-  return explain_reprocessing(seen, first, second, what, std::move(witness));
-}
-
-Explanation explain_repetition(const AppTrace& seen) {
-  for (const FedRecord& input : seen.input) {
-    const Exchanges fetches = fetches_of(seen, &input);
-    if (fetches.size() < 2) continue;
-    return explain_reprocessing(
-        seen, *fetches.front(), *fetches.back(),
-        fmt::format("record {} of {}", input.receipt.position, input.receipt.queue),
-        {fetches.front(), fetches.back()});
-  }
-  return {};
-}
-
-Explanation explain_disorder(const AppTrace& seen, const OutputRecord& record) {
-  const Exchanges sends = sends_of(seen, record);
-  const bool is_retry = sends.size() >= 2 && sends.front()->start == sends.back()->start &&
-                        !sends.front()->is_acknowledged();
-  if (!is_retry) return {.witness = sends};
-  return {
-      fmt::format("it sent {} again after later records had been written", quoted_bytes(record.id)),
-      mistake_of_retry(seen, *sends.front(), *sends.back(), record),
-      {sends.front(), sends.back()}};
-}
 
 Explanation explain_stall(const AppTrace& seen, Time since) {
   const ProgramStart& last = seen.starts.back();
@@ -323,6 +180,17 @@ Explanation last_responses(const AppTrace& seen) {
   return {"the client last " + action_in(last), mistakes::of_broker.id, {&last}};
 }
 
+std::string request_text(const Exchange& exchange) {
+  if (exchange.is_commit()) return "its commit of " + offsets_text(exchange.offsets);
+  if (exchange.batches.empty()) return fmt::format("its {} request", to_string(exchange.api));
+  return "its send to " + exchange.batches.front().partition;
+}
+
+std::string request_text(const ServerCall& call) {
+  return call.kind == &request_kinds::tcp ? "its request to " + call.server
+                                          : "its " + quoted_bytes(call.text);
+}
+
 std::string action_in(const Exchange& exchange) {
   std::vector<std::string> parts;
   std::string action;
@@ -363,6 +231,7 @@ std::string action_in(const Exchange& exchange) {
 
   if (exchange.error != ErrorCode::none)
     return fmt::format("{}, and received {}", action, to_string(exchange.error));
+  if (!exchange.has_left) return action + " (not sent)";
   return exchange.is_acknowledged() ? action : action + ", and received no response";
 }
 
@@ -377,6 +246,17 @@ reports::Operation operation_of(const AppTrace& seen, const Exchange& exchange) 
       .outcome = exchange.is_acknowledged() ? checkers::Outcome::ok : checkers::Outcome::indefinite,
       .writes = exchange.api == ApiKey::produce,
       .gist = std::string(to_string(exchange.api))};
+}
+
+reports::Operation operation_of(const AppTrace& seen, const ServerCall& call) {
+  return {.lane = seen.starts[call.start].node,
+          .begin = call.sent,
+          .end = call.responded.value_or(call.sent),
+          .text = call_text(seen, call),
+          .outcome = call.responded && call.error.empty() ? checkers::Outcome::ok
+                                                          : checkers::Outcome::indefinite,
+          .writes = call.kind != nullptr && call.kind->purpose == Purpose::write,
+          .gist = call.text.substr(0, call.text.find(' '))};
 }
 
 }  // namespace faultline::harness

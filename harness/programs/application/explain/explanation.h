@@ -1,5 +1,5 @@
-// Pure functions that use the network traffic to explain how a record of a program's output was
-// lost or duplicated.
+// Explanation holds the cause of a finding. The pure functions here explain a stall, and put
+// requests into words. cause.h explains wrong records.
 #pragma once
 
 #include <cstdint>
@@ -22,15 +22,14 @@ struct Explanation {
   std::string_view mistake{};  // An id from mistakes.h, or an empty string if no mistake fits.
   std::vector<const Exchange*> witness{};  // The exchanges that support the explanation.
   std::vector<const ServerCall*> calls{};  // The server calls that support the explanation.
+  std::optional<reports::RecordHistory> history{};
+  /// The request at which a stack trace shows the mistake. At most one member is set.
+  struct {
+    const Exchange* exchange = nullptr;
+    const ServerCall* call = nullptr;
+  } decisive{};
 };
 
-/// Requires: `lost` is not empty.
-Explanation explain_loss(const AppTrace& seen, std::span<const checkers::OutputRecord> lost);
-Explanation explain_duplicate(const AppTrace& seen, const checkers::OutputRecord& record);
-/// Explains a wrong last value, or a record that should not exist, by finding the first input that
-/// was processed twice.
-Explanation explain_repetition(const AppTrace& seen);
-Explanation explain_disorder(const AppTrace& seen, const checkers::OutputRecord& record);
 /// Explains why a program made no progress from `since` to the end of the run.
 Explanation explain_stall(const AppTrace& seen, Time since);
 /// Explains a standstill after which the program has made progress again.
@@ -48,7 +47,11 @@ Explanation last_responses(const AppTrace& seen);
 
 /// Describes what the program did in an exchange, for example "committed offset 20 of in-0".
 std::string action_in(const Exchange& exchange);
-/// Converts an exchange to an operation for a report. Its times use the simulated world's clock.
+/// These name a request without its outcome, for example "its commit of offset 20 of in-0".
+std::string request_text(const Exchange& exchange);
+std::string request_text(const ServerCall& call);
+/// These convert a request to an operation for a report. Its times use the world's clock.
 reports::Operation operation_of(const AppTrace& seen, const Exchange& exchange);
+reports::Operation operation_of(const AppTrace& seen, const ServerCall& call);
 
 }  // namespace faultline::harness

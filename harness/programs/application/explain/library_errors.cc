@@ -8,6 +8,7 @@
 
 #include "harness/programs/application/explain/mistakes.h"
 #include "harness/programs/application/kafka/exchanges.h"
+#include "harness/programs/application/records/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -72,6 +73,50 @@ std::optional<Explanation> find_forgotten_offset_fetch(const AppTrace& seen) {
                                  wire_of(seen).library_text(), to_string(lookup->error)),
                      mistakes::lost_offset_fetch.id,
                      {lookup}};
+}
+
+std::optional<Explanation> find_error_in_send(const AppTrace& seen, const Exchange& send,
+                                              const checkers::OutputRecord& record,
+                                              const std::string& it) {
+  const std::string library = wire_of(seen).library_text();
+  const ProducedBatch& batch = *batch_with(send, record);
+  const Exchange* end = end_of_transaction(seen, send);
+  const bool is_committed = end != nullptr && end->commits && end->was_carried_out;
+
+  // An InitProducerId aborts the open transaction.
+  const Exchanges inits = exchanges_where(seen, [&](const Exchange& one) {
+    return is_committed && one.api == protocol::ApiKey::init_producer_id && one.was_carried_out &&
+           one.start == send.start && one.sent > send.sent && one.sent < end->sent;
+  });
+  if (!inits.empty())
+    return Explanation{
+        fmt::format("{} took a new epoch, which aborted the transaction with {}, and "
+                    "then committed the rest of that transaction",
+                    library, it),
+        mistakes::commit_after_abort.id,
+        {inits.front()}};
+  if (!send.has_acknowledged(batch)) {
+    if (!is_committed) return std::nullopt;
+    return Explanation{
+        fmt::format("{} committed a transaction although its send of {} had failed", library, it),
+        mistakes::commit_after_failure.id,
+        {end}};
+  }
+
+  const auto has_same_number = [&](const ProducedBatch& other) {
+    return other.partition == batch.partition && other.producer_id == batch.producer_id &&
+           other.epoch == batch.epoch && other.sequence == batch.sequence &&
+           other.records != batch.records;
+  };
+  const Exchanges others = exchanges_where(
+      seen, [&](const Exchange& one) { return std::ranges::any_of(one.batches, has_same_number); });
+  if (batch.producer_id < 0 || others.empty()) return std::nullopt;
+  return Explanation{
+      fmt::format("{} sent {} to {} with the sequence number {} of an earlier batch, "
+                  "so the broker treated it as a retry",
+                  library, quoted_bytes(record.id), batch.partition, batch.sequence),
+      mistakes::reused_sequence.id,
+      {others.front()}};
 }
 
 std::optional<Explanation> find_library_error(const AppTrace& seen) {

@@ -10,10 +10,14 @@
 
 namespace faultline::harness {
 
-/// Finds the first protocol error in a run, and names the library. Two other errors are certain
-/// only if they lost a record, so explain_loss() looks for them: a sequence number that is used
-/// twice, and a new epoch within a transaction.
+/// Finds the first protocol error in a run, and names the library.
 std::optional<Explanation> find_library_error(const AppTrace& seen);
+
+/// Finds the errors that are certain only because `record` is lost, whose last send is `send`.
+/// `it` names the record.
+std::optional<Explanation> find_error_in_send(const AppTrace& seen, const Exchange& send,
+                                              const checkers::OutputRecord& record,
+                                              const std::string& it);
 
 /// Finds a running process whose last OffsetFetch failed because the coordinator was unavailable.
 std::optional<Explanation> find_forgotten_offset_fetch(const AppTrace& seen);

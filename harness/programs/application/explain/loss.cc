@@ -1,18 +1,15 @@
-// Explains how a record was lost. This part of explanation.h examines who fetched, sent and
-// committed the record.
+// The cause of a lost record: the step of its history after which the program did not write it any
+// more, as it does in the baseline.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <set>
 
-#include "harness/programs/application/explain/calls.h"
-#include "harness/programs/application/explain/explanation.h"
+#include "harness/faults/words.h"
+#include "harness/programs/application/explain/cause.h"
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
-#include "harness/programs/application/kafka/exchanges.h"
 #include "harness/programs/application/records/channel.h"
-#include "harness/programs/service_manager.h"
+#include "harness/programs/application/records/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -20,473 +17,369 @@ namespace {
 using checkers::OutputRecord;
 using protocol::ApiKey;
 
-// If a process ends within this time after a commit, the commit was part of its shutdown.
-constexpr Duration closing_time = 1s;
-
-/// Returns whether the process that sent `lookup` skipped to `end`, that is, never fetched an
-/// earlier record of the partition. This excludes offset lookups for metrics, which do not change
-/// the position.
-bool has_skipped_to(const AppTrace& seen, const Exchange& lookup, const OffsetSpan& end) {
-  return std::ranges::none_of(wire_of(seen).exchanges, [&](const Exchange& one) {
-    const auto is_earlier = [&](const OffsetSpan& span) {
-      return span.partition == end.partition && span.first < end.end;
-    };
-    return one.api == ApiKey::fetch && one.start == lookup.start &&
-           std::ranges::any_of(one.offsets, is_earlier);
-  });
-}
-
-bool may_have_taken_effect(const Exchange& exchange) {
-  return exchange.was_carried_out || !exchange.responded;
-}
-
-/// Returns whether the transaction of a Produce or a TxnOffsetCommit may have been committed.
-bool may_be_committed(const AppTrace& seen, const Exchange& part) {
-  const Exchange* end = end_of_transaction(seen, part);
-  return end != nullptr && end->commits && may_have_taken_effect(*end);
-}
-
-bool may_have_moved_offsets(const AppTrace& seen, const Exchange& exchange) {
-  if (!exchange.is_commit() || !may_have_taken_effect(exchange)) return false;
-  return exchange.api == ApiKey::offset_commit || may_be_committed(seen, exchange);
-}
-
-/// Returns whether the process has sent some record before committing that record's input. A
-/// process that commits each batch manually may never do so.
-bool writes_between_commits(const AppTrace& seen, std::size_t start) {
-  std::map<std::string, std::int64_t> committed;
-  std::size_t before_commit = 0;
-  std::size_t after_commit = 0;
-  for (const Exchange& exchange : wire_of(seen).exchanges) {
-    if (exchange.start != start || before_commit + after_commit > records_examined_max) continue;
-    if (exchange.is_commit()) {
-      for (const OffsetSpan& span : exchange.offsets) committed[span.partition] = span.end;
-    }
-    for (const ProducedBatch& batch : exchange.batches) {
-      const FedRecord* source =
-          batch.records.empty() ? nullptr : source_of(seen, batch.records.front());
-      if (source != nullptr)
-        ++(source->receipt.position < committed[source->receipt.queue] ? after_commit
-                                                                       : before_commit);
-    }
-  }
-  return before_commit > 0 || after_commit == 0;
-}
-
-class LossExplainer {
+class LossCause {
  public:
-  LossExplainer(const AppTrace& seen, std::span<const OutputRecord> lost)
-      : seen_(seen),
-        record_(lost.front()),
-        source_(source_of(seen, record_)),
-        sends_(sends_of(seen, record_)) {
-    if (source_ == nullptr) return;
-    std::set<std::int64_t> offsets;
-    for (const OutputRecord& other : lost.first(std::min(lost.size(), records_examined_max))) {
-      const FedRecord* source = source_of(seen, other);
-      if (source != nullptr && source->receipt.queue == source_->receipt.queue)
-        offsets.insert(source->receipt.position);
-    }
-    for (first_ = source_->receipt.position; offsets.contains(first_ - 1);) --first_;
-    for (last_ = source_->receipt.position; offsets.contains(last_ + 1);) ++last_;
-  }
+  LossCause(const History& run, const History& baseline, const OutputRecord& record, std::string it)
+      : run_(run),
+        baseline_(baseline),
+        seen_(run.trace()),
+        record_(record),
+        it_(std::move(it)),
+        received_(run.last(Step::Kind::received)),
+        since_(received_ != nullptr ? received_->at : Time{}),
+        commit_(run.first(Step::Kind::committed, since_)),
+        failed_(run.last(Step::Kind::failed)) {}
 
-  Explanation tell() {
-    const Exchanges fetches = fetches_of(seen_, source_);
-    if (!fetches.empty()) explanation_.witness.push_back(fetches.back());
-    if (!sends_.empty()) explanation_.witness.push_back(sends_.back());
-    commit_ = find_commit();
-    if (commit_ != nullptr) explanation_.witness.push_back(commit_);
+  Explanation find() const {
+    if (const Step* written = run_.last(Step::Kind::written)) return after_write(*written);
+    if (std::optional<Explanation> of_library = library_error()) return *of_library;
 
-    // A process that has skipped to the end of its input commits offsets past records that it never
-    // fetched.
-    const bool has_committer_read =
-        commit_ != nullptr && std::ranges::count(fetches, commit_->start, &Exchange::start) > 0;
-    const Exchange* lookup = find_reset_before_commit();
-    if (lookup == nullptr && !has_committer_read) lookup = find_reset();
-
-    const std::optional<WriteAttempt> attempt = last_attempt_at(seen_, record_);
-    if (attempt && commit_ != nullptr && lookup == nullptr) return after_attempt(*attempt);
-
-    if (is_committed_outside_transaction()) {
-      return with(
-          mistakes::offsets_outside,
-          fmt::format("{} outside of a transaction, and no transaction with {} was committed",
-                      commit_text(), them()));
-    }
-    if (!sends_.empty() && sends_.back()->has_acknowledged(*batch_with(*sends_.back(), record_)))
-      return after_acknowledgement(*sends_.back());
-    if (std::optional<Explanation> error = find_library_error(seen_)) return *error;
-
-    if (const Exchange* end = find_commit_despite_failure()) {
-      explanation_.witness.push_back(end);
-      return with(mistakes::commit_after_failure,
-                  wire_of(seen_).library_text() + " committed a transaction although its send of " +
-                      them() + " had failed");
-    }
-
-    if (const Exchange* abort = find_abort(fetches)) {
-      explanation_.witness.push_back(abort);
-      return with(mistakes::no_rewind, "it aborted the transaction with " + them() +
-                                           ", and did not read the input again");
-    }
-
-    if (lookup != nullptr) {
-      explanation_.witness.push_back(lookup);
-      if (had_committed_offset(*lookup))
-        return with({},
-                    "it resumed at the end of its input although it had a committed offset, and "
-                    "never processed " +
-                        them());
-      return with(
-          mistakes::reset_to_latest,
-          "it had no committed offset, started at the end of its input, and never processed " +
-              them());
-    }
+    const Step* skipped = run_.first(Step::Kind::skipped, since_);
+    if (skipped != nullptr && (commit_ == nullptr || skipped->at < commit_->at))
+      return with(mistakes::reset_to_latest, nullptr,
+                  "it had no committed offset, started at the end of its input, and never "
+                  "processed " +
+                      it_);
+    if (std::optional<Explanation> of_transaction = in_transaction()) return *of_transaction;
+    if (baseline_.first(Step::Kind::read_back) != nullptr && is_from_request()) return in_outbox();
+    if (is_from_request()) return after_request();
+    if (run_.source() != nullptr && received_ == nullptr)
+      return with({}, nullptr, "it never fetched " + it_);
     return commit_ != nullptr ? after_commit() : without_commit();
   }
 
  private:
-  Explanation with(const mistakes::Mistake& mistake, std::string text) {
-    return {std::move(text), mistake.id, explanation_.witness, explanation_.calls};
-  }
-  // Returns a description of the lost records for use in a sentence.
-  std::string them() const {
-    return source_ != nullptr ? records_text(first_, last_) : quoted_bytes(record_.id);
-  }
-
-  // Returns the first commit past the record's input. If the input is unknown, returns the first
-  // commit after the record was sent, or the last commit of the first process that ended.
-  const Exchange* find_commit() const {
-    const Exchanges commits = exchanges_where(
-        seen_, [&](const Exchange& one) { return may_have_moved_offsets(seen_, one); });
-    const Exchange* send = sends_.empty() ? nullptr : sends_.back();
-    const bool died_before_response =
-        send == nullptr || (!send->responded && seen_.starts[send->start].ended);
-
-    const Exchange* found = nullptr;
-    for (const Exchange* commit : commits) {
-      if (source_ == nullptr && died_before_response) {
-        const Exchange* of_process = send != nullptr ? send : found;
-        if (seen_.starts[commit->start].ended &&
-            (of_process == nullptr || of_process->start == commit->start))
-          found = commit;
-      } else if (source_ != nullptr ? span_past(*commit, *source_) != nullptr
-                                    : commit->sent > send->sent) {
-        if (commit->was_carried_out) return commit_of_reader(*commit);
-        found = commit;
-      }
-    }
-    return found;
+  static Explanation with(const mistakes::Mistake& mistake, const Step* decisive,
+                          std::string text) {
+    Explanation explanation{std::move(text), mistake.id};
+    if (decisive != nullptr) explanation.decisive = {decisive->exchange, decisive->call};
+    return explanation;
   }
 
-  /// Returns the commit to blame. If the sender of `commit` never fetched the record, an earlier
-  /// commit must have taken effect despite its error or its lost response.
-  const Exchange* commit_of_reader(const Exchange& commit) const {
-    const Exchanges fetches = fetches_of(seen_, source_);
-    const auto has_read = [&](const Exchange& one) {
-      return std::ranges::count(fetches, one.start, &Exchange::start) > 0;
-    };
-    if (fetches.empty() || has_read(commit)) return &commit;
+  bool is_from_request() const { return run_.source() != nullptr && run_.source()->is_request(); }
+  // The records of a producer with `confirms` name no topic, so the baseline says where they go.
+  bool goes_to_broker() const {
+    const Step* written = baseline_.first(Step::Kind::written);
+    return written != nullptr && written->exchange != nullptr;
+  }
+  std::string output() const {
+    return record_.topic.empty() && goes_to_broker() ? "a broker" : channels_text({record_.topic});
+  }
 
-    const Exchanges earlier = exchanges_where(seen_, [&](const Exchange& one) {
-      return one.api == ApiKey::offset_commit && one.sent < commit.sent && has_read(one) &&
-             span_past(one, *source_) != nullptr;
+  /// Returns the process's next request to the brokers after the commit, other than a Fetch.
+  const Exchange* request_after_commit() const {
+    const Exchanges later = exchanges_where(seen_, [&](const Exchange& one) {
+      return one.start == commit_->start && one.sent > commit_->at && one.api != ApiKey::fetch;
     });
-    return earlier.empty() ? &commit : earlier.front();
+    return later.empty() ? nullptr : later.front();
+  }
+
+  bool is_followed_by(ApiKey api) const {
+    const Exchange* next = request_after_commit();
+    return next != nullptr && next->api == api;
   }
 
   /// Requires: there is a commit.
   std::string commit_text() const {
-    return "it committed " + offsets_text(source_ != nullptr
-                                              ? std::vector{*span_past(*commit_, *source_)}
-                                              : commit_->offsets);
+    if (commit_->exchange == nullptr) return "it confirmed " + it_;
+    return "it committed " + offsets_text({*span_past(*commit_->exchange, *run_.source())});
   }
 
-  bool is_committed_outside_transaction() const {
-    const bool is_plain = commit_ != nullptr && commit_->api == ApiKey::offset_commit;
-    if (!is_plain || !wire_of(seen_).traits.contains(ApiKey::end_txn)) return false;
-    return sends_.empty() ||
-           (sends_.back()->traits.is_transactional && !may_be_committed(seen_, *sends_.back()));
+  /// Returns the step of the baseline that has written the record, for use after "before".
+  std::string missing_step() const {
+    const Step* written = baseline_.last(Step::Kind::written);
+    const bool needs_commit = written != nullptr && written->call != nullptr &&
+                              written->call->kind == &request_kinds::sql_commit;
+    return needs_commit ? "the COMMIT of " + it_ : "it had written " + it_;
   }
 
-  /// Returns the JoinGroup that the process sent right after the commit.
-  const Exchange* find_join_after_commit() const {
-    const Exchanges joins = exchanges_where(seen_, [&](const Exchange& one) {
-      const bool follows = one.sent > commit_->sent && one.sent < commit_->sent + closing_time;
-      return follows && one.api == ApiKey::join_group && one.start == commit_->start;
-    });
-    return joins.empty() ? nullptr : joins.front();
+  const mistakes::Mistake& ignoring_failure() const {
+    return goes_to_broker() ? mistakes::ignored_error : mistakes::ignored_failure;
   }
 
-  const Exchange* find_abort(const Exchanges& fetches) const {
-    const Exchanges& uses = sends_.empty() ? fetches : sends_;
-    const Exchange* last_use = uses.empty() ? nullptr : uses.back();
-    const Exchanges aborts = exchanges_where(seen_, [&](const Exchange& one) {
-      return last_use != nullptr && one.api == ApiKey::end_txn && !one.commits &&
-             one.start == last_use->start && one.sent > last_use->sent;
-    });
-    return aborts.empty() ? nullptr : aborts.front();
-  }
+  // --- the record was written, and is missing all the same ---
 
-  // Finds a reset past the record, unless the record was committed before it. The process may have
-  // fetched the record earlier, and dropped it when it left its group.
-  const Exchange* find_reset_before_commit() const {
-    for (const OffsetReset& reset : wire_of(seen_).resets) {
-      const bool skips_record = source_ != nullptr && reset.partition == source_->receipt.queue &&
-                                reset.offset > source_->receipt.position;
-      if (skips_record && (commit_ == nullptr || commit_->sent > reset.lookup->sent))
-        return reset.lookup;
+  Explanation after_write(const Step& written) const {
+    const auto writes_in = [](const History& history) {
+      return std::ranges::count(history.steps(), Step::Kind::written, &Step::kind);
+    };
+    const std::int64_t usual = goes_to_broker()
+                                   ? std::ranges::count(baseline_.trace().output, record_)
+                                   : writes_in(baseline_);
+    if (writes_in(run_) < usual)
+      return {fmt::format("it wrote {} {}, and the baseline {}", it_,
+                          counted(writes_in(run_), "time"), counted(usual, "time"))};
+    if (IoChannel(record_.topic).kind == IoChannel::Kind::command)
+      return {
+          "the cause is not known, because no request shows where the command finds its records"};
+
+    if (written.call != nullptr) {
+      const bool is_call = is_http(*written.call->kind);
+      return with({}, &written,
+                  fmt::format("{} accepted the write of {}, {}", written.call->server, it_,
+                              is_call ? "and took it for a repetition of an earlier call"
+                                      : "but it is not in the output at the end"));
     }
-    return nullptr;
-  }
 
-  // Finds the offset lookup with which a process skipped past the record to the end of its input.
-  const Exchange* find_reset() const {
-    const Exchanges lookups = exchanges_where(seen_, [&](const Exchange& one) {
-      const auto is_fetched_from = [&](const OffsetSpan& end) {
-        return has_skipped_to(seen_, one, end);
-      };
-      if (!one.asks_for_end || !one.is_acknowledged() ||
-          std::ranges::none_of(one.offsets, is_fetched_from))
-        return false;
-      return source_ != nullptr ? span_past(one, *source_) != nullptr
-                                : std::ranges::any_of(one.offsets, &OffsetSpan::end);
-    });
-    return lookups.empty() ? nullptr : lookups.front();
-  }
-
-  /// Returns the EndTxn of the last send's transaction, if that EndTxn is a successful commit.
-  /// Requires: the last send has failed.
-  const Exchange* find_commit_despite_failure() const {
-    const Exchange* end = sends_.empty() ? nullptr : end_of_transaction(seen_, *sends_.back());
-    const bool is_committed = end != nullptr && end->commits && end->is_acknowledged();
-    return is_committed && find_new_epoch(*sends_.back()) == nullptr ? end : nullptr;
-  }
-
-  bool had_committed_offset(const Exchange& lookup) const {
-    return std::ranges::any_of(wire_of(seen_).exchanges, [&](const Exchange& one) {
-      if (!one.is_commit() || !one.was_carried_out || one.sent > lookup.sent) return false;
-      const std::string& partition =
-          source_ != nullptr ? source_->receipt.queue : lookup.offsets.front().partition;
-      return std::ranges::count(one.offsets, partition, &OffsetSpan::partition) > 0;
-    });
-  }
-
-  /// Finds an InitProducerId between a send and the commit of its transaction. Such a request
-  /// aborts the transaction.
-  const Exchange* find_new_epoch(const Exchange& send) const {
-    const Exchange* end = end_of_transaction(seen_, send);
-    const Exchanges inits = exchanges_where(seen_, [&](const Exchange& one) {
-      const bool is_between =
-          end != nullptr && one.start == send.start && one.sent > send.sent && one.sent < end->sent;
-      return is_between && one.api == ApiKey::init_producer_id && one.was_carried_out;
-    });
-    return inits.empty() ? nullptr : inits.front();
-  }
-
-  // Explains the loss of a record that the cluster had acknowledged.
-  Explanation after_acknowledgement(const Exchange& send) {
-    const ProducedBatch& batch = *batch_with(send, record_);
-    if (send.acks != -1) {
+    const Step* staged = run_.last(Step::Kind::staged, written.at);
+    if (written.exchange == nullptr) return {};
+    const Exchange& send = *(written.exchange->batches.empty() ? *staged : written).exchange;
+    if (send.acks != -1)
       return with(
-          mistakes::weak_acks,
-          fmt::format(
-              "it sent {} to {} with acks={}, and no other replica had it when the leader changed",
-              quoted_bytes(record_.id), batch.partition, send.acks));
-    }
+          mistakes::weak_acks, nullptr,
+          fmt::format("it sent {} to {} with acks={}, so the leader did not wait for "
+                      "another replica",
+                      quoted_bytes(record_.id), batch_with(send, record_)->partition, send.acks));
+    return find_error_in_send(seen_, send, record_, it_)
+        .value_or(Explanation{"the cluster acknowledged " + it_ +
+                              " with acks=all, and does not have it"});
+  }
 
-    const Exchange* end = end_of_transaction(seen_, send);
-    const bool is_committed = end != nullptr && end->commits && end->was_carried_out;
-    if (send.traits.is_transactional && !is_committed) {
-      if (end != nullptr) explanation_.witness.push_back(end);
-      return with(mistakes::no_rewind,
-                  "it wrote " + them() +
-                      " in a transaction that was aborted, and did not read the input again");
-    }
+  std::optional<Explanation> library_error() const {
+    const Exchanges sends = sends_of(seen_, record_);
+    if (sends.empty() || failed_ == nullptr) return std::nullopt;
+    if (std::optional<Explanation> error = find_library_error(seen_)) return error;
+    return find_error_in_send(seen_, *sends.back(), record_, it_);
+  }
 
-    if (const Exchange* init = find_new_epoch(send)) {
-      explanation_.witness.push_back(init);
-      return with(mistakes::commit_after_abort,
-                  wire_of(seen_).library_text() +
-                      " took a new epoch, which aborted the transaction with " + them() +
-                      ", and then committed the rest of that transaction");
-    }
+  // --- the program uses Kafka's transactions ---
 
-    const auto has_same_number = [&](const ProducedBatch& other) {
-      return other.partition == batch.partition && other.producer_id == batch.producer_id &&
-             other.epoch == batch.epoch && other.sequence == batch.sequence &&
-             other.records != batch.records;
+  std::optional<Explanation> in_transaction() const {
+    const auto is_transactional = [](const Step& step) {
+      return step.exchange != nullptr && step.exchange->api == ApiKey::end_txn;
     };
-    const Exchanges others = exchanges_where(seen_, [&](const Exchange& one) {
-      return std::ranges::any_of(one.batches, has_same_number);
+    if (std::ranges::none_of(baseline_.steps(), is_transactional)) return std::nullopt;
+
+    if (commit_ != nullptr && commit_->exchange != nullptr &&
+        commit_->exchange->api == ApiKey::offset_commit)
+      return with(mistakes::offsets_outside, commit_,
+                  fmt::format("{} outside of a transaction, and no transaction with {} was "
+                              "committed",
+                              commit_text(), it_));
+
+    // A transaction can be aborted before the record's send has left the client.
+    const Exchanges aborts = exchanges_where(seen_, [&](const Exchange& one) {
+      return one.api == ApiKey::end_txn && !one.commits && received_ != nullptr &&
+             one.start == received_->start && one.sent > since_ &&
+             (commit_ == nullptr || one.sent < commit_->at);
     });
-    if (batch.producer_id < 0 || others.empty())
-      return with({},
-                  "the cluster acknowledged " + them() + " with acks=all, and does not have it");
-
-    explanation_.witness.push_back(others.front());
-    return with(mistakes::reused_sequence,
-                fmt::format("{} sent {} to {} with the sequence number {} of an earlier batch, so "
-                            "the broker treated it as a retry",
-                            wire_of(seen_).library_text(), quoted_bytes(record_.id),
-                            batch.partition, batch.sequence));
+    if (!aborts.empty()) {
+      Explanation explanation{"it aborted its transaction after it had fetched " + it_ +
+                                  ", and did not read the input again",
+                              mistakes::no_rewind.id,
+                              {aborts.front()}};
+      explanation.decisive.exchange = aborts.front();
+      return explanation;
+    }
+    if (commit_ == nullptr) return std::nullopt;
+    return with({}, commit_, commit_text() + " in a transaction that did not have " + it_);
   }
 
-  /// Returns whether the send of `output` had completed before the commit. Records that were still
-  /// queued may be sent in any order, because a client has a queue for each partition.
-  bool was_finished_at_commit(const OutputRecord& output) const {
-    const auto has_its_response = [this](const Exchange* send) {
-      return send->responded && *send->responded <= commit_->sent;
-    };
-    return output.topic.empty() || std::ranges::any_of(sends_of(seen_, output), has_its_response);
+  // --- the input was a request ---
+
+  // The baseline stores the record, reads it back, and only then writes it.
+  Explanation in_outbox() const {
+    const Step* read = run_.last(Step::Kind::read_back);
+    const Step* mark = run_.first(Step::Kind::marked, read != nullptr ? read->at : Time{});
+    if (mark != nullptr) {
+      const Step* end = run_.end_of(mark->start);
+      return with(
+          mistakes::early_outbox_mark, mark,
+          fmt::format("it read {} from {}, and sent {}. {}, and never read it again", it_,
+                      mark->call->server, quoted_bytes(mark->call->text),
+                      end != nullptr ? fmt::format("It {} before {}", end->text, missing_step())
+                                     : "It did not write it to " + output()));
+    }
+    if (failed_ != nullptr)
+      return with({}, nullptr,
+                  fmt::format("each attempt to write {} failed; the last one: {}", it_,
+                              one_line(failed_->text, step_bytes_quoted)));
+    return with({}, nullptr,
+                fmt::format("it {} {} back, and never wrote it to {}",
+                            read == nullptr ? "never read" : "read", it_, output()));
   }
 
-  // Returns whether the commit also covers a later input of the same partition whose output was
-  // already written.
+  Explanation after_request() const {
+    const Step* end = run_.last(Step::Kind::ended);
+    const std::string missing = fmt::format(
+        "{} to {}", end != nullptr ? end->text + " before it had written it" : "never wrote it",
+        output());
+
+    if (const Step* stored = run_.last(Step::Kind::stored); stored != nullptr) {
+      const std::string where = stored->call != nullptr ? stored->call->server : "another topic";
+      return with(mistakes::dual_write, stored,
+                  fmt::format("it wrote {} to {}, and {}", it_, where, missing));
+    }
+    if (commit_ != nullptr)
+      return with(mistakes::early_confirmation, nullptr,
+                  fmt::format("it confirmed the request {}, and {}", it_, missing));
+    return with({}, nullptr, fmt::format("{} was a part of its input, and it {}", it_, missing));
+  }
+
+  // --- the input was committed ---
+
+  Explanation after_commit() const {
+    // A process that has exited by itself after an outage had the time to write the record.
+    const ProgramStart& start = seen_.starts[commit_->start];
+    const bool has_gone_on = start.exit && start.exit->succeeded() && !start.terminated &&
+                             seen_.has_outage_between(since_, commit_->at);
+    const Step* end = has_gone_on ? nullptr : run_.end_of(commit_->start);
+    const bool has_failed_first = failed_ != nullptr && failed_->start == commit_->start &&
+                                  failed_->at < commit_->at &&
+                                  (end == nullptr || has_response_before_commit(*failed_));
+    if (has_failed_first)
+      return with(ignoring_failure(), commit_,
+                  fmt::format("{}, although its write of {} had failed", commit_text(), it_));
+    if (end != nullptr) return ended_after_commit(*end);
+
+    const bool has_tried = failed_ != nullptr && failed_->start == commit_->start;
+    if (has_tried)
+      return with(
+          ignoring_failure(), commit_,
+          fmt::format("{}, and did not repeat its write of {}, which failed", commit_text(), it_));
+    return without_attempt();
+  }
+
+  bool has_response_before_commit(const Step& step) const {
+    const std::optional<Time> responded =
+        step.exchange != nullptr ? step.exchange->responded : step.call->responded;
+    return responded && *responded <= commit_->at;
+  }
+
+  // The process has committed the record and lives on, and no request shows an attempt to write it.
+  Explanation without_attempt() const {
+    const Step* first = run_.first(Step::Kind::received);
+    const Step* earlier_end =
+        first != nullptr && first->start != commit_->start ? run_.end_of(first->start) : nullptr;
+    const Step* mark = run_.first(Step::Kind::stored);
+    const bool is_marked =
+        mark != nullptr && mark->call != nullptr && mark->start != commit_->start;
+    const bool had_outage = seen_.has_outage_between(since_, commit_->at);
+
+    if (earlier_end != nullptr && is_marked)
+      return with(mistakes::early_mark, mark,
+                  fmt::format("it noted {} in {}, {} before {}, and then skipped it", it_,
+                              mark->call->server, earlier_end->text, missing_step()));
+    if (earlier_end != nullptr && !had_outage)
+      return with(mistakes::early_mark, nullptr,
+                  fmt::format("it {} before {}. Its next process fetched that again, and committed "
+                              "it without a write",
+                              earlier_end->text, missing_step()));
+    if (had_outage && earlier_end == nullptr && !record_.topic.empty())
+      return with(
+          ignoring_failure(), commit_,
+          fmt::format(
+              "{}, although no write of {} had succeeded. A server was out of reach meanwhile",
+              commit_text(), it_));
+    if (is_followed_by(ApiKey::join_group))
+      return with(mistakes::commit_on_revoke, commit_,
+                  commit_text() + " at a rebalance, and never wrote " + it_);
+    return with({}, commit_, commit_text() + ", and never wrote " + it_);
+  }
+
+  Explanation ended_after_commit(const Step& end) const {
+    const std::string text =
+        fmt::format("{}, and {} before {}", commit_text(), end.text, missing_step());
+    if (commit_->exchange == nullptr) return with(mistakes::no_flush, nullptr, text);
+
+    const ProgramStart& start = seen_.starts[commit_->start];
+    const bool is_closing = start.exit && (commit_->at >= start.terminated.value_or(no_deadline) ||
+                                           is_followed_by(ApiKey::leave_group));
+    if (is_closing) return with(mistakes::commit_on_close, commit_, text);
+    if (failed_ == nullptr && has_written_later_record())
+      return with(mistakes::parallel_commit, commit_, text);
+    if (!goes_to_broker()) return with(mistakes::early_commit, commit_, text);
+    return with(commits_on_timer() ? mistakes::timed_commit : mistakes::no_flush, commit_, text);
+  }
+
+  /// Returns whether the commit covers a later record of the partition that was finished by then.
   bool has_written_later_record() const {
-    const std::span examined =
-        std::span(seen_.output).first(std::min(seen_.output.size(), records_examined_max));
-    return source_ != nullptr && std::ranges::any_of(examined, [&](const OutputRecord& other) {
-             const FedRecord* later = source_of(seen_, other);
-             return later != nullptr && later->receipt.queue == source_->receipt.queue &&
-                    later->receipt.position > last_ && span_past(*commit_, *later) != nullptr &&
-                    was_finished_at_commit(other);
+    const Receipt& own = run_.source()->receipt;
+    for (std::size_t index = 0; index < std::min(seen_.output.size(), records_examined_max);
+         ++index) {
+      const FedRecord* later = source_of(seen_, seen_.output[index]);
+      if (later != nullptr && later->receipt.queue == own.queue &&
+          later->receipt.position > own.position &&
+          span_past(*commit_->exchange, *later) != nullptr && was_written_before_commit(index))
+        return true;
+    }
+    return false;
+  }
+
+  // A client has a queue for each partition, so records that it still holds may leave in any order.
+  bool was_written_before_commit(std::size_t index) const {
+    const OutputRecord& other = seen_.output[index];
+    if (other.topic.empty()) return seen_.output_times[index] <= commit_->at;
+    const auto is_done = [this](const auto& request) {
+      return request.responded && *request.responded <= commit_->at;
+    };
+    return std::ranges::any_of(sends_of(seen_, other),
+                               [&](auto* send) { return is_done(*send); }) ||
+           std::ranges::any_of(seen_.calls, [&](const ServerCall& call) {
+             return call.has_taken_effect && call.inputs == other.inputs && is_done(call);
            });
   }
 
-  /// Explains the loss if an earlier process marked the record as done before doing the work, for
-  /// example in a set of seen ids.
-  std::optional<Explanation> after_mark(const std::string& missing_step) {
-    const auto mark = std::ranges::find_if(seen_.calls, [&](const ServerCall& call) {
-      const bool is_write =
-          call.kind != nullptr && call.kind->purpose == Purpose::write && call.has_taken_effect;
-      return is_write && call.start != commit_->start && !record_.inputs.empty() &&
-             call.inputs == record_.inputs;
-    });
-    if (mark == seen_.calls.end() || !seen_.starts[mark->start].ended) return std::nullopt;
-
-    explanation_.calls.push_back(&*mark);
-    return with(mistakes::early_mark,
-                fmt::format("it noted {} in {}, {} before {}, and then skipped it", them(),
-                            mark->server, how_it_ended(seen_.starts[mark->start]), missing_step));
-  }
-
-  /// Explains the loss of a record that was meant for a database or a mock server.
-  Explanation after_attempt(const WriteAttempt& attempt) {
-    explanation_.calls = attempt.calls;
-    if (attempt.end == WriteAttempt::End::acknowledged && is_http(*attempt.calls.back()->kind))
-      return with({}, fmt::format("{} accepted a call for {} and did not carry it out, as if "
-                                  "another call had used its Idempotency-Key",
-                                  attempt.calls.back()->server, them()));
-    if (attempt.end == WriteAttempt::End::acknowledged)
-      return with({}, fmt::format("{} accepted a write for {}, but it is missing from the output",
-                                  attempt.calls.back()->server, them()));
-
-    const ProgramStart& start = seen_.starts[commit_->start];
-    const bool has_tried_first =
-        !attempt.calls.empty() && attempt.calls.back()->sent < commit_->sent;
-    if (has_tried_first && attempt.end == WriteAttempt::End::failed)
-      return with(mistakes::ignored_failure,
-                  fmt::format("{}, although its write of {} had failed", commit_text(), them()));
-
-    if (std::optional<Explanation> marked = after_mark(attempt.missing_step)) return *marked;
-    if (!start.ended)
-      return with(mistakes::ignored_failure,
-                  fmt::format("{}, and continued without writing {}", commit_text(), them()));
-    return with(mistakes::early_commit, fmt::format("{}, and {} before {}", commit_text(),
-                                                    how_it_ended(start), attempt.missing_step));
-  }
-
-  Explanation after_commit() {
-    const bool has_tried = !sends_.empty() && sends_.back()->start == commit_->start;
-    if (std::optional<Explanation> marked =
-            has_tried ? std::nullopt : after_mark("it had written its output"))
-      return *marked;
-
-    const std::string committed = commit_text();
-    const ProgramStart& start = seen_.starts[commit_->start];
-    const bool has_failed = !sends_.empty() && sends_.back()->responded;
-    if (commit_->api == ApiKey::txn_offset_commit)
-      return with({}, committed + " in a transaction that did not have " + them());
-    if (const Exchange* join = find_join_after_commit();
-        join != nullptr && sends_.empty() && !seen_.was_cut_off) {
-      explanation_.witness.push_back(join);
-      return with(mistakes::commit_on_revoke,
-                  committed + " at a rebalance, and never wrote " + them());
-    }
-
-    if (!start.ended || has_failed)
-      return with(mistake_of_failed_send(),
-                  committed + ", although it had not succeeded in writing " + them());
-
-    const std::string text =
-        fmt::format("{}, and {} before it had written {}", committed, how_it_ended(start), them());
-    if (start.exit && commit_->sent >= start.terminated.value_or(*start.ended - closing_time))
-      return with(mistakes::commit_on_close, text);
-    // A record in flight does not count as unfinished work, even if a record for another partition
-    // has overtaken it.
-    if (sends_.empty() && has_written_later_record()) return with(mistakes::parallel_commit, text);
-    if (!is_topic(record_.topic)) return with(mistakes::early_commit, text);
-    return with(commits_on_timer() ? mistakes::timed_commit : mistakes::no_flush, text);
-  }
-
-  /// Regular commits alone do not prove a timer, because a slow program that commits each record
-  /// also commits at regular times.
+  /// The baseline has measured a period of the commits, and there are far fewer than records.
   bool commits_on_timer() const {
-    const auto commits = std::ranges::count_if(wire_of(seen_).exchanges, &Exchange::is_commit);
-    return seen_.timing.commit_lead && 2 * commits < std::ssize(seen_.input) &&
-           writes_between_commits(seen_, commit_->start);
+    const AppTrace& baseline = baseline_.trace();
+    return seen_.timing.commit_lead && 2 * baseline.commits.size() < baseline.input.size() &&
+           writes_before_commits(baseline);
   }
 
-  /// Returns the mistake of ignoring a failed write, if a write may have failed. An unsent record
-  /// may have timed out in the client's queue, but only if the cluster was unreachable.
-  mistakes::Mistake mistake_of_failed_send() const {
-    const auto has_no_success = [](const ServerCall& call) {
-      return call.kind != nullptr && !call.responded;
-    };
-    if (sends_.empty() && !seen_.was_cut_off && std::ranges::any_of(seen_.calls, has_no_success))
-      return mistakes::ignored_failure;
-    if (!is_topic(record_.topic)) return {};  // A printed line is never sent.
-
-    const auto has_failed = [this](const Exchange& one) {
-      const bool is_of_committer = commit_ == nullptr || one.start == commit_->start;
-      return is_of_committer && one.api == ApiKey::produce && !one.is_acknowledged();
-    };
-    const bool may_have_failed =
-        std::ranges::any_of(wire_of(seen_).exchanges, has_failed) || seen_.was_cut_off;
-    return may_have_failed && wire_of(seen_).traits.contains(ApiKey::produce)
-               ? mistakes::ignored_error
-               : mistakes::Mistake();
+  /// Returns whether the program has sent any record before it committed that record's input.
+  static bool writes_before_commits(const AppTrace& trace) {
+    std::map<std::string, std::int64_t> committed;
+    std::size_t examined = 0;
+    for (const Exchange& exchange : wire_of(trace).exchanges) {
+      for (const OffsetSpan& span : exchange.offsets) {
+        if (exchange.is_commit()) committed[span.partition] = span.end;
+      }
+      for (const ProducedBatch& batch : exchange.batches) {
+        if (batch.records.empty() || ++examined > records_examined_max) continue;
+        const FedRecord* source = source_of(trace, batch.records.front());
+        if (source != nullptr && source->receipt.position >= committed[source->receipt.queue])
+          return true;
+      }
+    }
+    return false;
   }
 
-  Explanation without_commit() {
-    const auto ended = std::ranges::find_if(
-        seen_.starts, [](const ProgramStart& start) { return start.ended.has_value(); });
-    const bool was_cut_short = ended != seen_.starts.end() && (!ended->exit || ended->terminated);
-    if (was_cut_short)
-      return with(mistakes::no_flush, fmt::format("it {} before the cluster had acknowledged {}",
-                                                  how_it_ended(*ended), them()));
-    return with(mistake_of_failed_send(),
-                "it continued, although the cluster had not acknowledged " + them());
+  // --- nothing shows that the input was committed ---
+
+  Explanation without_commit() const {
+    const Step* end = failed_ != nullptr ? run_.end_of(failed_->start) : nullptr;
+    const bool has_response = failed_ != nullptr && failed_->exchange != nullptr &&
+                              failed_->exchange->responded.has_value();
+    const bool was_cut_short =
+        end != nullptr && (!seen_.starts[end->start].exit || seen_.starts[end->start].terminated);
+    if (was_cut_short && !has_response)
+      return with(seen_.input.empty() ? mistakes::no_flush : mistakes::Mistake(), nullptr,
+                  fmt::format("it {} before the cluster had acknowledged {}", end->text, it_));
+    if (failed_ != nullptr)
+      return with(ignoring_failure(), nullptr,
+                  fmt::format("its write of {} failed, and it did not repeat it", it_));
+    return with({}, nullptr, fmt::format("it never sent {} to {}", it_, output()));
   }
 
+  static constexpr std::size_t step_bytes_quoted = 160;
+
+  const History& run_;
+  const History& baseline_;
   const AppTrace& seen_;
   const OutputRecord& record_;
-  const FedRecord* const source_;  // The record's input, or nullptr if it is unknown.
-  const Exchanges sends_;
-  std::int64_t first_ = 0;  // first_ and last_ delimit the lost inputs around source_.
-  std::int64_t last_ = 0;
-  const Exchange* commit_ = nullptr;
-  Explanation explanation_;
+  const std::string it_;
+  const Step* const received_;  // The last time that a process has received the input.
+  const Time since_;
+  const Step* const commit_;  // The first commit after that.
+  const Step* const failed_;  // The last write that has failed.
 };
 
 }  // namespace
 
-Explanation explain_loss(const AppTrace& seen, std::span<const OutputRecord> lost) {
-  if (std::optional<Explanation> of_request = explain_lost_request(seen, lost.front()))
-    return *of_request;
-  return LossExplainer(seen, lost).tell();
+Explanation cause_of_loss(const History& run, const History& baseline, const OutputRecord& record,
+                          const std::string& it) {
+  return LossCause(run, baseline, record, it).find();
 }
 
 }  // namespace faultline::harness

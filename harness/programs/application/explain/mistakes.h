@@ -120,7 +120,12 @@ inline constexpr Mistake ignored_failure{
     "attempts."};
 inline constexpr Mistake early_mark{
     "marked-before-processing",
-    "Mark a record as processed in the same transaction as its work, or after the work."};
+    "If the program skips records that it has seen, mark a record as processed in the same "
+    "transaction as its work, or after the work."};
+inline constexpr Mistake early_outbox_mark{
+    "outbox-marked-early",
+    "Mark or delete a row of the outbox only after the broker has acknowledged its event: call "
+    "flush(), and check the delivery first."};
 inline constexpr Mistake dual_write{
     "dual-write",
     "A write to two systems is not atomic. Insert the event into an outbox table, in the "
@@ -165,43 +170,19 @@ inline constexpr Mistake of_broker{
 
 /// Returns the fix for a mistake, or an empty string for an unknown id.
 inline std::string_view fix_of(std::string_view id) {
-  for (const Mistake& known : {early_commit,
-                               no_flush,
-                               ignored_error,
-                               weak_acks,
-                               parallel_commit,
-                               reset_to_latest,
-                               commit_on_close,
-                               commit_on_revoke,
-                               no_rewind,
-                               reused_sequence,
-                               no_idempotence,
-                               own_retry,
-                               offsets_outside,
-                               work_after_revoke,
-                               no_transaction,
-                               slow_poll,
-                               lost_offset_fetch,
-                               no_recovery,
-                               raised_epoch,
-                               of_broker,
-                               timed_commit,
-                               skipped_sequence,
-                               commit_after_abort,
-                               unfenced_transaction,
-                               changed_group,
-                               read_uncommitted,
-                               aborted_delivered,
-                               abort_after_commit,
-                               forgotten_retry,
-                               commit_after_failure,
-                               ignored_failure,
-                               early_mark,
-                               dual_write,
-                               early_confirmation,
-                               write_not_idempotent,
-                               no_idempotency_key,
-                               duplicate_input}) {
+  for (const Mistake& known : {early_commit,       no_flush,           ignored_error,
+                               weak_acks,          parallel_commit,    reset_to_latest,
+                               commit_on_close,    commit_on_revoke,   no_rewind,
+                               reused_sequence,    no_idempotence,     own_retry,
+                               offsets_outside,    work_after_revoke,  no_transaction,
+                               slow_poll,          lost_offset_fetch,  no_recovery,
+                               raised_epoch,       of_broker,          timed_commit,
+                               skipped_sequence,   commit_after_abort, unfenced_transaction,
+                               changed_group,      read_uncommitted,   aborted_delivered,
+                               abort_after_commit, forgotten_retry,    commit_after_failure,
+                               ignored_failure,    early_mark,         early_outbox_mark,
+                               dual_write,         early_confirmation, write_not_idempotent,
+                               no_idempotency_key, duplicate_input}) {
     if (known.id == id) return known.fix;
   }
   return {};

@@ -63,13 +63,6 @@ const OffsetSpan* span_past(const Exchange& exchange, const FedRecord& record) {
   return found == exchange.offsets.end() ? nullptr : &*found;
 }
 
-Exchanges fetches_of(const AppTrace& seen, const FedRecord* source) {
-  return exchanges_where(seen, [&](const Exchange& exchange) {
-    return source != nullptr && exchange.api == protocol::ApiKey::fetch &&
-           exchange.is_acknowledged() && span_past(exchange, *source) != nullptr;
-  });
-}
-
 std::string records_text(std::int64_t first, std::int64_t last) {
   return first == last ? fmt::format("record {}", first)
                        : fmt::format("records {} to {}", first, last);
@@ -89,6 +82,17 @@ const Exchange* end_of_transaction(const AppTrace& seen, const Exchange& send) {
   const bool is_transactional =
       send.traits.is_transactional || send.api == protocol::ApiKey::txn_offset_commit;
   return is_transactional && !ends.empty() ? ends.front() : nullptr;
+}
+
+const Exchange* find_rejoin(const AppTrace& seen, const Exchange& first, const Exchange& second) {
+  const Exchanges joins = exchanges_where(seen, [&](const Exchange& one) {
+    const bool is_rejoin =
+        one.api == protocol::ApiKey::join_group ||
+        (one.api == protocol::ApiKey::consumer_group_heartbeat && !one.was_carried_out);
+    return is_rejoin && one.start == second.start && one.responded >= first.sent &&
+           one.sent <= second.sent;
+  });
+  return joins.empty() ? nullptr : joins.back();
 }
 
 std::vector<FailedSend> abandoned_sends(const AppTrace& seen) {

@@ -16,10 +16,6 @@ using Exchanges = std::vector<const Exchange*>;
 Exchanges exchanges_where(const AppTrace& seen,
                           const std::function<bool(const Exchange&)>& predicate);
 Exchanges sends_of(const AppTrace& seen, const checkers::OutputRecord& record);
-/// Returns the fetches of `source` whose response the program received. The list is empty if
-/// `source` is nullptr.
-Exchanges fetches_of(const AppTrace& seen, const FedRecord* source);
-
 /// A record that a process sent but never received an acknowledgement for.
 struct FailedSend {
   const Exchange* exchange;  // The last attempt to send the record.
@@ -30,7 +26,7 @@ struct FailedSend {
 /// This excludes a process that a fault ended, and one that may still be waiting for the response.
 std::vector<FailedSend> abandoned_sends(const AppTrace& seen);
 
-// The following five functions return nullptr if they find nothing.
+// The following functions return nullptr if they find nothing.
 
 const ProducedBatch* batch_with(const Exchange& exchange, const checkers::OutputRecord& record);
 /// Returns the input from which an output record was made, if the output quotes that input.
@@ -39,6 +35,8 @@ const FedRecord* source_of(const AppTrace& seen, const checkers::OutputRecord& r
 const OffsetSpan* span_past(const Exchange& exchange, const FedRecord& record);
 /// Returns the next EndTxn request of the same process.
 const Exchange* end_of_transaction(const AppTrace& seen, const Exchange& send);
+/// Returns a JoinGroup that the process of `second` has sent between `first` and `second`.
+const Exchange* find_rejoin(const AppTrace& seen, const Exchange& first, const Exchange& second);
 /// Returns the last OffsetFetch of a running process, if it failed for lack of a coordinator.
 const Exchange* forgotten_offset_fetch(const AppTrace& seen);
 

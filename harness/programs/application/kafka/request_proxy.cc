@@ -1,5 +1,7 @@
 #include "harness/programs/application/kafka/request_proxy.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstring>
 
@@ -146,6 +148,17 @@ class RequestProxy::Connection final : public InterceptedStream {
     return {};
   }
 
+  // A broker closes the connection at such a request, and the client may not log why.
+  void note_old_version(const Slice& request) {
+    if (request.size() < 4) return;
+    const auto api = static_cast<ApiKey>(load_be<std::int16_t>(request.data()));
+    const auto version = load_be<std::int16_t>(request.data() + 2);
+    if (probes_of(api) == nullptr || version < 0) return;
+    if (const auto oldest = protocol::api_info(api).min_version; version < oldest)
+      seen_.interference.refused_versions.insert(
+          fmt::format("{} version {} (the oldest is {})", to_string(api), version, oldest));
+  }
+
   /// Returns nullopt if no fault targets this kind of request, or if the request cannot be parsed.
   /// Such a request is forwarded unchanged.
   std::optional<Asked> read_request(const Slice& frame) {
@@ -155,6 +168,7 @@ class RequestProxy::Connection final : public InterceptedStream {
 
     codec::Reader reader(frame.from(frame_length_bytes));
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
+    note_old_version(frame.from(frame_length_bytes));
     if (!header || !is_read_by_proxy(*header)) return std::nullopt;
     Result<WireLog::Message> request =
         protocol::request_of(header->api_key).decode(reader, header->api_version);
@@ -185,7 +199,9 @@ class RequestProxy::Connection final : public InterceptedStream {
     const ApiKey api = asked->own.api;
     if (is_worth_keeping(api)) asked->kept = &wire_.exchanges.emplace_back(asked->own);
     if (asked->own.is_commit()) proxy_.on_commit_(asked->own);
+    asked->exchange().occurrence = interceptor().next_occurrence(probes_of(api)->before);
     TRY(reach(probes_of(api)->before, asked->own));
+    asked->exchange().has_left = true;
 
     asked->refusal = refusal_of(asked->own);
     const bool wants_response = asked->own.acks != 0;

@@ -53,6 +53,8 @@ struct Exchange {
   std::size_t start = 0;
   protocol::ApiKey api{};
   Time sent{};
+  std::uint64_t occurrence = 0;  // See Reached.
+  bool has_left = false;         // A process that is killed just before a request does not send it.
   std::optional<Time> responded{};  // The time at which the program received the response.
   /// Whether the broker responded without an error, even if the program never received that
   /// response.

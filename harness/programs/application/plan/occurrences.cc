@@ -68,7 +68,8 @@ InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrac
 
   // The fault is armed halfway between the previous occurrence and the target occurrence, so that a
   // small shift in timing does not make it miss the target.
-  const auto [at, previous] = times[index];
+  const Time at = times[index].at;
+  const Time previous = times[index].previous;
   const auto since_begin = [&](Time time) {
     return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
   };

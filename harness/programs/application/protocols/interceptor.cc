@@ -7,12 +7,31 @@ namespace faultline::harness {
 
 Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id) {
   constexpr Duration time_at_probe = 5us;
-  const Time now = run.world.now();
-  const Reached reached{now, std::max(seen.began, std::exchange(shared.last_reached[&probe], now))};
+  if (shared.is_over) {
+    TRY(sleep_until(env.clock.now() + 1s));
+    return Error(Errc::connection_reset);
+  }
 
+  const Time now = run.world.now();
+  const std::uint64_t occurrence = next_occurrence(probe);
+  Reached& last = shared.last_reached[&probe];
+  const Reached reached{now, std::max(seen.began, last.at), occurrence};
+  last = reached;
+
+  if (const std::optional<Time> until = shared.hold_until
+                                            ? shared.hold_until(probe, reached, seen.starts[start])
+                                            : std::nullopt) {
+    TRY(delay(*until - now));
+    return reached;
+  }
   reachable(probe, server_id);
   TRY(sleep_until(env.clock.now() + time_at_probe));
   return reached;
+}
+
+std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
+  const auto last = shared.last_reached.find(&probe);
+  return last == shared.last_reached.end() ? 0 : last->second.occurrence + 1;
 }
 
 const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpec&)>& fits) {

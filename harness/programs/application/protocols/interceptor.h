@@ -17,11 +17,16 @@ namespace faultline::harness {
 /// What the interceptors of all applications of a run share.
 struct Interception {
   std::vector<const RequestKind*> kinds;
-  std::map<const Probe*, Time> last_reached{};
+  std::map<const Probe*, Reached> last_reached{};
+  /// If this returns a time, the message is held until then, and no fault can hit it.
+  std::function<std::optional<Time>(const Probe& probe, const Reached& reached,
+                                    const ProgramStart& sender)>
+      hold_until{};
   /// The programs are idle, and their clocks jump ahead whenever no request is in flight. So a
   /// request that only waits for new input must not stay in flight (check/time_skip.h).
   bool is_skipping = false;
-  Condition skipped{};  // Notified after each jump, and when skipping ends.
+  bool is_over = false;  // The programs may still exit, but each message breaks its connection.
+  Condition skipped{};   // Notified after each jump, and when skipping ends.
 };
 
 class InterceptedStream;
@@ -37,6 +42,8 @@ class Interceptor {
   /// fault armed between them hits this one. `server_id` is the probe's subject. Suspends. Errors:
   /// cancelled.
   Result<Reached> reach(const Probe& probe, std::int32_t server_id);
+
+  std::uint64_t next_occurrence(const Probe& probe) const;
 
   /// Queues a fault. It hits the message that is paused at its probe, or else the next matching
   /// message.

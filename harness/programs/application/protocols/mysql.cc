@@ -49,9 +49,16 @@ class MysqlProtocol final : public WireProtocol {
   static constexpr char com_stmt_bulk_execute = '\xfa';
   static constexpr std::size_t header_bytes = 4;
   static constexpr std::size_t statement_id_bytes = 4;
+  static constexpr std::size_t execute_header_bytes = 9;
   static constexpr std::size_t error_header_bytes = 9;
   static constexpr std::size_t statements_max = 10'000;
   static constexpr std::size_t statement_bytes_max = 4096;
+
+  struct Statement {
+    std::string text;
+    std::size_t parameters = 0;
+    std::string types{};
+  };
 
   struct Packet {
     char number;
@@ -86,8 +93,15 @@ class MysqlProtocol final : public WireProtocol {
 
     // MariaDB's clients may execute the last statement before they know its id.
     const auto found = statements_.find(std::string(body.substr(0, statement_id_bytes)));
-    const std::string& statement = found != statements_.end() ? found->second : last_prepared_;
-    return {kind_of_sql(statement), statement, std::string(body)};
+    if (found == statements_.end())
+      return {kind_of_sql(last_prepared_), last_prepared_, std::string(body)};
+
+    Statement& statement = found->second;
+    const std::string_view parameters = body.substr(std::min(execute_header_bytes, body.size()));
+    return {kind_of_sql(statement.text), statement.text,
+            command == com_stmt_execute
+                ? mysql_parameters(parameters, statement.parameters, statement.types)
+                : std::string(body)};
   }
 
   // Parses the first packet of a response. `prepared` is the statement's text if the command was
@@ -102,7 +116,12 @@ class MysqlProtocol final : public WireProtocol {
     body.remove_prefix(1);
     if (!prepared.empty()) {
       if (statements_.size() >= statements_max) statements_.clear();
-      statements_[std::string(body.substr(0, statement_id_bytes))] = prepared;
+      // The id is followed by the numbers of columns and of parameters, in two bytes each.
+      const auto byte = [&](std::size_t index) {
+        return index < body.size() ? std::size_t{static_cast<std::uint8_t>(body[index])} : 0;
+      };
+      statements_[std::string(body.substr(0, statement_id_bytes))] = {prepared, byte(6) | byte(7)
+                                                                                              << 8};
       return response;
     }
 
@@ -120,7 +139,7 @@ class MysqlProtocol final : public WireProtocol {
   MessageBuffer from_server_;
   // One entry per command that awaits a response: the statement being prepared, or an empty string.
   std::deque<std::string> awaited_;
-  std::map<std::string, std::string> statements_;  // The prepared statements, by id.
+  std::map<std::string, Statement> statements_;  // The prepared statements, by id.
   std::string last_prepared_;
   bool is_in_transaction_ = false;
 };

@@ -48,6 +48,11 @@ class PostgresProtocol final : public WireProtocol {
   static constexpr std::size_t statements_max = 10'000;
   static constexpr std::size_t statement_bytes_max = 4096;
 
+  struct Statement {
+    std::string text;
+    std::vector<std::uint32_t> types{};  // The OIDs of its parameters.
+  };
+
   struct Message {
     char type;
     std::string_view body;
@@ -91,8 +96,11 @@ class PostgresProtocol final : public WireProtocol {
 
   void read_parse(std::string_view body) {
     if (statements_.size() >= statements_max) statements_.clear();
-    std::string& statement = statements_[take_string(body).substr(0, statement_bytes_max)];
-    statement = take_string(body).substr(0, statement_bytes_max);
+    Statement& statement = statements_[take_string(body).substr(0, statement_bytes_max)];
+    statement = {take_string(body).substr(0, statement_bytes_max)};
+    body = body.substr(0, statement_bytes_max);
+    for (std::size_t at = 2; at + length_bytes <= body.size(); at += length_bytes)
+      statement.types.push_back(load_be<std::uint32_t>(as_bytes(body).data() + at));
   }
 
   // Adds the bound statement and its parameters to the request. A batch binds one statement many
@@ -104,9 +112,10 @@ class PostgresProtocol final : public WireProtocol {
         request_.text.size() + request_.data.size() > wire_message_bytes_max)
       return;
 
-    if (!request_.text.ends_with(statement->second))
-      request_.text += (request_.text.empty() ? "" : "; ") + statement->second;
-    request_.data += body;
+    if (!request_.text.ends_with(statement->second.text))
+      request_.text += (request_.text.empty() ? "" : "; ") + statement->second.text;
+    const std::string values = postgres_parameters(body, statement->second.types);
+    request_.data += (request_.data.empty() || values.empty() ? "" : "; ") + values;
   }
 
   // Handles ErrorResponse, ReadyForQuery and CommandComplete. Returns whether the message ends a
@@ -137,7 +146,7 @@ class PostgresProtocol final : public WireProtocol {
   MessageBuffer from_client_;
   MessageBuffer from_server_;
   // The prepared statements, by name.
-  std::map<std::string, std::string> statements_;
+  std::map<std::string, Statement> statements_;
   WireRequest request_;
   WireResponse response_;
   bool has_started_ = false;

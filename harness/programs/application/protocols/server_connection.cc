@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "harness/programs/application/protocols/http_reader.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
+#include "harness/programs/application/records/applications.h"
 
 namespace faultline::harness {
 namespace {
@@ -57,6 +58,9 @@ class ServerConnection final : public InterceptedStream {
   // A request that has waited this long without a timeout blocks on purpose, as BRPOP does.
   static constexpr Duration blocked_after = 2min;
   static constexpr std::size_t text_bytes_max = 120;
+  // The first calls of a run are kept in full, up to this size.
+  static constexpr std::size_t whole_calls_max = 20'000;
+  static constexpr std::size_t whole_call_bytes_max = 4096;
 
   struct Awaited {
     ServerCall* call = nullptr;  // This is null if faults cannot target the request.
@@ -76,12 +80,20 @@ class ServerConnection final : public InterceptedStream {
     if (request.kind == nullptr || seen_.calls.size() >= output_records_max)
       return awaited_.emplace_back().call;
 
+    const auto kept = [this](const std::string& text) {
+      return one_line(secrets_.masked(text),
+                      seen_.calls.size() < whole_calls_max ? whole_call_bytes_max : text_bytes_max);
+    };
+    if (!transaction_) transaction_ = seen_.calls.size();
     ServerCall& call = seen_.calls.emplace_back(ServerCall{
         .start = interceptor().start,
         .server = server_.node.name(),
         .kind = request.kind,
-        .text = one_line(seen_.identity.secrets().masked(request.text), text_bytes_max),
+        .text = kept(request.text),
+        .data = kept(request.data),
         .inputs = seen_.identity.input_ids().distinct_in(request.text + " " + request.data),
+        .transaction = *transaction_,
+        .occurrence = interceptor().next_occurrence(request.kind->before),
         .sent = now()});
     if (call.kind == &request_kinds::sql_commit)
       call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
@@ -103,9 +115,11 @@ class ServerConnection final : public InterceptedStream {
     }
     if (!count || *count == 0) return count;
 
+    if (ServerCall* call = awaited_.empty() ? nullptr : awaited_.front().call)
+      std::ranges::copy(seen_.identity.input_ids().distinct_in(as_text(buffer.first(*count))),
+                        std::back_inserter(call->returned));
     for (const WireResponse& response : protocol_->read_responses(as_text(buffer.first(*count)))) {
-      if (response.is_error)
-        seen_.last_server_error = server_.node.name() + " said: " + shown(response);
+      if (response.is_error) note_error(response);
       if (awaited_.empty()) continue;
 
       const Awaited awaited = awaited_.front();
@@ -117,8 +131,16 @@ class ServerConnection final : public InterceptedStream {
     return count;
   }
 
+  // An HTTP status means little without its request.
+  void note_error(const WireResponse& response) {
+    const ServerCall* call = awaited_.empty() ? nullptr : awaited_.front().call;
+    seen_.last_server_error = server_.node.name() + " said: " + shown(response);
+    if (call != nullptr && is_http(*call->kind))
+      seen_.last_server_error += " for " + one_line(call->text, text_bytes_max);
+  }
+
   std::string shown(const WireResponse& response) const {
-    return one_line(seen_.identity.secrets().masked(response.text), text_bytes_max);
+    return one_line(secrets_.masked(response.text), text_bytes_max);
   }
 
   // Records the call's outcome, pauses at its "after" probe, and applies any pending response
@@ -128,6 +150,7 @@ class ServerConnection final : public InterceptedStream {
     const bool is_commit = call.kind == &request_kinds::sql_commit;
     const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
     call.has_taken_effect = !has_failed && !response.is_in_transaction;
+    call.has_changed_data = response.has_changed_data;
     call.is_idle =
         call.inputs.empty() && !response.has_changed_data && !(is_commit && has_uncommitted_work_);
     if (!call.is_idle && response.is_in_transaction) {
@@ -156,6 +179,7 @@ class ServerConnection final : public InterceptedStream {
   void end_transaction() {
     has_uncommitted_work_ = false;
     uncommitted_.clear();
+    transaction_.reset();
   }
 
   // Responds with an error and closes the connection, as a load balancer would.
@@ -170,6 +194,7 @@ class ServerConnection final : public InterceptedStream {
 
   // These members never change.
   AppTrace& seen_;
+  const PassedEnvironment secrets_ = secrets_of(interceptor().run.scenario);
   const ServerEnd server_;
   const std::uint64_t server_starts_;
   const std::unique_ptr<WireProtocol> protocol_;
@@ -180,6 +205,7 @@ class ServerConnection final : public InterceptedStream {
   bool has_ended_ = false;             // No further response can arrive.
   std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;
+  std::optional<std::size_t> transaction_;  // See ServerCall::transaction.
   // If this is set, the program reads only these bytes and then the end of the stream.
   std::optional<std::string> injected_;
 };

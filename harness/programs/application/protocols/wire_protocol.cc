@@ -34,7 +34,8 @@ class HttpProtocol final : public WireProtocol {
       const RequestKind& kind =
           message.is_safe() ? request_kinds::http_read : request_kinds::http_write;
       requests.push_back(
-          {&kind, message.method + " " + message.path(), message.target + " " + message.body});
+          {&kind, message.method + " " + message.path(),
+           message.target == message.path() ? message.body : message.target + " " + message.body});
     }
     return requests;
   }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 #include "harness/programs/application/records/text.h"
@@ -20,7 +21,7 @@ inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
 struct WireRequest {
   const RequestKind* kind = nullptr;  // Null if faults cannot target the request, as for a login.
   std::string text{};  // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
-  std::string data{};  // The request's parameters or body.
+  std::string data{};  // The request's body, or its parameters as text.
 };
 
 struct WireResponse {
@@ -47,6 +48,13 @@ std::unique_ptr<WireProtocol> make_redis_protocol();
 /// Classifies SQL text. If it has several statements, a commit outranks a write, and a write
 /// outranks a read. Returns nullptr for BEGIN, SET and similar statements.
 const RequestKind* kind_of_sql(std::string_view statements);
+
+/// Returns the values of a Bind message of PostgreSQL, separated by commas. `rest` begins with the
+/// number of format codes. `types` has the OIDs that Parse has stated, if any.
+std::string postgres_parameters(std::string_view rest, std::span<const std::uint32_t> types);
+/// The same for COM_STMT_EXECUTE of MySQL. `rest` begins with the bitmap of nulls. A client sends
+/// the types only when they change, so `types` keeps them for the next call.
+std::string mysql_parameters(std::string_view rest, std::size_t count, std::string& types);
 
 /// Buffers the bytes of one direction until they form a whole message.
 class MessageBuffer {

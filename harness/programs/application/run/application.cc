@@ -128,10 +128,6 @@ void Application::update_trace() {
 void Application::tick(bool can_serve) {
   if (trace_.ended != Time{}) return;
 
-  for (const Nemesis::InForce& fault : context_.run.faults_in_force()) {
-    if (fault.kind == FaultKind::partition || fault.kind == FaultKind::no_leader)
-      trace_.was_cut_off = true;
-  }
   for (const ProgramStart& start : trace_.starts) {
     if (!can_serve && start.terminated && !start.ended)
       trace_.disrupted_stops.insert(*start.terminated);
@@ -195,6 +191,7 @@ void Application::settle() {
 
   update_trace();
   trace_.ended = now();
+  context_.dependencies.add_interference(trace_.interference);
   for (const std::unique_ptr<BrokerClient>& broker : brokers_) broker->sum_up(true);
   for (FedRecord& record : trace_.input) {
     record.is_acknowledged = std::ranges::any_of(
@@ -204,7 +201,7 @@ void Application::settle() {
 
 // The rows are read before the instances are removed, because an output command may query the
 // program itself.
-void Application::remove(const std::set<SequenceColumn>& advanced) {
+void Application::prepare_removal(const std::set<SequenceColumn>& advanced) {
   if (!hooks_.has_failed() && now() > trace_.ended) output_.run_queries();
   if (!hooks_.has_failed() && expectation_.knowledge == Expectation::Knowledge::nothing)
     output_.find_generated_columns(advanced);
@@ -214,7 +211,6 @@ void Application::remove(const std::set<SequenceColumn>& advanced) {
   output_.note_stream_ends();
   was_read_at_removal_ =
       trace_.output_read_until > std::max(now() - 1500ms, trace_.last_activity());
-  instances_.remove();
 }
 
 void Application::read_to_end() {

@@ -44,7 +44,7 @@ class Application {
   void heal();
   void settle();
   /// `advanced` has the columns whose sequences were advanced before the input.
-  void remove(const std::set<SequenceColumn>& advanced);
+  void prepare_removal(const std::set<SequenceColumn>& advanced);
   void read_to_end();
 
   /// Must be called ten times a second. `can_serve` says whether the brokers and the servers could

@@ -1,6 +1,7 @@
 #include "harness/programs/application/run/applications.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "harness/programs/application/check/time_skip.h"
 #include "harness/programs/application/records/applications.h"
@@ -18,12 +19,14 @@ Applications::Applications(Run& run, RunSetting setting,
       setting_(std::move(setting)),
       brokers_(std::move(brokers)),
       dependencies_(run, setting_.servers),
-      context_{run, dependencies_, {}},
+      context_{run, dependencies_, {}, setting_.dumper, setting_.shifts_process_ids},
       compared_(setting_.expectations.size()) {
   std::vector<const RequestKind*> of_brokers;
   for (const std::unique_ptr<MessageBroker>& broker : brokers_)
     std::ranges::copy(broker->request_kinds(), std::back_inserter(of_brokers));
   context_.interception.kinds = with_server_requests(of_brokers);
+  if (ThreadDumper* dumper = setting_.dumper)
+    context_.interception.hold_until = std::bind_front(&ThreadDumper::hold_until, dumper);
 
   for (std::size_t index = 0; index < setting_.expectations.size(); ++index)
     applications_.emplace_back(context_, brokers_, setting_.expectations[index],
@@ -119,9 +122,26 @@ void Applications::settle() {
 
 void Applications::audit() {
   run_.events.add_phase(audit_phase, "the program is removed, and its output is read to the end");
-  for (Application& application : applications_)
-    application.remove(advanced_.value_or(std::set<SequenceColumn>()));
+  const bool keeps_files = !setting_.kept.paths.empty() && !failure();
+  for (Application& application : applications_) {
+    application.prepare_removal(advanced_.value_or(std::set<SequenceColumn>()));
+    if (!keeps_files) application.instances().remove();
+  }
+  if (keeps_files) remove_and_keep_files();
   for (Application& application : applications_) application.read_to_end();
+}
+
+void Applications::remove_and_keep_files() {
+  context_.interception.is_over = true;
+  for (Application& application : applications_) application.instances().begin_removal();
+  const auto is_running = [](const Application& one) { return one.instances().is_any_running(); };
+  run_.wait_until([&] { return std::ranges::none_of(applications_, is_running); },
+                  after(run_.world.now(), grace_period));
+
+  for (Application& application : applications_) {
+    application.instances().remove();
+    application.instances().keep(setting_.kept);
+  }
 }
 
 bool Applications::on_fault(const FaultSpec& fault, const std::string& node) {
@@ -135,14 +155,24 @@ bool Applications::on_fault(const FaultSpec& fault, const std::string& node) {
 }
 
 void Applications::on_tick() {
-  bool can_serve = run_.faults_in_force().empty() && dependencies_.are_ready();
+  bool are_servers_up = dependencies_.are_ready();
   for (const std::unique_ptr<MessageBroker>& broker : brokers_)
-    can_serve = broker->can_serve() && can_serve;
+    are_servers_up = broker->can_serve() && are_servers_up;
+  const std::vector<Nemesis::InForce> faults = run_.faults_in_force();
+  const auto hides_server = [](const Nemesis::InForce& fault) {
+    return fault.kind != FaultKind::pause && fault.kind != FaultKind::throttle;
+  };
+  if (!are_servers_up || std::ranges::any_of(faults, hides_server)) {
+    for (Application& one : applications_) one.trace().add_outage(last_tick_, run_.world.now());
+  }
+
+  bool can_serve = are_servers_up && faults.empty();
   for (const Application& one : applications_)
     can_serve = can_serve && !one.instances().delays_message();
 
   for (Application& application : applications_) application.tick(can_serve);
   skip_time(can_serve);
+  if (setting_.dumper != nullptr) dump_threads(*setting_.dumper);
 
   // Such time does not count against the program, so without this limit the run would not end.
   const Time previous = std::exchange(last_tick_, run_.world.now());
@@ -152,6 +182,16 @@ void Applications::on_tick() {
     dependency_failure_ =
         Error(Errc::timed_out,
               "a broker or a server kept failing for 30 minutes after the faults had ended");
+}
+
+void Applications::dump_threads(ThreadDumper& dumper) {
+  for (Application& application : applications_) {
+    for (const ProgramNode& node : application.instances().nodes())
+      dumper.tick(run_.world.now(), node);
+    if (!dumper.is_done()) continue;
+    application.trace().failure = Error(Errc::cancelled, "the threads were dumped");
+    application.instances().remove();
+  }
 }
 
 // All programs jump together, and so do the wall clocks of the servers, because a sweeper may

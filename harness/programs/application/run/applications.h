@@ -15,6 +15,9 @@ struct RunSetting {
   const ScenarioInput& input;
   std::vector<Expectation> expectations;  // One for each entry of applications_of().
   bool advances_sequences = false;        // The databases' sequences skip values before the input.
+  bool shifts_process_ids = false;        // The programs get other process ids than usual.
+  KeptFiles kept{};
+  ThreadDumper* dumper = nullptr;  // With a dumper, the run ends early and has no verdict.
 };
 
 /// Why a run has no traces.
@@ -60,7 +63,9 @@ class Applications {
   bool await_servers();
   Result<> await_begin(Env& env);
   bool has_all_output(std::size_t index);
+  void remove_and_keep_files();
   void skip_time(bool can_serve);
+  void dump_threads(ThreadDumper& dumper);
 
   Run& run_;
   const RunSetting setting_;

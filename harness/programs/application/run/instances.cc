@@ -1,6 +1,7 @@
 #include "harness/programs/application/run/instances.h"
 
 #include <algorithm>
+#include "harness/campaign/program_files.h"
 #include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/records/channel.h"
 
@@ -32,15 +33,19 @@ std::optional<Error> Instances::failure() const {
 
 void Instances::add(const std::string& name, const std::function<bool()>& has_work_left) {
   using sim::process::Machine;
-  const Result<sim::process::MachineOptions> options =
-      context_.dependencies.machine_for(program_, name);
+  Result<sim::process::MachineOptions> options = context_.dependencies.machine_for(program_, name);
   if (!options) {
     context_.run.add_node(name, [](Env&) {});
     return check(options.error());
   }
 
+  if (context_.dumper != nullptr) ThreadDumper::prepare(*options);
+
   const auto take_line = [this](const ProgramNode& node, sim::process::Output output,
                                 std::string_view line) {
+    if (context_.dumper != nullptr && context_.dumper->take_line(node, line)) return true;
+    if (is_removed_) return false;
+
     // Python's Antithesis SDK and the JVM print notices about our variables.
     const bool is_notice = line.find(assertions_file) != std::string_view::npos ||
                            line.starts_with("Picked up JAVA_TOOL_OPTIONS");
@@ -65,7 +70,8 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
 Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& node,
                                                   const ProgramHooks::RunProcess& run) {
   // Collect the previous process's assertions now, because Go's SDK empties their file at startup.
-  take_assertions(*std::ranges::find(nodes_, node, &ProgramNode::name));
+  const ProgramNode& own = *std::ranges::find(nodes_, node, &ProgramNode::name);
+  take_assertions(own);
 
   Interceptor interceptor(env, context_.run, trace_, context_.interception);
   std::vector<std::unique_ptr<BrokerProxy>> proxies;
@@ -76,6 +82,9 @@ Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& n
                                                             context_.dependencies, program_);
   networks_[node] = network;
 
+  // A restart changes the process id, so a record that has it must differ between the baselines.
+  if (context_.shifts_process_ids && !program_.real_time)
+    TRY(own.machine()->exec(env, {{"/bin/sh", "-c", ":"}}, [](auto, auto) {}));
   Env intercepted = with_network(env, *network);
   return run(intercepted);
 }
@@ -87,6 +96,7 @@ void Instances::on_line(const ProgramNode& node, sim::process::Output output,
 
   if (std::optional<std::string> id = trace_.identity.confirmed_by(line)) {
     const std::size_t start = networks_.at(node.name()).lock()->interceptor().start;
+    trace_.first_confirmations.try_emplace(*id, now(), start);
     if (trace_.confirmed.emplace(start, *std::move(id)).second) trace_.last_confirmation = now();
   }
   if (output == sim::process::Output::standard &&
@@ -95,6 +105,7 @@ void Instances::on_line(const ProgramNode& node, sim::process::Output output,
 }
 
 void Instances::take_assertions(const ProgramNode& node) {
+  if (is_removed_) return;
   const std::string lines = node.machine()->take_file(assertions_file, assertions_bytes_max);
   if (lines.size() == assertions_bytes_max)
     check(Error(Errc::too_large, "the program writes more than 4 MiB of assertions"));
@@ -134,6 +145,29 @@ void Instances::heal() {
   for (const ProgramNode& node : nodes_) {
     if (std::exchange(names_hidden_until_[node.name()], Time{}) >= now())
       check(node.machine()->set_resolvable(true));
+  }
+}
+
+void Instances::begin_removal() {
+  for (ProgramNode& node : nodes_) take_assertions(node);
+  is_removed_ = true;
+  for (ProgramNode& node : nodes_) node.begin_removal();
+}
+
+bool Instances::is_any_running() const {
+  return std::ranges::any_of(
+      nodes_, [this](const ProgramNode& node) { return context_.run.world.is_running(node.id()); });
+}
+
+// A file that cannot be saved must not cost the run its verdict.
+void Instances::keep(const KeptFiles& kept) const {
+  constexpr std::uint64_t kept_bytes_max = 1 << 30;
+  for (const ProgramNode& node : nodes_) {
+    for (const std::string& path : kept.paths) {
+      const Result<std::size_t> copied =
+          node.machine()->copy_out(path, kept.folder + "/" + node.name(), kept_bytes_max);
+      if (!copied) append_note(kept.folder, not_kept_file, copied.error().detail);
+    }
   }
 }
 

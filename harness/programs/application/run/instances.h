@@ -2,6 +2,8 @@
 #pragma once
 
 #include "harness/programs/application/run/application_network.h"
+#include "harness/programs/application/run/kept_files.h"
+#include "harness/programs/application/run/thread_dumper.h"
 
 namespace faultline::harness {
 
@@ -10,6 +12,8 @@ struct ApplicationContext {
   Run& run;
   Dependencies& dependencies;
   Interception interception;
+  ThreadDumper* dumper = nullptr;
+  bool shifts_process_ids = false;
 };
 
 class Instances {
@@ -37,6 +41,11 @@ class Instances {
   void heal();
   /// Kills the processes for good.
   void remove();
+  /// Sends SIGTERM before remove(). What the processes print or assert from now on does not count.
+  void begin_removal();
+  bool is_any_running() const;
+  /// Copies the files to a folder for each instance.
+  void keep(const KeptFiles& kept) const;
 
   bool has_request_in_flight(Duration unknown_for) const;
   /// Returns whether a process has given up a request during a skip, since the last call.
@@ -61,6 +70,7 @@ class Instances {
   const std::vector<std::unique_ptr<BrokerClient>>& brokers_;
 
   std::deque<ProgramNode> nodes_;
+  bool is_removed_ = false;
   /// This map and the next are keyed by instance.
   std::map<std::string, std::weak_ptr<ApplicationNetwork>> networks_;
   std::map<std::string, Time> names_hidden_until_;

@@ -35,6 +35,8 @@ struct Expectation {
 
   Knowledge knowledge = Knowledge::nothing;
   std::vector<checkers::OutputRecord> records{};
+  /// A failure is explained by a comparison with this run. The verdict does not use it.
+  const AppTrace* baseline = nullptr;
   std::set<std::string> confirmed{};      // The ids that a producer confirms.
   std::set<std::size_t> refused{};        // The requests that the program refuses.
   std::set<std::size_t> filtered{};       // The inputs that have no output in either baseline.

@@ -44,6 +44,16 @@ void AppTrace::identify_anew(const Identity& other) {
   ENSURE(output.size() == output_times.size());
 }
 
+void AppTrace::add_outage(Time from, Time to) {
+  if (outages.empty() || outages.back().second < from) outages.emplace_back(from, to);
+  outages.back().second = to;
+}
+
+bool AppTrace::has_outage_between(Time from, Time to) const {
+  return std::ranges::any_of(
+      outages, [&](const auto& outage) { return outage.first <= to && from <= outage.second; });
+}
+
 Time AppTrace::last_activity() const {
   return std::max({healed.value_or(began), input_ended.value_or(began), last_output(),
                    client.last_transfer, starts.empty() ? began : starts.back().began});

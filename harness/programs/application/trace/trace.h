@@ -119,15 +119,21 @@ struct ServerCall {
   std::string server{};               // The server's node. Empty for input over HTTP.
   const RequestKind* kind = nullptr;  // Null for an input request.
   std::string text{};
+  std::string data{};  // Its parameters or its body, in readable form.
   /// The inputs whose ids the call contains. A commit has the inputs of its transaction.
   std::vector<std::size_t> inputs{};
+  std::vector<std::size_t> returned{};  // The inputs whose ids its response contains.
+  /// All calls of one transaction have the index of its first call in AppTrace::calls.
+  std::size_t transaction = 0;
+  std::uint64_t occurrence = 0;  // See Reached.
   Time sent{};
   std::optional<Time> responded{};  // When the program received the response.
   std::string error{};
   bool has_left = false;
   /// The call succeeded and needs no commit, whether or not the program knows that.
   bool has_taken_effect = false;
-  bool is_idle = false;  // The call changed nothing and contains no id.
+  bool has_changed_data = false;  // The response says so. The change may still need a commit.
+  bool is_idle = false;           // The call changed nothing and contains no id.
 };
 
 /// One occurrence of a probe, at time `at`. It triggers the faults that were armed between
@@ -135,6 +141,7 @@ struct ServerCall {
 struct Reached {
   Time at{};
   Time previous{};
+  std::uint64_t occurrence = 0;  // How often the applications had reached this probe before.
 };
 
 /// A period in which the program had work but made no progress, although the cluster was available.
@@ -142,6 +149,14 @@ struct Standstill {
   Time began{};
   Duration length{};  // On the program's own clock.
   std::optional<Time> ended{};
+};
+
+/// What Faultline itself has refused, replaced or defaulted. That may be why a program does not
+/// work.
+struct Interference {
+  std::set<std::string> refused_versions;   // "Fetch version 3 (the oldest is 4)"
+  std::set<std::string> default_responses;  // "GET /about"
+  std::set<std::string> url_variables;      // The variables that hold the URL of a database.
 };
 
 struct AppTrace {
@@ -161,6 +176,9 @@ struct AppTrace {
   Time last_input() const { return input.empty() ? began : input.back().written; }
   /// Returns when the program last started, received input or wrote output, or the faults ended.
   Time last_activity() const;
+
+  void add_outage(Time from, Time to);
+  bool has_outage_between(Time from, Time to) const;
 
   // --- time ---
   Time began{};  // When the workload began.
@@ -200,6 +218,8 @@ struct AppTrace {
   /// The records that the program has confirmed. Each entry holds an index into `starts` and the
   /// record's id.
   std::set<std::pair<std::size_t, std::string>> confirmed;
+  /// When each id was first confirmed, and by which process.
+  std::map<std::string, std::pair<Time, std::size_t>> first_confirmations;
   Time last_confirmation{};
   /// Only the first baseline has the rows from before the program's start, and generated columns.
   std::vector<WrittenRecord> written_before;
@@ -212,7 +232,9 @@ struct AppTrace {
   std::string last_server_error;
   /// Each HOST or HOST:PORT that the program tried and failed to reach.
   std::set<std::string> missing_addresses;
-  bool was_cut_off = false;  // Whether the run had a network partition or a missing leader.
+  /// The periods in which a broker or a server was down or out of reach.
+  std::vector<std::pair<Time, Time>> outages;
+  Interference interference;
   ClientFacts client;
   std::vector<std::shared_ptr<BrokerLog>> broker_logs;
 };

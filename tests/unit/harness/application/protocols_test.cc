@@ -31,6 +31,31 @@ TEST_CASE("protocols: a request is recognised however its bytes are split") {
   }
 }
 
+TEST_CASE("protocols: binary parameters of PostgreSQL become text") {
+  using namespace std::string_view_literals;
+  const auto text_of = [](std::uint32_t type, std::string_view value) {
+    const std::string bind = std::string("\0\1\0\1\0\1\0\0\0"sv) + static_cast<char>(value.size());
+    return postgres_parameters(bind + std::string(value), std::vector{type});
+  };
+
+  CHECK(text_of(20, "\0\0\0\0\0\x6c\x56\x62"sv) == "7100002");
+  CHECK(text_of(0, "\0\0\0\0\0\x6c\x56\x62"sv) == "7100002");
+  CHECK(text_of(21, "\xff\xfe"sv) == "-2");
+  CHECK(text_of(1700, "\0\3\0\1\0\0\0\2\2\xc6\0\2\x13\x88"sv) == "7100002.50");
+  CHECK(text_of(2950, "\0\1\2\3\4\5\6\7\x08\x09\x0a\x0b\x0c\x0d\x0e\xff"sv) ==
+        "00010203-0405-0607-0809-0a0b0c0d0eff");
+  CHECK(text_of(0, "order-17") == "order-17");
+}
+
+TEST_CASE("protocols: binary parameters of MySQL become text, also without their types") {
+  using namespace std::string_view_literals;
+  std::string types;
+  // The parameters are a BIGINT, a null and a string.
+  CHECK(mysql_parameters("\2\1\x08\0\6\0\xfd\0\x62\x56\x6c\0\0\0\0\0\2ab"sv, 3, types) ==
+        "7100002, NULL, ab");
+  CHECK(mysql_parameters("\2\0\xff\xff\xff\xff\xff\xff\xff\xff\1c"sv, 3, types) == "-1, NULL, c");
+}
+
 TEST_CASE("protocols: the most important statement determines the request's kind") {
   CHECK(kind_of_sql("BEGIN") == nullptr);
   CHECK(kind_of_sql("select commit_time from t for update") == &request_kinds::sql_read);
@@ -53,6 +78,10 @@ TEST_CASE("protocols: a mock server records each successful call, and each idemp
   CHECK(mock.calls("/charges").size() == 1);
   CHECK(mock.calls("GET /charges").size() == 2);
   CHECK(mock.calls("").size() == 2);
+
+  (void)mock.respond({"DELETE", "/other"}, {});
+  const std::vector<WrittenRecord> states = mock.calls("/other", /*as_resources=*/true);
+  CHECK((states.size() == 2 && states[0].key == states[1].key && states[1].value.empty()));
 }
 
 TEST_CASE("protocols: the registry gives a schema one id under all subjects") {

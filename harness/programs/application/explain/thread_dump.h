@@ -1,0 +1,35 @@
+// Reads the thread dumps of Python, the JVM, Go and Node (run/thread_dumper.h), and finds the
+// thread that waits for a request. Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "reports/explanation.h"
+
+namespace faultline::harness {
+
+struct ThreadDump {
+  /// The innermost frame of each thread comes first. A frame of the JVM has the path of its source
+  /// below the source root, such as com/shop/Billing.java.
+  std::vector<std::vector<reports::StackFrame>> threads;
+  bool is_last_stack = false;  // Node shows the user's code that ran last, and no waiting thread.
+};
+
+/// Finds a source file of the user. Returns: its path for display, and the text of one line.
+using FindSource = std::function<std::optional<std::pair<std::string, std::string>>(
+    const std::string& file, std::uint32_t line)>;
+
+/// A frame is the user's own if it lies outside the folders in which runtimes install libraries,
+/// and `find_source` finds its file.
+ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source);
+
+/// `held` was taken while the request was held back, and `released` at the same instant of a run in
+/// which it was not. `request` is text such as "its commit of offset 8 of in-0".
+reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& released,
+                                  const std::string& request);
+
+}  // namespace faultline::harness
