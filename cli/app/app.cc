@@ -175,6 +175,12 @@ class AppTest {
     if (!takes_irregular_input(fault_free) || options_.tested.real_time) return {};
     const Result<harness::Prepared, BaselineFailure>& irregular =
         prepared_for(harness::with_irregular_input(fault_free));
+    // Some clients hand transaction markers to the program. That must not keep it from its test.
+    if (!irregular && irregular.error().kind == BaselineFailure::Kind::crashed &&
+        !is_failure(result_.program, harness::Warning::crash)) {
+      result_.crashes_on_irregular_input = true;
+      return {};
+    }
     if (!irregular)
       return BaselineFailure(
           irregular.error().kind,

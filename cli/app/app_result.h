@@ -21,6 +21,7 @@ struct AppResult {
   const harness::Prepared* prepared = nullptr;
   /// The baseline for input with transactions and gaps, or nullptr if there is none.
   const harness::Baseline* irregular = nullptr;
+  bool crashes_on_irregular_input = false;
   std::vector<reports::Row> conditions{};  // Of the scenario's system.
   harness::AppSearch search{};
   harness::AppFinding finding{};  // The first finding of search.worst, after shrinking.

@@ -93,6 +93,10 @@ std::vector<reports::Row> unchecked_in(const AppResult& result) {
                     "faults on input with transactions or gaps, because the output "
                     "changes with the offsets of the input"});
 
+  if (result.crashes_on_irregular_input)
+    rows.push_back({"not tested",
+                    "input with transactions or gaps, because the program crashes on it. Pass "
+                    "--fail-on crash to see its error"});
   add_of_search(result.search, rows);
   for (const std::string& message : unmet_assertions(result))
     rows.push_back({"not reached",

@@ -97,7 +97,8 @@ inline constexpr Mistake changed_group{
     "group-id-changed",
     "Use the same group.id after a restart, or the consumer does not find its committed offsets."};
 inline constexpr Mistake read_uncommitted{"read-uncommitted",
-                                          "Set isolation.level=read_committed on the consumer."};
+                                          "Set isolation.level=read_committed on the consumer. If "
+                                          "your client has no such setting, upgrade it."};
 inline constexpr Mistake work_after_revoke{
     "work-after-revoke",
     "An instance kept processing records of a partition that it no longer owned. Only a "

@@ -76,6 +76,7 @@ void add_output_files(ProgramEvidence& evidence, const AppTrace& seen,
   for (const std::size_t index : records.unexpected)
     add('+', "unexpected", written, seen.output[index]);
 
+  if (evidence.changes.empty()) return;  // The failure is a stall or a warning.
   evidence.files = {{"expected.txt", lines_of(*expectation.baseline, secrets)},
                     {"output.txt", lines_of(seen, secrets)},
                     {"output.diff", diff}};
