@@ -221,6 +221,8 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(RefusedLog, "damaged log: a stale batch that holds the log start is a gap") {
   REQUIRE(open(LogOpen::existing).has_value());
   in_fiber([&] { REQUIRE(log->delete_records_before(9, 18).has_value()); });
+  // A new epoch rewrites the epoch file, which then begins at the log start.
+  REQUIRE(append_stable(make_batch(2), 3).has_value());
   crash();
   // A misdirected write can bring back a batch of an earlier leader that was truncated.
   constexpr std::size_t leader_epoch_at = 12;
