@@ -38,6 +38,7 @@ FLAWS = {
         "retry-as-new-record",
         "write-not-idempotent",
         "no-idempotency-key",
+        "state-out-of-step",
     ),
 }
 QUERIES = {"update": "select * from orders", "delete": "select * from tickets"}

@@ -175,6 +175,7 @@ Explanation RecordFollower::explain_wrong(const OutputRecord& record) const {
     if (std::optional<Explanation> found = explain_by_inputs(record, inputs, is_any_traceable))
       return *found;
   }
+  if (std::optional<Explanation> found = explain_aggregate(record)) return *found;
   if (is_any_traceable) return {};
   return {
       fmt::format("the cause is not known, because the writes to {} cannot be traced to their "

@@ -30,6 +30,8 @@ class RecordFollower {
   std::optional<Explanation> explain_by_inputs(const checkers::OutputRecord& record,
                                                const std::set<std::size_t>& inputs,
                                                bool& is_any_traceable) const;
+  /// aggregate.cc has this. It explains a key of a topic that gets a new value for each input.
+  std::optional<Explanation> explain_aggregate(const checkers::OutputRecord& record) const;
   FollowedRecord with_input(const checkers::OutputRecord& record) const;
 
   const AppTrace& run_;

@@ -109,6 +109,11 @@ inline constexpr Mistake no_transaction{
     "Records that were not committed are processed again. For exactly-once, write the output and "
     "the offsets in one transaction (in Kafka Streams: processing.guarantee=exactly_once_v2). "
     "Otherwise make the processing idempotent."};
+inline constexpr Mistake state_out_of_step{
+    "state-out-of-step",
+    "After a restart, the program's state does not match its committed offsets. Store the state "
+    "and the offsets in one transaction, and restore both (in Kafka Streams: a state store, and "
+    "processing.guarantee=exactly_once_v2)."};
 inline constexpr Mistake aborted_delivered{"aborted-records-delivered", library_fix};
 inline constexpr Mistake abort_after_commit{"abort-after-commit", library_fix};
 
@@ -183,7 +188,7 @@ inline std::string_view fix_of(std::string_view id) {
                                abort_after_commit, forgotten_retry,    commit_after_failure,
                                ignored_failure,    early_mark,         early_outbox_mark,
                                dual_write,         early_confirmation, write_not_idempotent,
-                               no_idempotency_key, duplicate_input}) {
+                               no_idempotency_key, duplicate_input,    state_out_of_step}) {
     if (known.id == id) return known.fix;
   }
   return {};

@@ -1,0 +1,123 @@
+// The cause of a wrong aggregate, such as a running total, that goes to a topic. Its records
+// contain no id. But if the baseline has one value for each input of the key, they belong together
+// in their order, and the first value that differs shows which input went wrong.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/programs/application/explain/cause.h"
+#include "harness/programs/application/explain/mistakes.h"
+#include "harness/programs/application/records/channel.h"
+#include "harness/programs/application/records/text.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::OutputRecord;
+
+constexpr std::size_t values_shown = 2;
+
+struct SentValue {
+  const Exchange* send;
+  std::string id;
+};
+
+/// Returns the key's inputs in their order, or none if they are in several partitions.
+std::vector<const FedRecord*> inputs_of_key(const AppTrace& trace, const std::string& key) {
+  const std::map<std::size_t, std::string>& keys = trace.identity.input_ids().keys;
+  std::vector<const FedRecord*> inputs;
+  for (const FedRecord& fed : trace.input) {
+    const auto own = fed.inputs.size() == 1 ? keys.find(fed.inputs.front()) : keys.end();
+    if (own == keys.end() || own->second != key) continue;
+    if (fed.is_request() || (!inputs.empty() && inputs[0]->receipt.queue != fed.receipt.queue))
+      return {};
+    inputs.push_back(&fed);
+  }
+  return inputs;
+}
+
+/// A transaction may be aborted, so a program that uses them has no such values.
+std::vector<SentValue> accepted_values(const AppTrace& trace, const OutputRecord& record) {
+  std::vector<SentValue> values;
+  for (const Exchange& send : wire_of(trace).exchanges) {
+    if (!send.was_carried_out || send.traits.is_transactional) continue;
+    for (const ProducedBatch& batch : send.batches) {
+      for (const OutputRecord& sent : batch.records) {
+        if (sent.topic == record.topic && sent.key == record.key)
+          values.push_back({&send, sent.id});
+      }
+    }
+  }
+  return values;
+}
+
+/// Returns the index of the first of the inputs that the process has received.
+std::size_t first_received(const AppTrace& trace, std::size_t start,
+                           const std::vector<const FedRecord*>& inputs) {
+  const Exchanges fetches = exchanges_where(trace, [&](const Exchange& one) {
+    return one.api == protocol::ApiKey::fetch && one.start == start && one.is_acknowledged();
+  });
+  const auto is_received = [&](const FedRecord* input) {
+    return std::ranges::any_of(fetches, [&](auto* fetch) { return span_past(*fetch, *input); });
+  };
+  return static_cast<std::size_t>(std::ranges::find_if(inputs, is_received) - inputs.begin());
+}
+
+}  // namespace
+
+std::optional<Explanation> RecordFollower::explain_aggregate(const OutputRecord& record) const {
+  if (!is_topic(record.topic) || !run_.identity.is_last_value()) return std::nullopt;
+  std::vector<OutputRecord> usual;
+  std::ranges::copy_if(baseline_.output, std::back_inserter(usual), [&](const OutputRecord& one) {
+    return one.topic == record.topic && one.key == record.key;
+  });
+  const std::vector<const FedRecord*> inputs = inputs_of_key(run_, record.key);
+  if (inputs.empty() || inputs.size() != usual.size()) return std::nullopt;
+
+  // A value that is sent again is harmless.
+  const std::vector<SentValue> values = accepted_values(run_, record);
+  std::size_t done = 0;
+  auto wrong = values.begin();
+  for (; wrong != values.end(); ++wrong) {
+    const auto is_repeated = [&](const OutputRecord& one) { return one.id == wrong->id; };
+    if (done < usual.size() && usual[done].id == wrong->id) {
+      ++done;
+    } else if (std::ranges::none_of(std::span(usual).first(done), is_repeated)) {
+      break;
+    }
+  }
+
+  // Only a restart just before the wrong value explains it.
+  if (wrong == values.begin() || wrong == values.end()) return std::nullopt;
+  const Exchange& before = *std::prev(wrong)->send;
+  const ProgramStart& earlier = run_.starts[before.start];
+  if (before.start == wrong->send->start || !earlier.ended || *earlier.ended > wrong->send->sent)
+    return std::nullopt;
+  // If the new process began further on, an input is lost, and the state may be right.
+  const std::size_t resumed = first_received(run_, wrong->send->start, inputs);
+  if (resumed > done || resumed == inputs.size()) return std::nullopt;
+
+  reports::RecordHistory history{"the key " + quoted_bytes(record.key), {}, {}};
+  for (std::size_t index = done - std::min(done, values_shown); index < done; ++index)
+    history.baseline.push_back("sent " + usual[index].id);
+  history.run = history.baseline;
+  history.first_difference = static_cast<std::uint32_t>(history.run.size());
+  if (done < usual.size()) history.baseline.push_back("sent " + usual[done].id);
+  const Receipt& first = inputs[resumed]->receipt;
+  history.run.insert(
+      history.run.end(),
+      {how_it_ended(earlier), fmt::format("fetched record {} of {}", first.position, first.queue),
+       "sent " + wrong->id});
+
+  return Explanation{
+      .text = fmt::format(
+          "its values were right until it {}. Its next process began the key with record {} of {}, "
+          "and sent {}, where the baseline has {}",
+          how_it_ended(earlier), first.position, first.queue, quoted_bytes(wrong->id),
+          quoted_bytes(usual[resumed].id)),
+      .mistake = mistakes::state_out_of_step.id,
+      .witness = {&before, wrong->send},
+      .history = std::move(history)};
+}
+
+}  // namespace faultline::harness
