@@ -13,6 +13,7 @@
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/presets.h"
+#include "harness/programs/url.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/like.h"
 
@@ -86,13 +87,32 @@ Result<harness::Program> tested_program(const AppOptions& options) {
   return program;
 }
 
+/// Moves the password of a server's URL into a variable that is passed to `tested`. So it is
+/// masked, and no report stores it.
+void hide_password(std::string_view word, harness::Program& server, harness::Program& tested) {
+  const std::optional<harness::Url> url = harness::parse_url(std::string(word));
+  if (!url || url->password.empty()) return;
+  // Such a password is in the report anyway, and to mask it would garble the logs.
+  const bool is_public = url->password == url->user || url->password == server.name;
+  const bool is_checked = server.parameters.contains("password");
+  if (is_public || (!is_checked && url->password.size() < harness::secret_length_min)) return;
+
+  std::string variable = "FAULTLINE_" + server.name + "_PASSWORD";
+  for (char& letter : variable)
+    letter = letter == '-' ? '_' : static_cast<char>(std::toupper(letter));
+  ::setenv(variable.c_str(), url->password.c_str(), 1);
+  tested.pass_environment.push_back(variable);
+  if (is_checked) server.parameters["password"] = {"$" + variable};
+}
+
 /// Returns the programs for one --with argument, which is a TOML file or a list of presets and
 /// URLs.
-Result<std::vector<harness::Program>> programs_named(const std::string& argument) {
+Result<std::vector<harness::Program>> programs_named(const std::string& argument,
+                                                     harness::Program& tested) {
   std::vector<harness::Program> programs;
   if (!argument.ends_with(".toml")) {
     for (const std::string_view word : list_items(argument))
-      programs.push_back(TRY(harness::preset_for(word)));
+      hide_password(word, programs.emplace_back(TRY(harness::preset_for(word))), tested);
     return programs;
   }
 
@@ -106,7 +126,7 @@ Result<std::vector<harness::Program>> programs_named(const std::string& argument
 
 Result<> add_other_programs(const AppOptions& options, std::vector<harness::Program>& programs) {
   for (const std::string& argument : options.with) {
-    const Result<std::vector<harness::Program>> named = programs_named(argument);
+    const Result<std::vector<harness::Program>> named = programs_named(argument, programs.front());
     if (!named) return Error(Errc::invalid_argument, "--with: " + named.error().detail);
     programs.insert(programs.end(), named->begin(), named->end());
   }

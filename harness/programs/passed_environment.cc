@@ -40,7 +40,6 @@ std::set<std::string> spellings_of(std::string_view value) {
 }  // namespace
 
 Result<PassedEnvironment> PassedEnvironment::of(const std::vector<std::string>& names) {
-  constexpr std::size_t secret_length_min = 8;
   PassedEnvironment passed;
   for (const std::string& name : names) {
     const char* value = sim::process::inherited_value(name);

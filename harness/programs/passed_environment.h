@@ -11,6 +11,9 @@
 
 namespace faultline::harness {
 
+/// Shorter values are not masked, because they also occur by chance.
+inline constexpr std::size_t secret_length_min = 8;
+
 class PassedEnvironment {
  public:
   PassedEnvironment() = default;
@@ -20,9 +23,8 @@ class PassedEnvironment {
   /// Each element has the form NAME=VALUE.
   const std::vector<std::string>& assignments() const { return assignments_; }
 
-  /// Returns the line with each value replaced by `***`. Values of fewer than eight characters are
-  /// kept, because they also occur by chance. Each line of a multi-line value is masked separately.
-  /// A value is also found if it is escaped for JSON or for a URL.
+  /// Returns the line with each value replaced by `***`. Each line of a multi-line value is masked
+  /// separately. A value is also found if it is escaped for JSON or for a URL.
   std::string masked(std::string_view line) const;
 
  private:

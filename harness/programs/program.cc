@@ -6,6 +6,7 @@
 
 #include "base/shell_quote.h"
 #include "harness/programs/presets.h"
+#include "sim/process/command.h"
 
 faultline::harness::EnumNames<faultline::checkers::Guarantee> faultline::checkers::names_of(
     Guarantee) {
@@ -135,7 +136,15 @@ void read_value(const Source& source, Program& program) {
 
 TemplateNames template_names(std::span<const Program> all, const Program& own) {
   TemplateNames names{{{"peers", own.nodes()}}};
-  for (const Program& program : all) names.lists.emplace(program.name, program.nodes());
+  for (const Program& program : all) {
+    names.lists.emplace(program.name, program.nodes());
+    for (const std::string& variable : program.pass_environment) {
+      const char* passed = sim::process::inherited_value(variable);
+      for (const auto& [name, value] : own.parameters) {
+        if (passed != nullptr && value.text == "$" + variable) names.texts[name] = passed;
+      }
+    }
+  }
   return names;
 }
 
