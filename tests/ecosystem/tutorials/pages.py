@@ -37,6 +37,11 @@ PAGES = {
         },
         downloads=True,
     ),
+    "coverage": Page(
+        "docs/applications/coverage.md",
+        typed_as={"-m venv": in_service("payments"), "for artifact": 'cd "$CLONE" && {}'},
+        downloads=True,
+    ),
     "testing": Page("docs/testing/tutorial.md"),
     "checkers": Page(
         "docs/checkers/tutorial.md",
