@@ -5,6 +5,10 @@
 #include "cli/client/client_session.h"
 #include "cli/common/command_line.h"
 
+namespace faultline::harness {
+class System;
+}
+
 namespace faultline::cli {
 
 /// Adds the options of every command that connects to a cluster, such as -b and --timeout.
@@ -12,6 +16,8 @@ void add_client_options(CLI::App& sub, ClientOptions& options);
 
 void add_admin_commands(CLI::App& app, CommandLine& line);
 void add_app_command(CLI::App& app, CommandLine& line);
+void add_debug_command(CLI::App& app, CommandLine& line,
+                       std::vector<const harness::System*> systems);
 void add_doctor_command(CLI::App& app, CommandLine& line);
 void add_assess_command(CLI::App& app, CommandLine& line);
 void add_client_commands(CLI::App& app, CommandLine& line);

@@ -16,7 +16,7 @@ void sort_commands(CLI::App& app) {
   const auto list = [&](const char* heading, std::initializer_list<const char*> names) {
     for (const char* name : names) app.get_subcommand(name)->group(heading);
   };
-  list("Test your application or your Kafka", {"app", "assess", "verify", "doctor"});
+  list("Test your application or your Kafka", {"app", "debug", "assess", "verify", "doctor"});
   list("Simulate scenarios, and explain failures",
        {"run", "shrink", "why", "report", "known-bugs", "hunt"});
   list("Check recorded histories", {"check", "convert"});
@@ -45,9 +45,11 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_assess_command(app, line);
   add_verify_command(app, line);
   add_doctor_command(app, line);
-  add_testing_commands(app, line,
-                       {&harness::application_system(), &harness::zookeeper_system(),
-                        &harness::operations_system(), &harness::programs_system()});
+  const std::vector<const harness::System*> systems{
+      &harness::application_system(), &harness::zookeeper_system(), &harness::operations_system(),
+      &harness::programs_system()};
+  add_debug_command(app, line, systems);
+  add_testing_commands(app, line, systems);
   add_history_commands(app, line);
   add_cluster_commands(app, line);
   add_node_commands(app, line);

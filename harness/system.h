@@ -171,6 +171,9 @@ class System {
   virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const {
     return {};
   }
+  /// Returns a saved failure with its faults at other occurrences of their requests, for seed 1.
+  /// Requires: prepare() has succeeded.
+  virtual std::vector<Scenario> retargeted(const Scenario& /*saved*/) const { return {}; }
   /// Returns whether fork() copies a whole run. If not, each branch of a run is run from the start.
   virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
   /// Returns the requests that a fault can hold back. The list is empty if requests cannot be

@@ -18,6 +18,7 @@
 #include "harness/campaign/files.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/kafka/broker_faults.h"
+#include "harness/programs/application/plan/retarget.h"
 #include "harness/programs/application/records/applications.h"
 #include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
@@ -234,17 +235,19 @@ class AppTest {
     if (options_.tested.real_time) return;
 
     const auto deadline = std::chrono::steady_clock::now() + app_shrinking_time;
-    const harness::Failure found{.scenario = failed.scenario,
-                                 .seed = failed.seed,
-                                 .rule = result_.finding.rule,
-                                 .program = options_.program};
+    const harness::Failure found{
+        .scenario = harness::as_saved_failure(
+            harness::sample(failed.scenario, failed.seed).scenario, failed.result.injected),
+        .seed = failed.seed,
+        .rule = result_.finding.rule,
+        .program = options_.program};
     using enum harness::InvestigateOptions::Shrinking;
     harness::InvestigateOptions how{
         .shrinking = to_the_end, .out = options_.out, .jobs = options_.jobs, .max_tries = 1};
     how.stop = [&] { return std::chrono::steady_clock::now() > deadline; };
     // A failure with a single fault cannot be shrunk further.
     const bool is_targeted = failed.scenario.chaos.families.empty();
-    if (result_.search.interrupted || (is_targeted && failed.scenario.faults.size() <= 1))
+    if (result_.search.interrupted || (is_targeted && found.scenario.faults.size() <= 1))
       how.shrinking = none;
 
     Result<harness::Failure> known = investigate_in_terminal(found, how);

@@ -98,7 +98,9 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
       "Exit status: 0 as expected, 1 safety violated, an expected failure did not occur, or "
       "nothing tested, 2 bad usage or file,\n"
       "3 liveness violated (no progress), 4 not deterministic, 5 internal error (a crash among "
-      "them), 130 interrupted with no failure so far.");
+      "them),\n"
+      "6 a fault of a saved failure can no longer be injected, 130 interrupted with no failure so "
+      "far.");
   sub->callback([&] {
     if (options.scenarios.empty() && !options.list) throw CLI::RequiredError("SCENARIO");
     command = [&] { return run(options); };

@@ -270,6 +270,40 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   return totals;
 }
 
+// Runs a saved failure as it was saved, and then with its faults at other occurrences of their
+// requests. `input` becomes the first variant that fails, or else one that has all its faults. A
+// report, and any other scenario, is only run as it is.
+std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input,
+                                      std::optional<Interruption>& interruption) {
+  const auto is_decided = [](const std::optional<RunTotals>& totals) {
+    const ExitCode code = totals ? totals->campaign.exit_code() : ExitCode::internal;
+    return code != ExitCode::ok && code != ExitCode::no_verdict;
+  };
+  std::optional<RunTotals> totals = run_seeds(options, input, interruption);
+  const harness::Scenario saved = input.failure.scenario;
+  if (!saved.retarget_from || !input.failure.hash.empty() || input.seeds.size() > 1) return totals;
+
+  double seconds = totals ? totals->seconds : 0;
+  for (const harness::Scenario& scenario : saved.system->retargeted(saved)) {
+    if (is_decided(totals)) break;
+    RunInput variant = input;
+    variant.failure.scenario = scenario;
+    variant.failure.seed = 1;
+    variant.seeds = {1, 1};
+    std::optional<RunTotals> of_variant = run_seeds(options, variant, interruption);
+    if (!of_variant) return std::nullopt;
+
+    seconds += of_variant->seconds;
+    if (of_variant->campaign.exit_code() == ExitCode::no_verdict) continue;
+    input = std::move(variant);
+    totals.emplace(
+        RunTotals{harness::Campaign(input.failure.scenario), seconds, of_variant->interrupted});
+    if (of_variant->campaign.size() > 0) totals->campaign.add(of_variant->campaign.report(1));
+    totals->campaign.interrupt(1 - totals->campaign.size());
+  }
+  return totals;
+}
+
 bool is_failure(ExitCode code) { return code != ExitCode::ok && code != ExitCode::interrupted; }
 
 // Builds the output for one scenario. Investigates the seed chosen for display, writes the
@@ -354,12 +388,12 @@ std::vector<reports::TestCase> cases_of(const RunOptions& options, const RunInpu
       input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed); });
 }
 
-ExitCode run_one(const RunOptions& options, const RunInput& input) {
+ExitCode run_one(const RunOptions& options, RunInput input) {
   const harness::Scenario& scenario = input.failure.scenario;
   if (options.live) print_at_once(options, sampled_text(scenario, input.seeds.first) + "\n");
   std::optional<Interruption> interruption;
   if (input.seeds.size() > 1) interruption.emplace();
-  const std::optional<RunTotals> totals = run_seeds(options, input, interruption);
+  const std::optional<RunTotals> totals = run_variants(options, input, interruption);
   if (!totals) return ExitCode::internal;
 
   const harness::Campaign& campaign = totals->campaign;
@@ -430,9 +464,9 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   Result<> saved;
   std::optional<Interruption> interruption;
 
-  for (const RunInput& input : inputs) {
+  for (RunInput input : inputs) {
     interruption.emplace();
-    const std::optional<RunTotals> totals = run_seeds(options, input, interruption);
+    const std::optional<RunTotals> totals = run_variants(options, input, interruption);
     if (!totals) return ExitCode::internal;
 
     const harness::Campaign& campaign = totals->campaign;

@@ -12,10 +12,13 @@
 namespace faultline::harness {
 namespace {
 
-constexpr const char* missed_faults_text = "no fault of the scenario was injected";
 constexpr const char* missed_faults_fix =
     "Check that each fault's 'when' names an event that happens between its 'at' and the "
     "scenario's 'duration', and that its 'node' is running at that time.";
+constexpr const char* stale_failure_fix =
+    "The program no longer sends the request that the fault waits for. Run `faultline app` again. "
+    "If it finds a failure, save that one in place of this file. If the guarantee holds, delete "
+    "this file.";
 
 struct Total {
   std::string anomaly;
@@ -148,9 +151,16 @@ bool Campaign::found_enough() const {
 
 // A fault is not injected if the event in its `when` does not happen, or if it finds no target.
 // One seed may miss its faults by chance, but if all do, the scenario has not tested what it says.
-bool Campaign::has_missed_all_faults() const {
+// A saved failure needs each of its faults.
+bool Campaign::has_missed_faults() const {
   const bool has_passed = violations_ == 0 && seeds_left_ == 0 && scenario_.expect.finding.empty();
+  if (scenario_.retarget_from) return has_passed && !warnings().empty();
   return has_passed && !scenario_.faults.empty() && statistics_.faults.empty();
+}
+
+std::string Campaign::missed_faults_text() const {
+  return scenario_.retarget_from ? "the saved failure cannot be tested any more: " + warnings()[0]
+                                 : "no fault of the scenario was injected";
 }
 
 // Says which written faults no seed has injected. That is only a warning, because a corrected
@@ -183,9 +193,9 @@ bool Campaign::has_unexpected_violation() const {
 }
 
 ExitCode worse_of(ExitCode a, ExitCode b) {
-  constexpr std::array order{ExitCode::internal, ExitCode::not_deterministic,
+  constexpr std::array order{ExitCode::internal,        ExitCode::not_deterministic,
                              ExitCode::safety_violated, ExitCode::liveness_violated,
-                             ExitCode::interrupted};
+                             ExitCode::no_verdict,      ExitCode::interrupted};
   return std::ranges::find(order, b) < std::ranges::find(order, a) ? b : a;
 }
 
@@ -210,7 +220,8 @@ const SeedReport* Campaign::worst_seed() const {
 ExitCode Campaign::exit_code() const {
   if (const SeedReport* worst = worst_seed()) return exit_code_of(*worst);
   if (seeds_left_ > 0) return ExitCode::interrupted;
-  if (has_missed_all_faults()) return ExitCode::vacuous;
+  if (has_missed_faults())
+    return scenario_.retarget_from ? ExitCode::no_verdict : ExitCode::vacuous;
   return found_enough() ? ExitCode::ok : ExitCode::safety_violated;
 }
 
@@ -240,8 +251,10 @@ std::string Campaign::headline() const {
 }
 
 Campaign::Verdict Campaign::verdict() const {
-  if (has_missed_all_faults())
-    return {std::string(to_string(SeedReport::Outcome::vacuous)), missed_faults_text};
+  if (has_missed_faults())
+    return {std::string(scenario_.retarget_from ? "incomplete"
+                                                : to_string(SeedReport::Outcome::vacuous)),
+            missed_faults_text()};
 
   std::string rule = scenario_.expect.finding;
   std::uint64_t seeds = rule.empty() ? size() : found();
@@ -290,7 +303,10 @@ std::string Campaign::complaint(const SeedReport& report) const {
                                               : complaint_about(report, scenario_.expect).second;
 }
 
-std::string Campaign::fix() const { return has_missed_all_faults() ? missed_faults_fix : ""; }
+std::string Campaign::fix() const {
+  if (!has_missed_faults()) return {};
+  return scenario_.retarget_from ? stale_failure_fix : missed_faults_fix;
+}
 
 std::string Campaign::interruption_text() const {
   constexpr std::size_t shown = 20;
@@ -308,7 +324,7 @@ std::string Campaign::expectation_text() const {
   const std::string& finding = scenario_.expect.finding;
   if (violations_ > 0)
     return fmt::format("NOT as expected: {} of {}", violations_, seeds_text(reports_.size()));
-  if (has_missed_all_faults()) return fmt::format("NOT as expected: {}", missed_faults_text);
+  if (has_missed_faults()) return fmt::format("NOT as expected: {}", missed_faults_text());
 
   const std::string so_far = seeds_left_ > 0 ? "so far " : "";
   if (reports_.empty()) return "no seed has ended";
@@ -448,10 +464,9 @@ std::vector<reports::TestCase> Campaign::test_cases(
                      fmt::format("{} found in {}, at least {} expected", finding,
                                  seeds_text(found()), must_be_found())});
   }
-  if (has_missed_all_faults())
+  if (has_missed_faults())
     cases.push_back({"injects a fault", file, Status::failure,
-                     std::string(checkers::anomaly::vacuous), missed_faults_text,
-                     missed_faults_fix});
+                     std::string(checkers::anomaly::vacuous), missed_faults_text(), fix()});
   if (seeds_left_ > 0)
     cases.push_back({"the remaining seeds", file, Status::skipped, "",
                      "interrupted with " + seeds_text(seeds_left_) + " not run"});

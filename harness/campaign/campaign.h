@@ -66,7 +66,8 @@ class Campaign {
   std::uint64_t found() const;
   std::uint64_t must_be_found() const;
   bool found_enough() const;
-  bool has_missed_all_faults() const;
+  bool has_missed_faults() const;
+  std::string missed_faults_text() const;
   const SeedReport* worst_seed() const;
   bool has_unexpected_violation() const;
   std::vector<std::string> warnings() const;
@@ -84,7 +85,7 @@ class Campaign {
 };
 
 /// Returns the worse exit status. The order, worst first, is: internal error, not deterministic,
-/// safety, liveness, interrupted.
+/// safety, liveness, no verdict, interrupted.
 ExitCode worse_of(ExitCode a, ExitCode b);
 
 }  // namespace faultline::harness

@@ -96,6 +96,11 @@ class Run {
   std::uint64_t faults_begun() const;
   /// Ends all faults now, and starts each node that is down.
   void heal() { nemesis_->heal(); }
+  /// Injects no further fault, and ends the ticks. The run then has no meaningful verdict.
+  void abandon() {
+    nemesis_->cease();
+    is_watched_ = false;
+  }
 
   /// Returns whether something happened that no fault model allows, such as a restore of old
   /// backups. From then on data may be lost and service may stop. So report() ignores later

@@ -57,6 +57,7 @@ void describe(Fields& fields, Scenario& scenario) {
   fields.add("system", scenario.system_name, fixed);
   fields.add("name", scenario.name, fixed);
   fields.add("duration", scenario.duration, a_millisecond);
+  fields.add("retarget_from", scenario.retarget_from, fixed);
   fields.add("bug", scenario.bugs);
   fields.add("swarm", scenario.swarm);
   fields.add("buggify", scenario.buggify);

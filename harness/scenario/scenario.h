@@ -160,6 +160,9 @@ struct Scenario {
   DiskModel disk;
   Chaos chaos;
   std::vector<FaultSpec> faults;
+  /// If set, the scenario is a saved failure, which System::retargeted() adapts to a changed
+  /// program. It is the time of the request that triggered the first fault.
+  std::optional<Duration> retarget_from;
   std::vector<Branch> branches;
   std::vector<std::string> tolerate;  // Anomalies that are counted but are not failures.
   /// The system must catch up within this time after everything has healed.

@@ -115,7 +115,8 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
     explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature,
                           budget, options);
     failure.rule = explanation.rule;
-    if (const auto& decisive = recorded.record.violation_of(failure.rule)->decisive)
+    const auto& decisive = recorded.record.violation_of(failure.rule)->decisive;
+    if (decisive && options.takes_stack_trace)
       explanation.stack = explainer_of(recorded.sampled)
                               .stack_at(*decisive, recorded.sampled, failure.seed, options.jobs);
   }

@@ -69,6 +69,7 @@ struct InvestigateOptions {
   std::string out{};
   /// If this flag is false, a run with nothing to explain is reported as it is.
   bool must_fail = true;
+  bool takes_stack_trace = true;
   unsigned jobs = 1;
   /// The number of runs per instant of the curve, and the minimum number of runs per part.
   std::uint32_t branches = 16;

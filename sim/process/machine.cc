@@ -3,12 +3,13 @@
 #include <utility>
 
 #include "sim/process/container/copy_out.h"
+#include "sim/process/inspector.h"
 #include "sim/process/supervisor.h"
 
 namespace faultline::sim::process {
 namespace {
 
-class SupervisedMachine final : public Machine {
+class SupervisedMachine final : public Machine, private Inspector {
  public:
   explicit SupervisedMachine(std::shared_ptr<Container> container)
       : container_(std::move(container)) {}
@@ -24,7 +25,9 @@ class SupervisedMachine final : public Machine {
 
   Result<Exit> exec(Env& env, const Command& command, const OnLine& on_line) override {
     const std::shared_ptr<Container> container = container_;
-    return std::make_shared<Supervisor>(env, *container, on_line, ++starts_)->run(&command);
+    const auto supervisor = std::make_shared<Supervisor>(env, *container, on_line, ++starts_);
+    last_command_ = supervisor;
+    return supervisor->run(&command);
   }
 
   std::string take_file(const std::string& name, std::size_t bytes_max) override {
@@ -67,9 +70,40 @@ class SupervisedMachine final : public Machine {
     return notes;
   }
 
+  Inspector* inspector() override { return this; }
+
  private:
+  Result<Descriptor> connect(std::uint16_t port, std::function<void()> on_data) override {
+    const std::shared_ptr<Supervisor> supervisor = running_.lock();
+    if (!supervisor) return Error(Errc::connection_refused);
+    return supervisor->connect_from_outside(port, std::move(on_data));
+  }
+
+  void set_alone(bool is_alone) override {
+    if (const auto supervisor = running_.lock()) supervisor->set_alone(is_alone);
+  }
+
+  void wake() override {
+    if (const auto supervisor = running_.lock()) supervisor->notice_outside();
+  }
+
+  bool is_busy() const override {
+    const std::shared_ptr<Supervisor> supervisor = running_.lock();
+    return supervisor && supervisor->has_used_slice();
+  }
+
+  void wake_command() override {
+    if (const auto supervisor = last_command_.lock()) supervisor->notice_outside();
+  }
+
+  bool is_command_reading(dev_t terminal) const override {
+    const std::shared_ptr<Supervisor> supervisor = last_command_.lock();
+    return supervisor && supervisor->is_reading(terminal);
+  }
+
   std::shared_ptr<Container> container_;
   std::weak_ptr<Supervisor> running_;
+  std::weak_ptr<Supervisor> last_command_;
   std::uint64_t starts_ = 0;
 };
 

@@ -81,6 +81,8 @@ struct MachineNotes {
   std::vector<std::string> damage{};
 };
 
+class Inspector;
+
 class Machine {
  public:
   /// Creates a machine whose program runs in virtual time, one thread at a time. The same seed
@@ -125,6 +127,9 @@ class Machine {
   /// Sends `signal` to each process of the program that has a handler for it. Returns: whether
   /// there is such a process.
   virtual bool signal_handlers(int /*signal*/) { return false; }
+
+  /// Returns: nullptr unless the machine is supervised.
+  virtual Inspector* inspector() { return nullptr; }
 
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;

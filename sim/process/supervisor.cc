@@ -1,5 +1,6 @@
 #include "sim/process/supervisor.h"
 
+#include <fcntl.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
@@ -52,6 +53,35 @@ bool Supervisor::signal_handlers(int signal) {
   return handlers_.processes.signal_handlers(signal);
 }
 
+Result<Descriptor> Supervisor::connect_from_outside(std::uint16_t port,
+                                                    std::function<void()> on_data) {
+  Descriptor end = TRY(handlers_.sockets.connect_from_outside(port));
+  outside_end_ = Descriptor(::fcntl(end.number(), F_DUPFD_CLOEXEC, 0));
+  on_outside_data_ = std::move(on_data);
+  return end;
+}
+
+void Supervisor::set_alone(bool is_alone) {
+  if (std::exchange(is_alone_, is_alone) != is_alone) notice_outside();
+}
+
+// A terminal sends signals by itself, for example at Ctrl-C.
+void Supervisor::notice_outside() {
+  if ((outside_end_.poll(0) & POLLHUP) != 0) outside_end_ = {};
+  scheduler_.expect_signals();
+  handlers_.relay.notify();
+  inspected_.notify_all();
+}
+
+bool Supervisor::is_reading(dev_t terminal) const {
+  const auto is_input = [&](const FileWait& wait) {
+    return (wait.events & POLLIN) != 0 && wait.file.status().st_rdev == terminal;
+  };
+  return std::ranges::any_of(scheduler_.threads, [&](const Thread& thread) {
+    return thread.wait.deadline == no_deadline && std::ranges::any_of(thread.wait.files, is_input);
+  });
+}
+
 Result<Exit> Supervisor::run_to_end(const Command* other) {
   // An additional command shares the program's clocks, which must not go backwards.
   if (other == nullptr) scheduler_.reset_clocks();
@@ -72,8 +102,8 @@ Result<Exit> Supervisor::run_to_end(const Command* other) {
     if (Thread* thread = scheduler_.choose_thread()) {
       run_turn(*thread);
       may_files_be_ready = true;
-      const Time reached = scheduler_.on_node_clock(scheduler_.now());
-      if (reached - env_.clock.now() > lead_max) TRY(sleep_until(reached));
+      if (outside_end_ && outside_end_.is_ready(POLLIN)) on_outside_data_();
+      TRY(await_world());
       continue;
     }
 
@@ -85,6 +115,18 @@ Result<Exit> Supervisor::run_to_end(const Command* other) {
   poll_files();
   TRY(sleep_until(env_.clock.now() + linger_time));
   return *scheduler_.end;
+}
+
+Result<> Supervisor::await_world() {
+  const Time reached = scheduler_.on_node_clock(scheduler_.now());
+  const Duration lead = reached - env_.clock.now();
+  if (lead <= lead_max) return {};
+
+  if (is_alone_) container_.skipped_time += lead;
+  has_used_slice_ = is_alone_;
+  const Result<> woken = inspected_.wait(is_alone_ ? no_deadline : reached);
+  has_used_slice_ = false;
+  return !woken && woken.error() == Errc::cancelled ? woken : Result<>();
 }
 
 // Waits in virtual time until a thread may be able to run. Returns: whether the network has changed

@@ -29,6 +29,13 @@ class Supervisor {
   /// Makes an idle program read its clocks again.
   void wake() { changed_.notify_all(); }
 
+  // These implement Inspector.
+  Result<Descriptor> connect_from_outside(std::uint16_t port, std::function<void()> on_data);
+  void set_alone(bool is_alone);
+  void notice_outside();
+  bool has_used_slice() const { return has_used_slice_; }
+  bool is_reading(dev_t terminal) const;
+
  private:
   /// Tracks the current period without activity on the program's connections.
   struct Silence {
@@ -39,6 +46,7 @@ class Supervisor {
   };
 
   Result<Exit> run_to_end(const Command* other);
+  Result<> await_world();
   Result<bool> idle();
   void poll_files();
   void run_turn(Thread& thread);
@@ -53,6 +61,13 @@ class Supervisor {
   Handlers handlers_;
   std::vector<pollfd> polled_;
   Silence silence_;
+
+  // These members matter only under an Inspector.
+  Condition inspected_;
+  Descriptor outside_end_;  // A duplicate of the result of connect_from_outside().
+  std::function<void()> on_outside_data_;
+  bool is_alone_ = false;
+  bool has_used_slice_ = false;
 };
 
 }  // namespace faultline::sim::process

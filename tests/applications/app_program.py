@@ -364,12 +364,88 @@ class Explanations(InFolder):
         kept = self.folder / "app-report-files/failure/app-0/at-exit.out"
         self.assertEqual(kept.read_text(), "a-long-secret")
 
+    def test_the_password_of_a_server_is_in_no_file_of_the_report(self):
+        logs_it = "import os; print(os.environ['REDIS_URL'])\n"
+        (self.folder / "app.py").write_text(logs_it + EXAMPLE.command[1].read_text())
+        server = ("--with", "redis://:open-sesame@cache", "--setup", "redis:set a 1")
+        options = (*EXAMPLE.options, *server, "--faults", "kill", "--runs", 2)
+        told = self.app(1, *options, "--", PYTHON, "app.py")["text"]
+        self.assertIn("with FAULTLINE_REDIS_PASSWORD in your environment", told)
+
+        report = self.folder / "app-report"
+        self.assertIn("redis://:***@", (report / "logs/app-0.log").read_text())
+        for file in filter(pathlib.Path.is_file, report.rglob("*")):
+            self.assertNotIn("open-sesame", file.read_text(), file)
+
     def test_what_faultline_has_defaulted_is_named_first(self):
         asks = "import urllib.request as web; web.urlopen('http://peer:8080/about')"
         result = self.app(
             1, "--with", "http://peer:8080", "--writes", "out", "--", PYTHON, "-c", asks
         )
         self.assertRegex(result["reason"], r"to 'out'\. The mock server has answered GET /about")
+
+
+class SavedFailure(InFolder):
+    HARMLESS_EDITS = (
+        ("while True:", "import time; time.sleep(0.02)\nwhile True:"),
+        ("import sys", "import sys, time; time.sleep(3)"),
+        ("    producer.poll(0)", "    producer.poll(0); print('sending')"),
+        ("    print(", "    import time; time.sleep(0.02)\n    print("),
+        ('"billing"', '"accounting"'),
+    )
+
+    def setUp(self):
+        super().setUp()
+        self.source = EXAMPLE.command[1].read_text()
+        self.edit("", "")
+        self.app(1, *EXAMPLE.options, "--faults", "kill", "--runs", 2, "--", PYTHON, "app.py")
+        (self.folder / "app-report/scenario.toml").rename(self.folder / "saved.toml")
+
+    def edit(self, old, new):
+        self.assertIn(old, self.source)
+        (self.folder / "app.py").write_text(self.source.replace(old, new))
+
+    def test_it_fails_after_harmless_edits_and_passes_after_the_fix(self):
+        for old, new in self.HARMLESS_EDITS:
+            with self.subTest(new):
+                self.edit(old, new)
+                self.assertIn("never reached", self.call(1, "run", "saved.toml", "--no-shrink"))
+
+        self.edit("producer.poll(0)", "producer.flush()")
+        self.call(0, "run", "saved.toml")
+
+    def test_a_fault_whose_request_is_gone_gives_status_6(self):
+        self.edit("producer.poll(0)", "producer.flush()")
+        saved = self.folder / "saved.toml"
+        second = '[[fault]]\nat = "1s"\nkind = "stop"\nnode = "actor"\nwhen = "after EndTxn"\n'
+        saved.write_text(saved.read_text().replace("[checks]", second + "[checks]"))
+        told = self.call(6, "run", "saved.toml")
+        self.assertIn("no stop was injected", told)
+        self.assertIn("Run `faultline app` again", told)
+
+
+class Debug(InFolder):
+    def setUp(self):
+        super().setUp()
+        self.app(1, *EXAMPLE.options, "--faults", "kill", "--runs", 2, "--", *EXAMPLE.command)
+        self.command = [PROGRAM, "debug", "app-report", "--allow-commands"]
+
+    def test_stops_and_a_shell_leave_the_run_as_it_was(self):
+        self.assertIn("Nothing was run", self.call(2, "debug", "app-report"))
+        typed = "next 2\nstep 3\nshell echo $INSTANCE; exit 3\nstep 2\nattach\ncontinue\n"
+        told = subprocess.run(
+            self.command, cwd=self.folder, input=typed, capture_output=True, text=True, check=True
+        ).stdout
+        for expected in (
+            "matches the report",
+            "before step 3",
+            "app-0\nThe command exited with status 3",
+            "before step 2",
+            "with --debugger",
+            "The run has failed",
+        ):
+            self.assertIn(expected, told)
+        self.assertNotIn("differed", told)
 
 
 class App(InFolder):

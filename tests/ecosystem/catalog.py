@@ -10,6 +10,7 @@ from ecosystem import (
     admin_tools,
     applications,
     clients,
+    debugging,
     frameworks,
     many_machines,
     security,
@@ -293,6 +294,11 @@ TESTS = {
     "app-stacks": EcosystemTest(
         applications.stack_traces,
         "`faultline app` shows the line of an early commit in Go, Node and Java",
+        nodes=(),
+    ),
+    "docs-debugging": EcosystemTest(
+        debugging.follow_tutorial,
+        "the commands of `docs/applications/debugging.md` reach psql, debugpy and jdb",
         nodes=(),
     ),
     "app-outages": EcosystemTest(

@@ -4,6 +4,7 @@
 #include "broker/protocol/frame.h"
 #include "harness/programs/application/dependencies/schema_registry.h"
 #include "harness/programs/application/explain/explanation.h"
+#include "harness/programs/application/protocols/debugger_wire.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/records/comparison.h"
 #include "harness/programs/application/records/input_line.h"
@@ -29,6 +30,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       (void)wire->read_requests(halves[is_swapped ? 1 : 0]);
       (void)wire->read_responses(halves[is_swapped ? 0 : 1]);
     }
+  }
+
+  for (const auto& [debugger, start] : {std::pair(harness::Debugger::debugpy, "Content-Length: "),
+                                        {harness::Debugger::jdwp, "JDWP-Handshake"}}) {
+    const std::unique_ptr<harness::DebuggerWire> wire = harness::DebuggerWire::of(debugger);
+    (void)wire->read_from_debugger(start + halves[0]);
+    (void)wire->read_from_program(start + halves[1]);
+    (void)wire->is_suspended();
   }
 
   harness::InputIds ids;

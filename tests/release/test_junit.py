@@ -179,7 +179,7 @@ class Example(unittest.TestCase):
             "noAssertion": "Billing was not tested",
             "noMainMethod": "main",
             "unknownBroker": "7",
-            "staleFailure": "no fault of the scenario was injected",
+            "staleFailure": "cannot be tested any more",
         }.items():
             with self.subTest(name):
                 self.assertRegex(self.outcomes[name], f"(?s)^error: .*{message}")

@@ -157,7 +157,7 @@ class Wheel(unittest.TestCase):
     def test_a_saved_failure_whose_fault_is_never_injected_fails(self):
         saved = next(self.project.glob("failures/*.faultline.toml"))
         saved.write_text(saved.read_text().replace("after Produce", "after EndTxn"))
-        self.assertIn("tested nothing", self.pytest("failures", status=1))
+        self.assertIn("cannot be tested any more", self.pytest("failures", status=1))
 
     def test_the_application_imports_from_the_pythonpath_of_pytest(self):
         (self.project / "src").mkdir()

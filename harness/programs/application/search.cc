@@ -21,8 +21,8 @@ constexpr double share_after_failure = 0.25;
 /// Returns whether the run passed without injecting all its faults. This happens if the program
 /// never sends the request that triggers a fault.
 bool has_missed(const PlannedRun& planned, const AppRunResult& run) {
-  const bool has_all_faults = run.faults_injected >= planned.faults.size() &&
-                              (run.faults_injected > 0 || !planned.category);
+  const bool has_all_faults =
+      run.injected.size() >= planned.faults.size() && (!run.injected.empty() || !planned.category);
   return !has_all_faults && !run.has_failed() && run.outcome != AppOutcome::inconclusive;
 }
 
@@ -49,7 +49,7 @@ int rank_of(const AppRunResult& run) {
 // faults is preferred, because it is easier to read.
 bool is_worse(const AppRunResult& run, const AppRunResult& than) {
   if (rank_of(run) != rank_of(than)) return rank_of(run) > rank_of(than);
-  return run.faults_injected < than.faults_injected;
+  return run.injected.size() < than.injected.size();
 }
 
 /// Returns how many runs of the plan contain `runs_with_faults`. The plan also has runs without
@@ -254,15 +254,21 @@ AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const K
   RunSetting setting = prepare_applications(sampled.scenario)->setting();
   setting.kept = kept;
   AppRunResult result;
-  const RunResult run = run_applications(sampled, setting, {}, [&](Run& ended, const RunEnd& end) {
-    result = report_run(ended, end);
-  });
+  std::map<std::string, Duration> injected;
+  const sim::World* world = nullptr;
+  RunOptions options{.on_built = [&](sim::World& built, Deployment&) { world = &built; }};
+  options.on_injection = [&](const FaultSpec& fault, const std::string&) {
+    injected.emplace(fault.id, world->now() - Time{});
+  };
+  const RunResult run =
+      run_applications(sampled, setting, options,
+                       [&](Run& ended, const RunEnd& end) { result = report_run(ended, end); });
 
   // A dependency that does not start again is no finding about the application.
   result.findings = findings_of(run, result);
   if (!result.findings.empty()) result.severity = run.outcome;
   result.hash = run.hash;
-  for (const FaultCount& faults : run.ordered) result.faults_injected += faults.count;
+  for (const auto& [id, at] : injected) result.injected[id] = (at - run.set_up_time).count();
   return result;
 }
 

@@ -7,6 +7,7 @@
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/plan/fault_plan.h"
+#include "harness/programs/application/plan/retarget.h"
 #include "harness/programs/application/prepare.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 
@@ -70,6 +71,13 @@ Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
   const Result<Prepared, BaselineFailure>& prepared =
       prepare_applications(harness::sample(scenario, baseline_seed).scenario);
   return prepared ? Result<>() : Error(Errc::invalid_argument, prepared.error().text);
+}
+
+std::vector<Scenario> ApplicationSystem::retargeted(const Scenario& saved) const {
+  if (!has_programs(saved)) return {};
+  return retarget(saved,
+                  prepare_applications(harness::sample(saved, baseline_seed).scenario)->baselines,
+                  with_server_requests(kafka_request_kinds()));
 }
 
 std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sampled) const {

@@ -18,6 +18,7 @@ class ApplicationSystem : public KafkaSystem {
   std::unique_ptr<Deployment> deploy(Run& run) const override;
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   Result<> prepare(const Scenario& scenario) const override;
+  std::vector<Scenario> retargeted(const Scenario& saved) const override;
   std::vector<Scenario> variants_of(const Scenario& profile) const override;
   std::string missing_program(const Scenario& profile) const override;
   std::vector<std::string> settings_in_words(const Scenario& sampled) const override;

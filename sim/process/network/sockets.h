@@ -27,6 +27,10 @@ class Sockets {
   Outcome setsockopt(Thread& thread, int number, int level, int name, Address value,
                      socklen_t size);
 
+  Result<Descriptor> connect_from_outside(std::uint16_t port) {
+    return tcp_.connect_from_outside(port);
+  }
+
   bool is_tcp(const struct stat& status) const { return tcp_.find(status) != nullptr; }
   /// These two functions return nothing if the kernel should make the transfer. With MSG_DONTWAIT,
   /// a returned Outcome is always a plain result.

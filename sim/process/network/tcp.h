@@ -89,6 +89,8 @@ class Tcp {
   long listen(Thread& thread, const Socket& socket, const Descriptor& file);
   Outcome accept(Thread& thread, TcpSocket& listener, int number, Descriptor file, Address peer,
                  Address peer_size, int flags);
+  /// See Inspector::connect().
+  Result<Descriptor> connect_from_outside(std::uint16_t port);
 
   // --- tcp_options.cc ---
   static Outcome get_option(Thread& thread, TcpSocket& socket, const Descriptor& file, int level,

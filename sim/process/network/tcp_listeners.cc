@@ -158,6 +158,19 @@ void Tcp::take_stream(std::unique_ptr<Stream> stream) {
   relay_.notify();
 }
 
+Result<Descriptor> Tcp::connect_from_outside(std::uint16_t port) {
+  const SocketAddress destination = SocketAddress(address_of_host(0), port).on_loopback();
+  TcpSocket* listener = choose_listener(destination);
+  int ends[2];
+  if (listener == nullptr || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return Error(Errc::connection_refused);
+
+  SocketAddress peer = destination;
+  peer.port = ephemeral_.next();
+  enqueue(*listener, Descriptor(ends[0]), destination, peer);
+  return Descriptor(ends[1]);
+}
+
 Tcp::Socket Tcp::enqueue(TcpSocket& listener, Descriptor file, const SocketAddress& local,
                          const SocketAddress& peer) {
   Socket socket = add_socket(file, listener.family);

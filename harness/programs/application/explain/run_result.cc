@@ -9,7 +9,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wro
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
-                                   assertions, faults_injected, hash, diverges)
+                                   assertions, injected, hash, diverges)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.
 std::string encode(const AppRunResult& result) {

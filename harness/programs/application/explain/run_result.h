@@ -45,7 +45,8 @@ struct AppRunResult {
   /// For each assertion that some run must meet, whether this run has met it.
   std::map<std::string, bool> assertions{};
 
-  std::uint64_t faults_injected = 0;
+  /// When each fault was injected, in nanoseconds since the workload began. The key is its id.
+  std::map<std::string, std::int64_t> injected{};
   std::uint64_t hash = 0;
   bool diverges = false;  // The run was made twice, and gave two different hashes.
 

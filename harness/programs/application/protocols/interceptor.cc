@@ -6,7 +6,6 @@
 namespace faultline::harness {
 
 Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id) {
-  constexpr Duration time_at_probe = 5us;
   if (shared.is_over) {
     TRY(sleep_until(env.clock.now() + 1s));
     return Error(Errc::connection_reset);

@@ -14,6 +14,8 @@
 
 namespace faultline::harness {
 
+inline constexpr Duration time_at_probe = 5us;
+
 /// What the interceptors of all applications of a run share.
 struct Interception {
   std::vector<const RequestKind*> kinds;

@@ -31,6 +31,7 @@ Applications::Applications(Run& run, RunSetting setting,
   for (std::size_t index = 0; index < setting_.expectations.size(); ++index)
     applications_.emplace_back(context_, brokers_, setting_.expectations[index],
                                setting_.input.of_application[index], index == 0, hooks_for(index));
+  if (setting_.on_deployed) setting_.on_deployed(run, *this);
 }
 
 ApplicationHooks Applications::hooks_for(std::size_t index) {
@@ -115,7 +116,7 @@ void Applications::settle() {
   run_.wait_until(
       [&] { return failure() || std::ranges::none_of(applications_, is_fault_under_way); },
       no_deadline);
-  if (!await_servers()) return;
+  if (failure() || !await_servers()) return;
 
   for (Application& application : applications_) application.settle();
 }
@@ -185,13 +186,27 @@ void Applications::on_tick() {
 }
 
 void Applications::dump_threads(ThreadDumper& dumper) {
-  for (Application& application : applications_) {
+  for (const Application& application : applications_) {
     for (const ProgramNode& node : application.instances().nodes())
       dumper.tick(run_.world.now(), node);
-    if (!dumper.is_done()) continue;
-    application.trace().failure = Error(Errc::cancelled, "the threads were dumped");
+  }
+  if (dumper.is_done()) cancel();
+}
+
+void Applications::cancel() {
+  for (Application& application : applications_) {
+    application.trace().failure = Error(Errc::cancelled, "the run was cancelled");
     application.instances().remove();
   }
+}
+
+const ProgramNode* Applications::instance(const std::string& name) const {
+  for (const Application& application : applications_) {
+    const std::deque<ProgramNode>& nodes = application.instances().nodes();
+    if (const auto found = std::ranges::find(nodes, name, &ProgramNode::name); found != nodes.end())
+      return &*found;
+  }
+  return nullptr;
 }
 
 // All programs jump together, and so do the wall clocks of the servers, because a sweeper may

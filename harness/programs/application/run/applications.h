@@ -9,6 +9,8 @@
 
 namespace faultline::harness {
 
+class Applications;
+
 /// What a run starts from.
 struct RunSetting {
   const ServerData& servers;
@@ -18,6 +20,7 @@ struct RunSetting {
   bool shifts_process_ids = false;        // The programs get other process ids than usual.
   KeptFiles kept{};
   ThreadDumper* dumper = nullptr;  // With a dumper, the run ends early and has no verdict.
+  std::function<void(Run& run, Applications& applications)> on_deployed{};
 };
 
 /// Why a run has no traces.
@@ -49,6 +52,12 @@ class Applications {
   bool on_fault(const FaultSpec& fault, const std::string& node);
   std::string server_with_id(std::int32_t id) const { return dependencies_.server_with_id(id); }
 
+  /// Removes the programs, and lets the run end without a verdict.
+  void cancel();
+
+  /// Returns nullptr if no application has that instance.
+  const ProgramNode* instance(const std::string& name) const;
+  Dependencies& dependencies() { return dependencies_; }
   std::optional<RunFailure> failure() const;
   std::vector<TracedApp> traces() const;
 

@@ -3,6 +3,7 @@
 #include <csignal>
 
 #include "harness/programs/application/dependencies/dependencies.h"
+#include "harness/programs/application/run/python_hook.h"
 
 namespace faultline::harness {
 namespace {
@@ -14,8 +15,8 @@ constexpr Duration printing_time = 1s;
 constexpr std::size_t dump_lines_max = 100'000;
 
 // faulthandler also sees a thread that is blocked in an extension module. The coroutines of asyncio
-// are not on any thread's stack. A sitecustomize that this file hides is run too.
-constexpr std::string_view python_hook = R"(import faulthandler, os, signal, sys
+// are not on any thread's stack.
+constexpr std::string_view python_dumper = R"(import faulthandler, signal
 
 def dump_tasks(*_):
     asyncio = sys.modules.get("asyncio")
@@ -29,13 +30,6 @@ def dump_tasks(*_):
 
 signal.signal(signal.SIGQUIT, dump_tasks)
 faulthandler.register(signal.SIGQUIT, file=2, chain=True)
-
-sys.path.remove(os.path.dirname(__file__))
-this = sys.modules.pop("sitecustomize")
-try:
-    import sitecustomize
-except ImportError:
-    sys.modules["sitecustomize"] = this
 )";
 
 // Node has no thread that waits. So this keeps the last stack with a frame outside node_modules at
@@ -57,7 +51,7 @@ process.on("SIGQUIT", () => {
 }  // namespace
 
 void ThreadDumper::prepare(sim::process::MachineOptions& options) {
-  options.files["sitecustomize.py"] = python_hook;
+  options.files[python_hook_file] = python_hook(python_dumper);
   options.files["last-stack.cjs"] = node_hook;
   const std::string folder = sim::process::files_directory;
   prepend_to_variable(options.command.environment, "PYTHONPATH", folder, ":");
