@@ -20,7 +20,8 @@ target_include_directories(faultline PRIVATE ${root})
 target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}"
   FAULTLINE_LIGHT=$<IF:$<BOOL:${FAULTLINE_LIGHT}>,true,false>)
 target_link_libraries(faultline
-  PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt faultline::commands
+  PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt re2::re2
+    faultline::commands
     faultline::kafka faultline::assess faultline::verify faultline::formats faultline::log_checker
     faultline::linearizability faultline::isolation faultline::messaging faultline::server
     faultline::health faultline::client faultline::asio faultline::zookeeper_system

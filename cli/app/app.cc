@@ -235,7 +235,7 @@ class AppTest {
     if (options_.tested.real_time) return;
 
     const auto deadline = std::chrono::steady_clock::now() + app_shrinking_time;
-    const harness::Failure found{
+    harness::Failure found{
         .scenario = harness::as_saved_failure(
             harness::sample(failed.scenario, failed.seed).scenario, failed.result.injected),
         .seed = failed.seed,
@@ -251,6 +251,11 @@ class AppTest {
       how.shrinking = none;
 
     Result<harness::Failure> known = investigate_in_terminal(found, how);
+    // Even a fault that was not injected can change the timing of the input.
+    if (!known && known.error() == Errc::not_found) {
+      found.scenario.faults = harness::sample(failed.scenario, failed.seed).scenario.faults;
+      known = investigate_in_terminal(found, how);
+    }
     if (!known && known.error() == Errc::cancelled)
       known = investigate_in_terminal(found, {.out = options_.out});
     // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed

@@ -1,6 +1,7 @@
 #include "cli/app/app_scenario.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -90,8 +91,17 @@ Result<harness::Program> tested_program(const AppOptions& options) {
 /// Moves the password of a server's URL into a variable that is passed to `tested`. So it is
 /// masked, and no report stores it.
 void hide_password(std::string_view word, harness::Program& server, harness::Program& tested) {
-  const std::optional<harness::Url> url = harness::parse_url(std::string(word));
-  if (!url || url->password.empty()) return;
+  std::optional<harness::Url> url = harness::parse_url(std::string(word));
+  if (!url) return;
+  // JDBC has it among the options. The databases take any password.
+  static const RE2 option("([?&]password=)([^&]*)");
+  if (server.parameters.contains("options")) {
+    std::string& options = server.parameters["options"].text;
+    RE2::PartialMatch(options, option, nullptr, &url->password);
+    RE2::Replace(&options, option, "\\1any");
+  }
+
+  if (url->password.empty()) return;
   // Such a password is in the report anyway, and to mask it would garble the logs.
   const bool is_public = url->password == url->user || url->password == server.name;
   const bool is_checked = server.parameters.contains("password");

@@ -24,16 +24,15 @@ Result<std::unique_ptr<Attachment>> Attachment::await(harness::Replay& replay,
                                                       const std::function<bool()>& is_interrupted) {
   if (!replay.is_running(node))
     return Error(Errc::unreachable, node.name() + " is not running. Go to another step.");
-  const DebuggerPort opened = TRY(DebuggerPort::open(port));
-  Result<Descriptor> agent = node.machine()->inspector()->connect(
-      harness::debugger_agent_port, [&replay] { replay.interrupt(); });
-  if (!agent)
+  sim::process::Inspector& inspector = *node.machine()->inspector();
+  if (!inspector.listens(harness::debugger_agent_port))
     return Error(
         Errc::unreachable,
         fmt::format("No {} listens in {}. If the program has only just started, use `next` "
                     "and try again.",
                     kind == harness::Debugger::jdwp ? "JVM" : "debugpy", node.name()));
 
+  const DebuggerPort opened = TRY(DebuggerPort::open(port));
   fmt::print("Waiting for your debugger on 127.0.0.1:{}. Ctrl-C gives up.\n", opened.number());
   while (!is_interrupted()) {
     std::fflush(stdout);
@@ -41,10 +40,14 @@ Result<std::unique_ptr<Attachment>> Attachment::await(harness::Replay& replay,
     if (::poll(&waiting, 1, -1) <= 0) continue;
 
     Result<Descriptor> debugger = opened.accept();
-    if (debugger)
-      return std::make_unique<Attachment>(
-          replay, node, DebuggerLink(kind, *std::move(debugger), *std::move(agent)));
-    fmt::print("{}\n", debugger.error().detail);
+    if (!debugger) {
+      fmt::print("{}\n", debugger.error().detail);
+      continue;
+    }
+    Descriptor agent =
+        TRY(inspector.connect(harness::debugger_agent_port, [&replay] { replay.interrupt(); }));
+    return std::make_unique<Attachment>(replay, node,
+                                        DebuggerLink(kind, *std::move(debugger), std::move(agent)));
   }
   return Error(Errc::cancelled, "No debugger has attached.");
 }

@@ -30,6 +30,11 @@ class Attachment {
   Result<> serve();
   /// Call this before the world goes on.
   void end_stop();
+  /// The agent then resumes the program, and listens again.
+  void disconnect() {
+    link_.close();
+    end_stop();
+  }
 
   /// Returns whether the debugger has suspended the program.
   bool is_suspended() const { return link_.wire().is_suspended(); }

@@ -110,6 +110,8 @@ Result<bool> DebuggerLink::copy(End& from, End& to) {
   }
 }
 
+void DebuggerLink::close() const { ::shutdown(program_.file.number(), SHUT_RDWR); }
+
 void DebuggerLink::add_waits(std::vector<pollfd>& files) const {
   for (const auto& [from, to] : {std::pair(&debugger_, &program_), {&program_, &debugger_}}) {
     files.push_back(to->unsent.empty() ? pollfd{from->file.number(), POLLIN, 0}

@@ -40,6 +40,8 @@ class DebuggerLink {
   /// Moves what it can without waiting. Returns: whether any byte has moved.
   /// Errors: connection_reset or malformed, with a sentence. The link is then of no further use.
   Result<bool> pump();
+  /// Ends the connection to the program, also for the duplicates of its descriptor.
+  void close() const;
   /// Appends what pump() waits for.
   void add_waits(std::vector<pollfd>& files) const;
   const harness::DebuggerWire& wire() const { return *wire_; }

@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "cli/debug/shell.h"
+#include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/records/applications.h"
 
 namespace faultline::cli {
@@ -67,7 +68,7 @@ ExitCode DebugSession::run() {
   fmt::print("\n");
 
   while (!is_over_) {
-    is_aimed_ = was_attached_ = false;
+    has_chosen_stop_ = was_attached_ = false;
     replay_.emplace(failure_.scenario, failure_.seed,
                     harness::Replay::Listener{[this] { on_stop(); }, [this] { on_tick(); }});
     const std::optional<harness::RunResult> result = replay_->run();
@@ -85,7 +86,7 @@ ExitCode DebugSession::run() {
 // --- a stop ---
 
 void DebugSession::on_stop() {
-  if (!is_aimed_) aim();
+  if (!has_chosen_stop_) choose_stop();
   if (must_stay()) prompt();
   if (debugger_) debugger_->end_stop();
 }
@@ -190,7 +191,7 @@ void DebugSession::serve_debugger() {
 
 void DebugSession::detach(const std::string& reason) {
   if (!debugger_) return;
-  debugger_->end_stop();
+  debugger_->disconnect();
   debugger_.reset();
   is_at_breakpoint_ = false;
   fmt::print("The debugger is detached: {}.\n", reason);
@@ -242,7 +243,9 @@ Result<> DebugSession::execute(std::string_view line) {
 }
 
 Result<> DebugSession::go_to(Goal goal) {
-  const bool is_back = goal.kind == Goal::Kind::step && goal.number + 1 < next_step_;
+  const bool is_back = replay_ && goal.kind == Goal::Kind::step &&
+                       goal.number + 1 < chain_.size() &&
+                       (replay_->is_at_end() || replay_->now() >= chain_[goal.number].at);
   const bool needs_replay = !replay_ || replay_->is_frozen() || is_back;
   if (!needs_replay && is_at_breakpoint_)
     return usage_error("The debugger has suspended the program. Resume it there.");
@@ -257,16 +260,17 @@ Result<> DebugSession::go_to(Goal goal) {
     return {};
   }
 
-  aim();
+  choose_stop();
   is_going_ = goal.kind == Goal::Kind::verdict || !replay_->has_reached_choice();
   if (is_going_) return {};
   print_arrival();
+  events_seen_ = replay_->events().size();
   goal_.reset();
   return {};
 }
 
-void DebugSession::aim() {
-  is_aimed_ = true;
+void DebugSession::choose_stop() {
+  has_chosen_stop_ = true;
   if (goal_->kind == Goal::Kind::event) return replay_->stop_after(goal_->number);
   // The last step is the verdict, which comes after the removal of the program.
   if (goal_->kind == Goal::Kind::verdict || goal_->number + 1 == chain_.size())
@@ -340,11 +344,14 @@ void DebugSession::print_arrival() {
 
 void DebugSession::print_verdict(const harness::RunResult& result) const {
   const auto found = std::ranges::find(result.findings, failure_.rule, &checkers::Finding::anomaly);
+  if (!result.findings.empty() && result.findings[0].anomaly == harness::program_rules::not_run)
+    return fmt::print("The replay has no verdict: {}\n", to_text(result.findings[0].sentence));
   if (found != result.findings.end()) {
     fmt::print("The run has failed: {}\n", to_text(found->sentence));
   } else {
-    fmt::print("The failure is gone: {}.\n", was_attached_ ? "the debugger has changed the run"
-                                                           : "the program is not deterministic");
+    fmt::print("The failure is gone: {}.\n",
+               was_attached_ ? "the debugger has changed the run"
+                             : "the program has changed, or is not deterministic");
     if (!result.findings.empty())
       fmt::print("This run has another one: {}\n", to_text(result.findings.front().sentence));
   }

@@ -53,7 +53,7 @@ class DebugSession {
   Result<> shell(std::string_view command);
   Result<> attach(std::string_view port);
   Result<const harness::ProgramNode*> chosen_instance() const;
-  void aim();
+  void choose_stop();
 
   // --- the output ---
   void print_chain() const;
@@ -76,7 +76,7 @@ class DebugSession {
   std::size_t events_seen_ = 0;
   std::size_t next_step_ = 0;
 
-  bool is_aimed_ = false;          // The replay knows the goal.
+  bool has_chosen_stop_ = false;   // The replay knows the goal.
   bool is_going_ = false;          // A command has asked to leave the stop.
   bool is_at_breakpoint_ = false;  // The user knows that the debugger has suspended the program.
   bool was_attached_ = false;      // In this replay.

@@ -279,13 +279,17 @@ std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input
     const ExitCode code = totals ? totals->campaign.exit_code() : ExitCode::internal;
     return code != ExitCode::ok && code != ExitCode::no_verdict;
   };
+  if (!input.failure.hash.empty() || input.seeds.size() > 1)
+    input.failure.scenario.retarget_from.reset();
+  const bool catches_ctrl_c = interruption.has_value();
   std::optional<RunTotals> totals = run_seeds(options, input, interruption);
   const harness::Scenario saved = input.failure.scenario;
-  if (!saved.retarget_from || !input.failure.hash.empty() || input.seeds.size() > 1) return totals;
+  if (!saved.retarget_from) return totals;
 
   double seconds = totals ? totals->seconds : 0;
   for (const harness::Scenario& scenario : saved.system->retargeted(saved)) {
     if (is_decided(totals)) break;
+    if (catches_ctrl_c && !interruption) interruption.emplace();
     RunInput variant = input;
     variant.failure.scenario = scenario;
     variant.failure.seed = 1;

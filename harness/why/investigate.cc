@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -34,6 +35,15 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
   // The shrunk scenario must end with the same status as the original scenario. So it expects its
   // finding only if the original does.
   if (shrunk && !found.scenario.expect.names(shrunk->rule)) shrunk->scenario.expect = {};
+
+  // Once a fault has moved, it is not known any more when its request came.
+  const auto has_moved = [&](const FaultSpec& fault) {
+    const auto before = std::ranges::find(found.scenario.faults, fault.id, &FaultSpec::id);
+    return before == found.scenario.faults.end() || before->at != fault.at;
+  };
+  if (shrunk && shrunk->scenario.retarget_from &&
+      std::ranges::any_of(shrunk->scenario.faults, has_moved))
+    shrunk->scenario.retarget_from = Duration{};
 
   const Scenario strict = forbidding_loss(found.scenario);
   if (shrunk || shrunk.error() != Errc::not_found || strict == found.scenario) return shrunk;

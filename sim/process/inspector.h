@@ -18,6 +18,7 @@ class Inspector {
  public:
   // --- the program of Machine::run() ---
 
+  virtual bool listens(std::uint16_t port) const = 0;
   /// Connects to a port of the program's loopback interface, past the simulated network. `on_data`
   /// is called in a fiber after each turn of the program while the result is readable.
   /// Errors: connection_refused.

@@ -73,6 +73,11 @@ class SupervisedMachine final : public Machine, private Inspector {
   Inspector* inspector() override { return this; }
 
  private:
+  bool listens(std::uint16_t port) const override {
+    const std::shared_ptr<Supervisor> supervisor = running_.lock();
+    return supervisor && supervisor->listens(port);
+  }
+
   Result<Descriptor> connect(std::uint16_t port, std::function<void()> on_data) override {
     const std::shared_ptr<Supervisor> supervisor = running_.lock();
     if (!supervisor) return Error(Errc::connection_refused);

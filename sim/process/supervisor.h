@@ -30,6 +30,7 @@ class Supervisor {
   void wake() { changed_.notify_all(); }
 
   // These implement Inspector.
+  bool listens(std::uint16_t port) const { return handlers_.sockets.listens(port); }
   Result<Descriptor> connect_from_outside(std::uint16_t port, std::function<void()> on_data);
   void set_alone(bool is_alone);
   void notice_outside();

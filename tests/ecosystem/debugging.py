@@ -1,7 +1,7 @@
 """Follows docs/applications/debugging.md in real terminals, with debugpy and with jdb.
 
-A line of the page that begins with a prompt is typed. Every other line must appear, with any numbers
-in it, and with any text in place of "...".
+A line of the page that begins with a prompt is typed. Every other line must appear, with any
+numbers in it, and with any text in place of "...".
 """
 
 import contextlib

@@ -27,6 +27,7 @@ class Sockets {
   Outcome setsockopt(Thread& thread, int number, int level, int name, Address value,
                      socklen_t size);
 
+  bool listens(std::uint16_t port) const { return tcp_.listens(port); }
   Result<Descriptor> connect_from_outside(std::uint16_t port) {
     return tcp_.connect_from_outside(port);
   }

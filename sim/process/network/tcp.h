@@ -89,6 +89,7 @@ class Tcp {
   long listen(Thread& thread, const Socket& socket, const Descriptor& file);
   Outcome accept(Thread& thread, TcpSocket& listener, int number, Descriptor file, Address peer,
                  Address peer_size, int flags);
+  bool listens(std::uint16_t port) const { return ports_.contains(port); }
   /// See Inspector::connect().
   Result<Descriptor> connect_from_outside(std::uint16_t port);
 

@@ -163,7 +163,7 @@ Result<Descriptor> Tcp::connect_from_outside(std::uint16_t port) {
   TcpSocket* listener = choose_listener(destination);
   int ends[2];
   if (listener == nullptr || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return Error(Errc::connection_refused);
+    return Error(Errc::connection_refused, "The program has refused the connection.");
 
   SocketAddress peer = destination;
   peer.port = ephemeral_.next();

@@ -63,6 +63,22 @@ std::size_t first_received(const AppTrace& trace, std::size_t start,
   return static_cast<std::size_t>(std::ranges::find_if(inputs, is_received) - inputs.begin());
 }
 
+/// Returns whether the process has had a reason to give an input up before `send`.
+bool may_have_dropped_input(const AppTrace& trace, const Exchange& send) {
+  const auto is_earlier = [&](const auto& one) {
+    return one.start == send.start && one.sent < send.sent;
+  };
+  const auto is_failed_send = [&](const Exchange& one) {
+    return is_earlier(one) && !one.batches.empty() && !one.is_acknowledged();
+  };
+  const auto is_failed_call = [&](const ServerCall& one) {
+    return is_earlier(one) && (!one.responded || !one.error.empty());
+  };
+  return trace.has_outage_between(trace.starts[send.start].began, send.sent) ||
+         std::ranges::any_of(wire_of(trace).exchanges, is_failed_send) ||
+         std::ranges::any_of(trace.calls, is_failed_call);
+}
+
 }  // namespace
 
 std::optional<Explanation> RecordFollower::explain_aggregate(const OutputRecord& record) const {
@@ -93,6 +109,9 @@ std::optional<Explanation> RecordFollower::explain_aggregate(const OutputRecord&
   const ProgramStart& earlier = run_.starts[before.start];
   if (before.start == wrong->send->start || !earlier.ended || *earlier.ended > wrong->send->sent)
     return std::nullopt;
+  const auto is_wrong_value = [&](const OutputRecord& one) { return one.id == wrong->id; };
+  if (std::ranges::any_of(usual, is_wrong_value) || may_have_dropped_input(run_, *wrong->send))
+    return std::nullopt;
   // If the new process began further on, an input is lost, and the state may be right.
   const std::size_t resumed = first_received(run_, wrong->send->start, inputs);
   if (resumed > done || resumed == inputs.size()) return std::nullopt;
@@ -112,9 +131,8 @@ std::optional<Explanation> RecordFollower::explain_aggregate(const OutputRecord&
   return Explanation{
       .text = fmt::format(
           "its values were right until it {}. Its next process began the key with record {} of {}, "
-          "and sent {}, where the baseline has {}",
-          how_it_ended(earlier), first.position, first.queue, quoted_bytes(wrong->id),
-          quoted_bytes(usual[resumed].id)),
+          "and sent {}, which the baseline never sends",
+          how_it_ended(earlier), first.position, first.queue, quoted_bytes(wrong->id)),
       .mistake = mistakes::state_out_of_step.id,
       .witness = {&before, wrong->send},
       .history = std::move(history)};

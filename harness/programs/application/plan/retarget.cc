@@ -17,7 +17,7 @@ const FaultSpec* anchor_of(const Scenario& scenario) {
 }
 
 Scenario moved_to(const InjectionTime& time, const Scenario& saved, const FaultSpec& anchor) {
-  // The shrinker may have removed the fault that `retarget_from` belongs to.
+  // The shrinker may have moved or removed the fault that `retarget_from` belongs to.
   const Duration origin = std::max(anchor.at.low, saved.retarget_from.value_or(Duration{}));
   const Duration shift = time.reached - origin;
 

@@ -1,6 +1,6 @@
 // DebuggerWire follows the messages between a debugger and a program. The simulation needs two
-// facts from them: whether a person looks at a suspended program, and whether the program owes a
-// response. Pure.
+// facts from them: whether a person looks at a suspended program, and whether a response
+// is expected. Pure.
 //
 // Sources: the Debug Adapter Protocol, version 1.64, and the Java Debug Wire Protocol of Java 17.
 #pragma once

@@ -45,8 +45,7 @@ OutputReader::OutputReader(ApplicationContext& context, const Program& program, 
     queries_.emplace_back(output, query_for(output, context.run.scenario, context.dependencies,
                                             instances.nodes().front()));
   query_node_ = context.run.add_node("query" + suffix, [this](Env& env) {
-    if (query_work_) query_work_(env);
-    query_work_ = nullptr;
+    if (const auto work = std::exchange(query_work_, nullptr)) work(env);
   });
 }
 

@@ -1,4 +1,4 @@
-// Tests when a debugger's messages mean that the program is suspended, or owes a response.
+// Tests when a debugger's messages mean that the program is suspended, or has to respond.
 #include "harness/programs/application/protocols/debugger_wire.h"
 
 #include "catch2.h"
