@@ -71,8 +71,9 @@ Result<Descriptor> DebuggerPort::accept() const {
   socklen_t size = sizeof client;
   Descriptor connection(
       ::accept4(listener_.number(), reinterpret_cast<sockaddr*>(&client), &size, SOCK_CLOEXEC));
-  if (!connection) return Error(Errc::io_error, "A connection was closed at once.");
-  if (owner_of(client, number()) != ::geteuid())
+  const std::optional<uid_t> owner = connection ? owner_of(client, number()) : std::nullopt;
+  if (!owner) return Error(Errc::io_error, "A connection was closed at once.");
+  if (owner != ::geteuid())
     return Error(Errc::connection_refused, "Refused a connection that is not of your user.");
   return connection;
 }

@@ -17,6 +17,7 @@ namespace {
 
 constexpr const char* prompt_text = "(faultline) ";
 constexpr std::size_t events_listed = 20;
+constexpr std::size_t events_at_stop = 3;
 // A debugger also suspends the program for its own work, for example when a class is loaded. The
 // world stands still then too, but the user hears only of a longer suspension.
 constexpr int breakpoint_notice_ms = 250;
@@ -77,6 +78,7 @@ ExitCode DebugSession::run() {
     if (!result) continue;
 
     print_verdict(*result);
+    next_step_ = chain_.size();
     goal_.reset();
     prompt();
   }
@@ -125,6 +127,8 @@ bool DebugSession::must_stay() {
     print_arrival();
     goal_.reset();
   } else if (!is_suspended) {
+    print_events(std::max(events_seen_ + events_at_stop, replay_->events().size()) -
+                 events_at_stop);
     fmt::print("Stopped at {}.\n", seconds_text(time_));
   } else if (!is_at_breakpoint_) {
     fmt::print("The debugger has suspended {} at {}. The world stands still until it resumes.\n",
@@ -165,6 +169,8 @@ std::optional<std::string> DebugSession::await_line() {
       if (!debugger_) return std::nullopt;
       if (is_at_breakpoint_ && (!debugger_->is_suspended() || debugger_->needs_world())) {
         is_at_breakpoint_ = debugger_->is_suspended();
+        if (is_at_breakpoint_)
+          fmt::print("\nThe world runs until the debugger has its response. Ctrl-C stops it.");
         if (!goal_) (void)go_to({Goal::Kind::verdict});
         is_going_ = true;
         return std::nullopt;
@@ -219,7 +225,8 @@ Result<> DebugSession::execute(std::string_view line) {
   } else if (word.empty()) {
     return {};
   } else if (!replay_) {
-    return usage_error("The run is over. `step N` replays it, and `quit` ends the session.");
+    return usage_error(fmt::format(
+        "The run is over. `step N` replays it, and `step {}` stops at its end.", chain_.size()));
   } else if (word == "next" || word == "n") {
     return go_to({Goal::Kind::event, events_seen_ + TRY(number_in(argument, 1, 1, count_max))});
   } else if (word == "continue" || word == "c") {
@@ -232,7 +239,8 @@ Result<> DebugSession::execute(std::string_view line) {
   } else if (word == "attach") {
     return attach(argument);
   } else if (word == "instance") {
-    const std::string before = std::exchange(instance_, argument.empty() ? instance_ : argument);
+    const std::string before = instance_;
+    if (!argument.empty()) instance_ = argument;
     const Result<const harness::ProgramNode*> node = chosen_instance();
     if (!node) instance_ = before;
     fmt::print("`shell` and `attach` use {}.\n", TRY(node)->name());

@@ -14,14 +14,14 @@ namespace faultline::cli {
 
 inline constexpr std::string_view debug_commands_help =
     "  chain            list the steps of the failure\n"
-    "  step [N]         go to the next step, or forwards or backwards to step N\n"
-    "  next [COUNT]     go on until the next request, printed line or fault\n"
-    "  continue         go on to the verdict\n"
+    "  s, step [N]      go to the next step, or forwards or backwards to step N\n"
+    "  n, next [COUNT]  go on until the next request, printed line or fault\n"
+    "  c, continue      go on to the verdict\n"
     "  events [COUNT]   list the last events\n"
     "  shell [COMMAND]  open a shell on the program's machine, for example to run psql\n"
     "  attach [PORT]    wait for your debugger; needs --debugger\n"
     "  instance NAME    choose the instance for shell and attach, such as app-1\n"
-    "  quit\n";
+    "  q, quit\n";
 
 class DebugSession {
  public:

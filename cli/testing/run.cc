@@ -9,6 +9,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <ranges>
 
 #include "base/shell_quote.h"
 #include "cli/common/colour.h"
@@ -285,6 +286,11 @@ std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input
   std::optional<RunTotals> totals = run_seeds(options, input, interruption);
   const harness::Scenario saved = input.failure.scenario;
   if (!saved.retarget_from) return totals;
+  // The file may have been copied from another checkout, and still name that one.
+  for (const harness::ExternalProgram& program :
+       saved.system->external_programs(saved) | std::views::take(1))
+    fmt::print(stderr, "{} tests: {}\n", input.file,
+               program.description.substr(0, program.description.find('\n')));
 
   double seconds = totals ? totals->seconds : 0;
   for (const harness::Scenario& scenario : saved.system->retargeted(saved)) {

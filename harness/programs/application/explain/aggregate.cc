@@ -90,49 +90,55 @@ std::optional<Explanation> RecordFollower::explain_aggregate(const OutputRecord&
   const std::vector<const FedRecord*> inputs = inputs_of_key(run_, record.key);
   if (inputs.empty() || inputs.size() != usual.size()) return std::nullopt;
 
-  // A value that is sent again is harmless.
+  // Follow the processes as long as each value is that of the process's next input.
   const std::vector<SentValue> values = accepted_values(run_, record);
-  std::size_t done = 0;
+  std::size_t done = 0;  // The inputs so far that have had their right value.
+  std::size_t next = 0;
   auto wrong = values.begin();
   for (; wrong != values.end(); ++wrong) {
-    const auto is_repeated = [&](const OutputRecord& one) { return one.id == wrong->id; };
-    if (done < usual.size() && usual[done].id == wrong->id) {
-      ++done;
-    } else if (std::ranges::none_of(std::span(usual).first(done), is_repeated)) {
+    const bool is_first = wrong == values.begin() || wrong[-1].send->start != wrong->send->start;
+    if (is_first) next = first_received(run_, wrong->send->start, inputs);
+    // An input is lost then, and the state may be right.
+    if (next > done || next == inputs.size()) return std::nullopt;
+    if (usual[next].id == wrong->id) {
+      done = std::max(done, ++next);
+    } else if (is_first) {
       break;
+    } else if (wrong[-1].id != wrong->id) {
+      return std::nullopt;
     }
   }
 
-  // Only a restart just before the wrong value explains it.
   if (wrong == values.begin() || wrong == values.end()) return std::nullopt;
-  const Exchange& before = *std::prev(wrong)->send;
+  const Exchange& before = *wrong[-1].send;
   const ProgramStart& earlier = run_.starts[before.start];
-  if (before.start == wrong->send->start || !earlier.ended || *earlier.ended > wrong->send->sent)
+  if (!earlier.ended || *earlier.ended > wrong->send->sent ||
+      may_have_dropped_input(run_, *wrong->send))
     return std::nullopt;
-  const auto is_wrong_value = [&](const OutputRecord& one) { return one.id == wrong->id; };
-  if (std::ranges::any_of(usual, is_wrong_value) || may_have_dropped_input(run_, *wrong->send))
+  // The value of a later input is right, if the process has left out those before it.
+  const auto is_sent = [&](const OutputRecord& one) { return one.id == wrong->id; };
+  if (std::ranges::any_of(std::span(usual).subspan(next), is_sent) &&
+      std::cmp_less(values.end() - wrong, inputs.size() - next))
     return std::nullopt;
-  // If the new process began further on, an input is lost, and the state may be right.
-  const std::size_t resumed = first_received(run_, wrong->send->start, inputs);
-  if (resumed > done || resumed == inputs.size()) return std::nullopt;
 
+  const auto sent_for = [&](std::size_t input, const std::string& value) {
+    return fmt::format("sent {} for record {}", value, inputs[input]->receipt.position);
+  };
   reports::RecordHistory history{"the key " + quoted_bytes(record.key), {}, {}};
   for (std::size_t index = done - std::min(done, values_shown); index < done; ++index)
-    history.baseline.push_back("sent " + usual[index].id);
+    history.baseline.push_back(sent_for(index, usual[index].id));
   history.run = history.baseline;
   history.first_difference = static_cast<std::uint32_t>(history.run.size());
-  if (done < usual.size()) history.baseline.push_back("sent " + usual[done].id);
-  const Receipt& first = inputs[resumed]->receipt;
-  history.run.insert(
-      history.run.end(),
-      {how_it_ended(earlier), fmt::format("fetched record {} of {}", first.position, first.queue),
-       "sent " + wrong->id});
+  if (done < usual.size()) history.baseline.push_back(sent_for(done, usual[done].id));
+  history.run.insert(history.run.end(), {how_it_ended(earlier), sent_for(next, wrong->id)});
 
+  const Receipt& first = inputs[next]->receipt;
   return Explanation{
       .text = fmt::format(
-          "its values were right until it {}. Its next process began the key with record {} of {}, "
-          "and sent {}, which the baseline never sends",
-          how_it_ended(earlier), first.position, first.queue, quoted_bytes(wrong->id)),
+          "its values were right until it {}. Its next process sent {} for record {} of {}, where "
+          "the baseline has {}",
+          how_it_ended(earlier), quoted_bytes(wrong->id), first.position, first.queue,
+          quoted_bytes(usual[next].id)),
       .mistake = mistakes::state_out_of_step.id,
       .witness = {&before, wrong->send},
       .history = std::move(history)};

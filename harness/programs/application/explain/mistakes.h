@@ -27,7 +27,8 @@ inline constexpr Mistake early_commit{
 inline constexpr Mistake no_flush{
     "no-flush",
     "Wait for the broker to acknowledge your output before you commit, confirm or exit: call "
-    "flush(), check the delivery reports, and then commit."};
+    "flush(), check the delivery reports, and then commit. If a worker sends the output, wait for "
+    "that worker too."};
 inline constexpr Mistake timed_commit{
     "auto-commit",
     "The program commits on a timer, which does not wait for its output. If that is "
