@@ -302,15 +302,24 @@ class StepFinder {
 
 constexpr std::size_t steps_at_each_end = 6;
 
-/// Adds the texts of the steps, without the middle of a long list.
+/// Adds the texts of the steps, without repetitions and without the middle of a long list.
 void add_texts(std::vector<std::string>& texts, std::span<const Step> steps) {
-  for (std::size_t index = 0; index < steps.size(); ++index) {
-    const std::size_t left = steps.size() - index;
+  std::vector<std::string> all;
+  for (auto step = steps.begin(); step != steps.end();) {
+    const auto other =
+        std::find_if(step, steps.end(), [&](const Step& one) { return one.text != step->text; });
+    all.push_back(other - step > 2 ? fmt::format("{} times: {}", other - step, step->text)
+                                   : step->text);
+    step = other - step > 2 ? other : step + 1;
+  }
+
+  for (std::size_t index = 0; index < all.size(); ++index) {
+    const std::size_t left = all.size() - index;
     if (index == steps_at_each_end && left > steps_at_each_end + 1) {
       texts.push_back(fmt::format("... {} more steps", left - steps_at_each_end));
-      index = steps.size() - steps_at_each_end;
+      index = all.size() - steps_at_each_end;
     }
-    texts.push_back(steps[index].text);
+    texts.push_back(all[index]);
   }
 }
 
@@ -374,7 +383,10 @@ reports::RecordHistory side_by_side(std::string subject, const History& baseline
   reports::RecordHistory history{std::move(subject), {}, {}};
   add_texts(history.baseline, std::span(baseline.steps()).first(same));
   add_texts(history.run, std::span(run.steps()).first(same));
-  history.first_difference = static_cast<std::uint32_t>(history.run.size());
+  const std::size_t rows = std::max(history.baseline.size(), history.run.size());
+  history.baseline.resize(rows);
+  history.run.resize(rows);
+  history.first_difference = static_cast<std::uint32_t>(rows);
   add_texts(history.baseline, std::span(baseline.steps()).subspan(same));
   add_texts(history.run, std::span(run.steps()).subspan(same));
   return history;

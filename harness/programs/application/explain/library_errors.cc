@@ -14,27 +14,39 @@ namespace faultline::harness {
 namespace {
 
 /// Finds a batch that the broker refused because the client had skipped the preceding sequence
-/// numbers.
+/// numbers. It has either never sent them, or has given them up after an error.
 std::optional<Explanation> find_skipped_sequence(const AppTrace& seen) {
-  // The producer id, the producer epoch and the partition.
-  using Numbering = std::tuple<std::int64_t, std::int16_t, std::string_view>;
-  std::map<Numbering, std::set<std::int64_t>> ends;
+  // The producer id, the producer epoch, the partition, and the sequence number after a batch.
+  using End = std::tuple<std::int64_t, std::int16_t, std::string_view, std::int64_t>;
+  std::map<End, std::pair<const Exchange*, const ProducedBatch*>> last_attempts;
   for (const Exchange& exchange : wire_of(seen).exchanges) {
-    for (const ProducedBatch& batch : exchange.batches)
-      ends[{batch.producer_id, batch.epoch, batch.partition}].insert(batch.sequence + batch.count);
+    for (const ProducedBatch& one : exchange.batches)
+      last_attempts[{one.producer_id, one.epoch, one.partition, one.sequence + one.count}] = {
+          &exchange, &one};
   }
 
   for (const Exchange& exchange : wire_of(seen).exchanges) {
     for (const ProducedBatch& batch : exchange.batches) {
       if (batch.error != protocol::ErrorCode::out_of_order_sequence_number || batch.sequence == 0)
         continue;
-      if (ends.at({batch.producer_id, batch.epoch, batch.partition}).contains(batch.sequence))
-        continue;
-      return Explanation{
-          fmt::format("{} sent sequence number {} to {} in epoch {}, and never the one before it",
-                      wire_of(seen).library_text(), batch.sequence, batch.partition, batch.epoch),
-          mistakes::skipped_sequence.id,
-          {&exchange}};
+      const std::string sent =
+          fmt::format("{} sent sequence number {} to {} in epoch {}", wire_of(seen).library_text(),
+                      batch.sequence, batch.partition, batch.epoch);
+      const auto before =
+          last_attempts.find({batch.producer_id, batch.epoch, batch.partition, batch.sequence});
+      if (before == last_attempts.end())
+        return Explanation{
+            sent + ", and never the one before it", mistakes::skipped_sequence.id, {&exchange}};
+
+      // A batch that was already on its way is refused too, and is repeated with the one before it.
+      const auto [attempt, earlier] = before->second;
+      if (earlier->error != protocol::ErrorCode::none && !attempt->was_carried_out &&
+          attempt->responded && *attempt->responded < exchange.sent)
+        return Explanation{
+            fmt::format("{}, and never repeated the one before it, which had received {}", sent,
+                        to_string(earlier->error)),
+            mistakes::skipped_sequence.id,
+            {attempt, &exchange}};
     }
   }
   return std::nullopt;

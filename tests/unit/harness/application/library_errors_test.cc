@@ -40,6 +40,18 @@ TEST_CASE("library errors: a sequence number counts as skipped only if no batch 
   CHECK(mistake_in(find_library_error(one_process_with({first, refused, third}))).empty());
 }
 
+TEST_CASE("library errors: a client that goes on after a refusal has given that batch up") {
+  Exchange refused = produce_one(1, ErrorCode::not_leader_or_follower);
+  Exchange next = produce_one(2, ErrorCode::out_of_order_sequence_number);
+  refused.responded = Time(1s);
+  next.sent = Time(2s);
+
+  CHECK(mistake_in(find_library_error(one_process_with({refused, next}))) ==
+        mistakes::skipped_sequence.id);
+  const Exchange repeated = produce_one(1, ErrorCode::none);
+  CHECK(mistake_in(find_library_error(one_process_with({refused, next, repeated}))).empty());
+}
+
 TEST_CASE(
     "library errors: an abort is wrong only after a commit that has taken effect without a "
     "response") {
