@@ -23,6 +23,12 @@ class SettingsTest {
   }
 
   @Test
+  void inACommand(Faultline faultline) {
+    var script = faultline.command("sh", "-c", "echo received $MODE \\\"b\\\" \"$0\"; exit 1", "<c>");
+    script.env("MODE", "a=1").writes("invoices").assertHeld();
+  }
+
+  @Test
   void inASavedFailure(Faultline faultline, @TempDir Path folder) throws Exception {
     String saved = Files.readString(Path.of("src/test/failures/kill.toml"));
     String withName = saved.replace("[[program]]", "[[program]]\npass_environment = ['MODE']");

@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A main class to test in the simulator. Nothing runs before one of the two assertions is called.
+ * A program to test in the simulator. Nothing runs before one of the two assertions is called.
  * They throw an AssertionError with the cause and the report if the application fails, and a
  * FaultlineException if there is no verdict.
  */
 public final class Application {
-  private final Class<?> main;
+  private final String name;
+  private final Supplier<List<String>> code; // What the JVM runs, or null for a whole command.
   private final List<String> arguments;
   private final Supplier<Path> newFolder;
   private final List<String> options = new ArrayList<>();
@@ -23,9 +24,11 @@ public final class Application {
   private final Map<String, String> environment = new LinkedHashMap<>();
   private boolean wasRun;
 
-  Application(Class<?> main, List<String> arguments, Supplier<Path> newFolder) {
-    this.main = main;
-    this.arguments = arguments;
+  Application(
+      String name, Supplier<List<String>> code, String[] arguments, Supplier<Path> newFolder) {
+    this.name = name;
+    this.code = code;
+    this.arguments = List.of(arguments);
     this.newFolder = newFolder;
   }
 
@@ -52,6 +55,8 @@ public final class Application {
 
   /** Adds options of the application's JVM, which inherits none from the test's JVM. */
   public Application jvmOptions(String... words) {
+    if (code == null)
+      throw new FaultlineException("Put the JVM's options into the command: " + name);
     jvmOptions.addAll(List.of(words));
     return this;
   }
@@ -98,7 +103,7 @@ public final class Application {
   void requireAssertion() {
     if (!wasRun)
       throw new FaultlineException(
-          main.getName() + " was not tested. Call assertHeld() or assertSurvives().");
+          name + " was not tested. Call assertHeld() or assertSurvives().");
   }
 
   private static void check(Call call, String advice) {
@@ -116,9 +121,11 @@ public final class Application {
   }
 
   private List<String> command() {
+    if (code == null)
+      return arguments;
     var command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
     command.addAll(jvmOptions);
-    command.addAll(List.of("-cp", ClassPath.of(main), main.getName()));
+    command.addAll(code.get());
     command.addAll(arguments);
     return command;
   }

@@ -4,8 +4,10 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +48,7 @@ record Call(int status, String stdout, String stderr) {
     }
   }
 
-  /** Returns stderr without its progress lines, because Surefire's summary shows the beginning. */
-  String text() { return stderr.replaceAll("(?m)^progress: .*\n", "").strip(); }
+  String text() { return stderr.strip(); }
 
   FaultlineException error() {
     return new FaultlineException(text() + "\nfaultline ended with status " + status);
@@ -76,9 +77,22 @@ record Call(int status, String stdout, String stderr) {
     descendants.forEach(ProcessHandle::destroyForcibly);
   }
 
+  // A search takes minutes, and the test would look as if it hung.
+  private static String readAndShowProgress(InputStream pipe) throws IOException {
+    var lines = new BufferedReader(new InputStreamReader(pipe, StandardCharsets.UTF_8));
+    var text = new StringBuilder();
+    for (String line; (line = lines.readLine()) != null;) {
+      if (line.startsWith("progress: "))
+        System.err.println("Faultline " + line);
+      else
+        text.append(line).append('\n');
+    }
+    return text.toString();
+  }
+
   // Each pipe has its own thread, because a full pipe would block the program.
   private static Future<String> read(InputStream pipe) {
-    var text = new FutureTask<>(() -> new String(pipe.readAllBytes(), StandardCharsets.UTF_8));
+    var text = new FutureTask<>(() -> readAndShowProgress(pipe));
     var reader = new Thread(text, "faultline-output");
     reader.setDaemon(true);
     reader.start();

@@ -18,9 +18,19 @@ public final class Faultline {
 
   /** Describes an application that gets a JVM of its own, with the test's class path. */
   public Application app(Class<?> main, String... arguments) {
-    var application = new Application(main, List.of(arguments), this::newFolder);
-    applications.add(application);
-    return application;
+    return add(new Application(main.getName(),
+        () -> List.of("-cp", ClassPath.of(main), main.getName()), arguments, this::newFolder));
+  }
+
+  /** Describes an application in an executable jar, such as that of Spring Boot or Quarkus. */
+  public Application jar(Path jar, String... arguments) {
+    return add(new Application(
+        jar.toString(), () -> List.of("-jar", jar.toString()), arguments, this::newFolder));
+  }
+
+  /** Describes an application by its whole command, such as a start script or a native image. */
+  public Application command(String... words) {
+    return add(new Application(String.join(" ", words), null, words, this::newFolder));
   }
 
   /** Starts real brokers, and waits until they serve. Each setting has the form KEY=VALUE. */
@@ -29,6 +39,11 @@ public final class Faultline {
     clusters.add(cluster);
     cluster.start(brokers, settings);
     return cluster;
+  }
+
+  private Application add(Application application) {
+    applications.add(application);
+    return application;
   }
 
   void stopClusters() { clusters.forEach(Cluster::close); }
