@@ -18,6 +18,17 @@
 #include "base/text.h"
 
 namespace faultline::sim::process {
+namespace {
+
+bool may_exist(const std::string& name) {
+  const char* path = inherited_value("PATH");
+  if (path == nullptr || name.find('/') != std::string::npos) return true;
+  return std::ranges::any_of(list_items(path, ":"), [&](std::string_view directory) {
+    return ::access((std::filesystem::path(directory) / name).c_str(), F_OK) == 0;
+  });
+}
+
+}  // namespace
 
 void execute(const Command& command, int output, int errors, void (*last_step)()) {
   ::setsid();  // Ctrl-C should reach only Faultline.
@@ -50,7 +61,9 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
 
   last_step();
   ::execvp(arguments[0], arguments.data());
-  ::_exit(errno);
+  // execvp() also reports EACCES if it merely could not search one of the directories in PATH.
+  const int error = errno;
+  ::_exit(error == EACCES && !may_exist(command.arguments.front()) ? ENOENT : error);
 }
 
 void normalize_environment() {

@@ -13,6 +13,7 @@ import time
 import unittest
 
 import runtimes
+import unprivileged
 from mistakes import COPIER, MISTAKES, app, check_mistake
 
 PROGRAM = os.path.abspath(sys.argv[1])
@@ -80,6 +81,7 @@ class InFolder(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
+        unprivileged.share_with_team(self.folder)
 
     def app(self, status, *arguments):
         result = app(PROGRAM, self.folder, *UNHURRIED, *arguments)
@@ -680,4 +682,5 @@ class App(InFolder):
 
 
 if __name__ == "__main__":
+    unprivileged.leave_root(PROGRAM)
     unittest.main(argv=[sys.argv[0], *sys.argv[2:]])

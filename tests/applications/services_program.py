@@ -9,7 +9,8 @@ import sys
 import unittest
 
 import services
-from app_program import IN_AND_OUT, PYTHON, InFolder
+import unprivileged
+from app_program import IN_AND_OUT, PROGRAM, PYTHON, InFolder
 
 SERVICE = ("--records", 24, "--", PYTHON, pathlib.Path(__file__).resolve().with_name("service.py"))
 ONE_KILL = ("--faults", "kill", "--runs", 1)
@@ -366,4 +367,5 @@ class Records(InFolder):
         self.assertEqual(result["unmet_assertions"], ["a word is empty"])
 
 
+unprivileged.leave_root(PROGRAM)
 unittest.main(argv=sys.argv[:1] + sys.argv[2:])
