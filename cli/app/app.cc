@@ -24,6 +24,7 @@
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "reports/json_text.h"
+#include "sim/process/copies.h"
 
 namespace faultline::cli {
 namespace {
@@ -113,6 +114,7 @@ class AppTest {
 
   ExitCode run() {
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
+    sim::process::use_copies(!options_.no_copies);
     const harness::BaselineCheck searched = search();
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\033[K");
     if (!searched) return give_up(searched.error());

@@ -38,6 +38,8 @@ struct AppOptions {
   std::string save;
   std::vector<std::string> keep;      // The paths of files that the program writes.
   std::string keep_from = "failure";  // Or "all".
+  bool no_copies = false;
+  bool verbose = false;
   bool json = false;
   CiOptions ci;
 };

@@ -273,7 +273,7 @@ std::vector<std::string> warning_sentences(const AppResult& result) {
   std::vector<std::string> sentences;
   for (const harness::WarningInfo& info : warnings_of_all_kinds(result))
     sentences.push_back(fmt::format("{}: {}", name_of(info.warning), info.meaning));
-  if (result.search.is_deterministic == false)
+  if (result.search.is_deterministic == false || result.search.preempted_runs > 0)
     sentences.emplace_back("a run was not deterministic");
   std::ranges::move(unchecked_sentences(result), std::back_inserter(sentences));
   return sentences;
@@ -293,15 +293,35 @@ void print_warnings(std::FILE* to, const AppResult& result) {
       fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
   }
 
-  if (result.search.is_deterministic == false)
+  if (result.search.preempted_runs > 0) {
+    fmt::print(
+        to,
+        "\n{} may not repeat: a thread computed for 10 s without a system call, so Faultline "
+        "preempted it in real time. A sleep in such a loop avoids that.\n",
+        count_text(result.search.preempted_runs, "run"));
+  } else if (result.search.is_deterministic == false) {
     fmt::print(to,
                "\nA run was not deterministic: the program has an input that Faultline does not "
                "control (docs/applications/reference.md).\n");
+    if (!result.search.difference.empty())
+      fmt::print(to, "Faultline has compared its system calls: {}\n", result.search.difference);
+  }
 }
 
 std::string report_path(const AppResult& result) {
   return result.failure->written_to + "/report.html";
 }
+std::vector<reports::Row> starts_of(const harness::AppSearch& search) {
+  std::vector<reports::Row> rows;
+  for (const auto& [reason, count] : search.starts) {
+    rows.push_back({reason.empty() ? "from a copy" : "cold",
+                    count_text(count, "start") + (reason.empty() ? "" : ", because " + reason)});
+  }
+  if (search.has_bad_copy)
+    rows.push_back({"copies", "were turned off, because one has behaved unlike its original"});
+  return rows;
+}
+
 std::string command_of(const AppResult& result) {
   return shell_quote(result.options.program) + " run " + shell_quote(report_path(result)) + " " +
          consent_option;
@@ -383,6 +403,7 @@ void print_result(std::FILE* to, const AppResult& result) {
   }
   print_table(to, result);
   fmt::print(to, "\n{}", reports::rows_text(conditions_of(result)));
+  if (result.options.verbose) fmt::print(to, "\n{}", reports::rows_text(starts_of(result.search)));
   print_warnings(to, result);
   if (!result.kept_folder.empty())
     fmt::print(to, "\nKept {} in {}{}\n", count_text(result.kept_files, "file"), result.kept_folder,
@@ -433,6 +454,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   for (const reports::Row& row : conditions_of(result)) json["conditions"][row.label] = row.text;
   if (!result.kept_folder.empty())
     json["kept"] = {{"folder", result.kept_folder}, {"files", result.kept_files}};
+  for (const auto& [reason, count] : search.starts)
+    (reason.empty() ? json["starts"]["copied"] : json["starts"]["cold"][reason]) = count;
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);

@@ -150,6 +150,10 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->check(CLI::PositiveNumber)
       ->type_name("N");
   add_jobs_option(*sub, options.jobs);
+  sub->add_flag("--no-copies", options.no_copies,
+                "Start the program anew each time, and never from a copy of an earlier start");
+  sub->add_flag("--verbose,-v", options.verbose,
+                "Also print how many starts came from a copy, and why the others did not");
   sub->add_flag("--real-time", tested.real_time,
                 "Run in real time on loopback ports, for an application that cannot be simulated");
   sub->add_option("--out", options.out, "The folder for the report of a failure")
@@ -175,8 +179,9 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       *sub, "Dependencies and environment",
       {"--with", "--setup", "--respond", "--broker-address", "--tls", "--tls-ca", "--login",
        "--name", "--partitions", "--topic", "--instances", "--env", "--like", "--real-time"});
-  set_heading(*sub, "Search", {"--faults", "--fatal-faults", "--budget", "--runs", "--jobs"});
-  set_heading(*sub, "Output", {"--save", "--keep", "--keep-from"});
+  set_heading(*sub, "Search",
+              {"--faults", "--fatal-faults", "--budget", "--runs", "--jobs", "--no-copies"});
+  set_heading(*sub, "Output", {"--save", "--keep", "--keep-from", "--verbose"});
   sub->footer(
       "Example: faultline app --reads in --writes out -- python3 app.py\n"
       "Your application can reach the brokers at $KAFKA_BOOTSTRAP_SERVERS, localhost:9092 or "

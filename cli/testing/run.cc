@@ -32,7 +32,6 @@
 #include "harness/run/run.h"
 #include "reports/explanation_text.h"
 #include "reports/json_text.h"
-#include "sim/trace_log.h"
 
 namespace faultline::cli {
 namespace {
@@ -75,15 +74,7 @@ harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& 
 std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed,
                           std::uint64_t expected_hash) {
   if (harness::run_scenario(scenario, seed).hash == expected_hash) return {};
-  const harness::RunResult first = harness::run_scenario(scenario, seed, {.keep_trace = true});
-  const harness::RunResult second = harness::run_scenario(scenario, seed, {.keep_trace = true});
-  const std::optional<sim::Divergence> divergence =
-      sim::first_divergence(first.trace, second.trace);
-  if (!divergence)
-    return "two runs had different hashes, but two more with their events kept were equal";
-  return fmt::format(
-      "the first event that differs is number {}:\n  first run:  {}\n  second run: {}",
-      divergence->index, divergence->first, divergence->second);
+  return harness::first_difference_of(scenario, seed);
 }
 
 std::string command_for(const RunOptions& options, const std::string& file,

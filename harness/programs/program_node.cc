@@ -80,6 +80,7 @@ ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::Mac
       name_(options.hosts.at(options.own_host)),
       is_server_(std::ranges::count(run.topology.servers, name_) > 0),
       options_(std::move(options)) {
+  options_.traces_calls = run.traces_calls();
   const sim::NodeOptions machine{.disk = run.world.options().disk,
                                  .start = is_server_ && hooks_.disk == nullptr};
   id_ = run.world.add_node(name_, {name_}, [this](Env& env) { keep_running(env); }, machine);

@@ -61,6 +61,18 @@ RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOp
   return scenario.system->run(sample(scenario, seed), options);
 }
 
+std::string first_difference_of(const Scenario& scenario, std::uint64_t seed) {
+  const RunOptions options{.keep_trace = true, .traces_calls = true};
+  const RunResult first = run_scenario(scenario, seed, options);
+  const RunResult second = run_scenario(scenario, seed, options);
+  const std::optional<sim::Divergence> divergence =
+      sim::first_divergence(first.trace, second.trace);
+  if (!divergence)
+    return "two runs had different hashes, but two more with their events kept were equal";
+  return "the first event that differs is number " + std::to_string(divergence->index) +
+         ":\n  first run:  " + divergence->first + "\n  second run: " + divergence->second;
+}
+
 Scenario forbidding_loss(Scenario scenario) {
   scenario.system->forbid_loss(scenario);
   return scenario;

@@ -30,6 +30,8 @@ namespace faultline::harness {
 /// The options for observing a run. No listener changes the run.
 struct RunOptions {
   bool keep_trace = false;  // If true, every event is kept for first_divergence().
+  /// If true, the system calls of unmodified programs are events too. That changes the hash.
+  bool traces_calls = false;
   /// Called when the nodes exist but none has run, so that an observer can tap the world
   /// (sim/network/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, Deployment& deployment)> on_built{};
@@ -54,6 +56,9 @@ struct RunOptions {
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed,
                        const RunOptions& options = {});
+
+/// Makes the run twice, and describes the first event or system call that differs.
+std::string first_difference_of(const Scenario& scenario, std::uint64_t seed);
 
 /// Returns a copy of the scenario in which every loss of data is a failure. Its runs are the same,
 /// event for event.
@@ -85,6 +90,7 @@ class Run {
 
   /// Returns whether the run is made for a report, which needs details that no check does.
   bool keeps_trace() const { return options_.keep_trace; }
+  bool traces_calls() const { return options_.traces_calls; }
   /// Returns when the workload began, or the start of the run if the workload has not begun yet.
   Time began() const { return began_; }
   /// Converts a time on the world's clock to the time used in results.

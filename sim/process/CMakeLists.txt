@@ -1,2 +1,2 @@
-faultline_component(process sim/process SUBFOLDERS . calls container files network tracing
+faultline_component(process sim/process SUBFOLDERS . calls container copies files network tracing
   DEPS runtime base PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)

@@ -56,6 +56,7 @@ class SupervisedMachine final : public Machine, private Inspector {
   Result<> erase_files() override {
     auto fresh = std::make_shared<Container>(container_->options());
     TRY(fresh->open());
+    fresh->notes.was_preempted = container_->notes.was_preempted;
     container_ = std::move(fresh);
     return {};
   }

@@ -14,6 +14,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -53,7 +54,21 @@ struct MachineOptions {
   /// The loopback addresses on which a real-time machine listens. Each address leads to the
   /// simulated host with the same name.
   std::vector<Endpoint> served{};
+  /// If set, the program begins only at a next_start_time(). Until it first uses the network, its
+  /// random bytes and its schedule come from this seed and not from the world's. Such a start can
+  /// be copied (copies.h). Requires: the machine has no disk.
+  std::optional<std::uint64_t> start_seed{};
+  /// If set, a thread that computes for 10 s without a system call does not end the program, but
+  /// is preempted. See MachineNotes::was_preempted.
+  bool may_be_preempted = false;
+  bool traces_calls = false;  // Each call that the supervisor serves becomes an event of the trace.
 };
+
+/// Returns the first half second at or after `time`. So a restart has the same time in many runs.
+inline Time next_start_time(Time time) {
+  return Time(
+      std::chrono::ceil<std::chrono::duration<std::int64_t, std::ratio<1, 2>>>(time - Time{}));
+}
 
 enum class Output : std::uint8_t { standard, error };
 /// Receives each line that the program prints, without the newline and without escape sequences.
@@ -79,6 +94,7 @@ struct MachineNotes {
   /// The most recent damage to the data directory that was found at a start of the program, such as
   /// "log/1 had 512 bytes instead of 700".
   std::vector<std::string> damage{};
+  bool was_preempted = false;  // That happened in real time, so the run does not repeat.
 };
 
 class Inspector;

@@ -60,10 +60,23 @@ Time deadline_after(const Thread& thread, Duration timeout) {
                                : after(thread.call->began, std::max(timeout, timer_slack));
 }
 
+bool is_wall_clock(clockid_t clock) {
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
+         clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+}
+
+void Scheduler::begin_anew(RandomStream schedule) {
+  schedule_ = schedule;
+  cost_.reset();
+  calls_since_step_ = 0;
+  resumes_ = 0;
+  signalled_turns_ = 0;
+  expects_signals_ = true;
+  for (Thread& thread : threads) thread.resumes_before = 0;
+}
+
 Duration Scheduler::reading_of(clockid_t clock) const {
-  const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
-                       clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
-  return is_wall ? wall() : monotonic();
+  return is_wall_clock(clock) ? wall() : monotonic();
 }
 
 Timeout Scheduler::timeout_at(const Thread& thread, Address address,
@@ -74,14 +87,27 @@ Timeout Scheduler::timeout_at(const Thread& thread, Address address,
   const std::optional<Duration> time = duration_of(*given);
   if (!time) return {-EINVAL};
 
-  return {0, clock ? now() + (*time - reading_of(*clock)) : deadline_after(thread, *time)};
+  return {0, clock ? now() + (*time - reading_of(*clock)) : deadline_after(thread, *time),
+          clock && is_wall_clock(*clock)};
 }
 
-void Scheduler::read_clocks() {
+Duration Scheduler::read_clocks() {
   Vdso::Data& data = vdso_.data();
   const Duration of_node = env_.clock.now().time_since_epoch() + uptime + skipped_;
   data.monotonic = std::max(data.monotonic, of_node.count());
   data.wall_offset = (env_.clock.wall_now().time_since_epoch() - of_node).count();
+  return Duration(data.wall_offset - std::exchange(wall_offset_, data.wall_offset));
+}
+
+void Scheduler::follow_wall_clock(Duration step) {
+  for (Thread& thread : threads) {
+    if (thread.wait.follows_wall_clock) thread.wait.deadline -= step;
+  }
+}
+
+bool Scheduler::waits_for_wall_clock() const {
+  return std::ranges::any_of(threads,
+                             [](const Thread& one) { return one.wait.follows_wall_clock; });
 }
 
 void Scheduler::charge_clock_read() {

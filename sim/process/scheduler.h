@@ -34,20 +34,27 @@ Time deadline_after(const Thread& thread, Duration timeout);
 struct Timeout {
   long error = 0;  // An error is either -EFAULT or -EINVAL.
   Time deadline = no_deadline;
+  bool follows_wall_clock = false;
 };
+
+bool is_wall_clock(clockid_t clock);
 
 class Scheduler {
  public:
   /// The program's clock is `skipped` ahead of the node's. Requires: `skipped` outlives this
   /// object.
-  Scheduler(Env& env, const Descriptor& vdso_file, const Duration& skipped, RandomStream schedule)
-      : env_(env), vdso_(vdso_file), skipped_(skipped), schedule_(schedule) {}
+  Scheduler(Env& env, const Descriptor& vdso_file, const Duration& skipped)
+      : env_(env), vdso_(vdso_file), skipped_(skipped) {}
+
+  /// Takes a new random stream, and forgets all that it has counted.
+  void begin_anew(RandomStream schedule);
 
   // --- Time. The program's clock runs a little ahead of the node's while the program works. ---
 
   Time now() const { return Time(monotonic() - uptime); }
   Time on_node_clock(Time time) const { return time == no_deadline ? time : time - skipped_; }
   void reset_clocks() { vdso_.data() = {}; }
+  Vdso::Data& clocks() const { return vdso_.data(); }
   Duration monotonic() const { return Duration(vdso_.data().monotonic); }
   Duration wall() const { return monotonic() + Duration(vdso_.data().wall_offset); }
   /// Requires: `clock` does not measure processor time.
@@ -56,8 +63,10 @@ class Scheduler {
   /// time on that clock, and otherwise a duration.
   Timeout timeout_at(const Thread& thread, Address address,
                      std::optional<clockid_t> clock = std::nullopt) const;
-  /// Catches up with the node's clocks.
-  void read_clocks();
+  /// Catches up with the node's clocks. Returns: by how much the wall clock has stepped.
+  Duration read_clocks();
+  void follow_wall_clock(Duration step);
+  bool waits_for_wall_clock() const;
   /// Charges a read of the cycle counter, which runs at 1 GHz.
   void charge_clock_read();
 
@@ -100,6 +109,7 @@ class Scheduler {
   bool expects_signals() const { return expects_signals_; }
   /// From now on the kernel may send a signal at any time, such as SIGIO.
   void expect_asynchronous_signals() { has_asynchronous_signals_ = true; }
+  bool has_asynchronous_signals() const { return has_asynchronous_signals_; }
   void wake_by_signals();
 
   /// Ends the program with the error "the program " + `what`.
@@ -120,6 +130,7 @@ class Scheduler {
   const Vdso vdso_;
   const Duration& skipped_;
   RandomStream schedule_;
+  std::int64_t wall_offset_ = 0;  // As read_clocks() has last seen it.
   StepCost cost_;
   std::int64_t calls_since_step_ = 0;
   std::uint64_t resumes_ = 0;

@@ -8,6 +8,8 @@
 #include <csignal>
 
 #include "sim/process/calls/call_table.h"
+#include "sim/process/calls/call_trace.h"
+#include "sim/process/copies/file_ids.h"
 
 namespace faultline::sim::process {
 namespace {
@@ -22,16 +24,38 @@ constexpr Duration linger_time = 1ms;
 // silent for this long, the timers of such a program fire late, as on a busy machine.
 constexpr Duration silence_min = 4s;
 constexpr Duration polling_interval = 10ms;
+// An application's lateness grows with the silence, and stays far below any session timeout.
+constexpr std::int64_t silence_per_lateness = 50;
+constexpr Duration lateness_max = 250ms;
+// Nothing announces a step of the wall clock.
+constexpr Duration wall_clock_check_interval = 100ms;
+
+constexpr std::int64_t status_calls_max = 500'000;
+
+constexpr TracePoint program_call{"program.call"};
 
 }  // namespace
 
 Supervisor::Supervisor(Env& env, Container& container, const OnLine& on_line, std::uint64_t start)
     : env_(env),
       container_(container),
-      scheduler_(env, container.vdso_file(), container.skipped_time,
-                 env.random.child(std::to_string(start)).stream("threads")),
-      handlers_{env,      container, scheduler_,
-                changed_, on_line,   env.random.child(std::to_string(start)).stream("entropy")} {}
+      start_(start),
+      on_line_(on_line),
+      scheduler_(env, container.vdso_file(), container.skipped_time),
+      handlers_{env, container, scheduler_, changed_, take_line_, {}} {
+  use_random(env.random);
+}
+
+void Supervisor::use_random(const RandomSource& random) {
+  const RandomSource own = random.child(std::to_string(start_));
+  scheduler_.begin_anew(own.stream("threads"));
+  handlers_.entropy = own.stream("entropy");
+}
+
+void Supervisor::take_line(Output output, std::string_view line) {
+  if (!early_lines_) return on_line_(output, line);
+  early_lines_->push_back({scheduler_.now(), output, std::string(line)});
+}
 
 Supervisor::~Supervisor() noexcept(false) { handlers_.processes.kill_all(); }
 
@@ -85,20 +109,18 @@ bool Supervisor::is_reading(dev_t terminal) const {
 Result<Exit> Supervisor::run_to_end(const Command* other) {
   // An additional command shares the program's clocks, which must not go backwards.
   if (other == nullptr) scheduler_.reset_clocks();
-  scheduler_.read_clocks();
-  TRY(handlers_.data.restore());
-  if (!scheduler_.end) TRY(handlers_.processes.start(other));
+  if (other == nullptr && container_.options().start_seed) {
+    TRY(start_ahead());
+  } else {
+    scheduler_.read_clocks();
+    TRY(handlers_.data.restore());
+    if (!scheduler_.end) TRY(handlers_.processes.start(other));
+  }
 
   bool may_files_be_ready = true;
   while (!scheduler_.end) {
-    scheduler_.read_clocks();
-    const bool has_fired = handlers_.timers.fire();
-    // Signals come first, because a poll by the supervisor would clear the event of a signalfd in
-    // an epoll set.
-    scheduler_.wake_by_signals();
-    if (may_files_be_ready || has_fired) poll_files();
-    scheduler_.wake_by_time();
-
+    read_clocks();
+    wake_threads(may_files_be_ready);
     if (Thread* thread = scheduler_.choose_thread()) {
       run_turn(*thread);
       may_files_be_ready = true;
@@ -115,6 +137,23 @@ Result<Exit> Supervisor::run_to_end(const Command* other) {
   poll_files();
   TRY(sleep_until(env_.clock.now() + linger_time));
   return *scheduler_.end;
+}
+
+// A step of the wall clock moves the deadlines that are times of that clock.
+void Supervisor::read_clocks() {
+  const Duration step = scheduler_.read_clocks();
+  if (step == Duration{}) return;
+  scheduler_.follow_wall_clock(step);
+  handlers_.timers.follow_wall_clock(step);
+}
+
+void Supervisor::wake_threads(bool may_files_be_ready) {
+  const bool has_fired = handlers_.timers.fire();
+  // Signals come first, because a poll by the supervisor would clear the event of a signalfd in an
+  // epoll set.
+  scheduler_.wake_by_signals();
+  if (may_files_be_ready || has_fired) poll_files();
+  scheduler_.wake_by_time();
 }
 
 Result<> Supervisor::await_world() {
@@ -142,7 +181,13 @@ Result<bool> Supervisor::idle() {
   // long silence.
   const bool is_polling = ++silence_.sleeps * polling_interval > 2 * length && length > silence_min;
   if (is_polling) silence_.is_polling = true;
-  if (silence_.is_polling) deadline = std::max(deadline, scheduler_.now() + polling_interval);
+  if (scheduler_.waits_for_wall_clock() || handlers_.timers.waits_for_wall_clock())
+    deadline = std::min(deadline, scheduler_.now() + wall_clock_check_interval);
+  const Duration lateness =
+      container_.options().start_seed
+          ? std::clamp(length / silence_per_lateness, polling_interval, lateness_max)
+          : polling_interval;
+  if (silence_.is_polling) deadline = std::max(deadline, scheduler_.now() + lateness);
 
   const Result<> woken = changed_.wait(scheduler_.on_node_clock(deadline));
   if (!woken && woken.error() == Errc::cancelled) return woken.error();
@@ -175,8 +220,15 @@ void Supervisor::run_turn(Thread& thread) {
 
 // Handles the thread's pending system call. Returns: whether the thread continues in this turn.
 bool Supervisor::serve_call(Thread& thread) {
+  if (is_ahead_ && handlers_.sockets.uses_network(thread)) {
+    is_ahead_ = false;
+    return false;
+  }
+
   std::optional<Outcome> outcome =
       thread.call->result ? Outcome(*thread.call->result) : dispatch(thread);
+  if (container_.options().traces_calls && !scheduler_.end)
+    env_.trace.emit(program_call, {{"call", describe_call(thread, container_, *outcome)}});
   if (Wait* wait = std::get_if<Wait>(&*outcome))
     outcome = scheduler_.begin_wait(thread, std::move(*wait));
   if (!outcome || scheduler_.end || thread.state != Thread::State::ready) return false;
@@ -213,11 +265,23 @@ void Supervisor::run_to_next_stop(Thread& thread) {
   scheduler_.count_resume();
   thread.tracee.resume(std::exchange(thread.signal, 0));
 
-  const std::optional<int> status = processes.await_stop(thread, may_end_siblings);
-  if (!status) return;
-  if (!WIFSTOPPED(*status)) return processes.on_end(thread, *status);
+  std::optional<int> status;
+  for (std::int64_t status_calls = 1;; ++status_calls) {
+    status = processes.await_stop(thread, may_end_siblings);
+    if (!status) return;
+    if (!WIFSTOPPED(*status)) return processes.on_end(thread, *status);
 
-  thread.tracee.load();
+    thread.tracee.load();
+    if (!original_ids_ || *status >> 16 != PTRACE_EVENT_SECCOMP ||
+        !serve_status_call(thread.tracee, *original_ids_))
+      break;
+    // The watchdog does not see a loop that waits for a file, because each call stops the thread.
+    if (status_calls >
+        (container_.notes.was_preempted ? status_calls_max / 1000 : status_calls_max))
+      return processes.end_slice(thread);
+    thread.tracee.resume();
+  }
+
   const int signal = WSTOPSIG(*status);
   switch (const int event = *status >> 16) {
     case PTRACE_EVENT_SECCOMP: thread.call = Call{.began = scheduler_.now()}; return;

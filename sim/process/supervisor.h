@@ -9,6 +9,7 @@
 #include "runtime/env.h"
 #include "runtime/sync.h"
 #include "sim/process/calls/handlers.h"
+#include "sim/process/copies/start_cache.h"
 
 namespace faultline::sim::process {
 
@@ -47,6 +48,10 @@ class Supervisor {
   };
 
   Result<Exit> run_to_end(const Command* other);
+  void use_random(const RandomSource& random);
+  void take_line(Output output, std::string_view line);
+  void read_clocks();
+  void wake_threads(bool may_files_be_ready);
   Result<> await_world();
   Result<bool> idle();
   void poll_files();
@@ -55,13 +60,28 @@ class Supervisor {
   Outcome dispatch(Thread& thread);
   void run_to_next_stop(Thread& thread);
 
+  // --- supervisor_start.cc ---
+  Result<> start_ahead();
+  StartCache::Key start_key(pid_t last_id, const ChangedFiles& files) const;
+  Result<> start_cold();
+  void come_to_rest();
+  Result<std::shared_ptr<const SavedStart>> save_start();
+  Result<> start_from_copy(StartCache::Key key);
+
   Env& env_;
   Container& container_;
+  const std::uint64_t start_;
+  const OnLine& on_line_;
+  const OnLine take_line_ = std::bind_front(&Supervisor::take_line, this);
   Condition changed_;  // Notified when the world has done something that may wake a thread.
   Scheduler scheduler_;
   Handlers handlers_;
   std::vector<pollfd> polled_;
   Silence silence_;
+
+  bool is_ahead_ = false;  // The program's first use of the network ends its start.
+  std::optional<std::vector<EarlyLine>> early_lines_;  // Set until the world has caught up.
+  std::optional<FileIds> original_ids_;                // Set in a copy.
 
   // These members matter only under an Inspector.
   Condition inspected_;

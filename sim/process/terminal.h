@@ -29,6 +29,7 @@ class LineBuffer {
   void add(std::string_view bytes);
   /// Delivers the last line if it lacks a final newline.
   void finish();
+  bool has_partial_line() const { return !line_.empty() || in_escape_; }
 
  private:
   void end_line();

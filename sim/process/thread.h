@@ -79,6 +79,7 @@ struct Wait {
   /// A fiber shares this pointer, and stores the call's result in it. No signal interrupts such a
   /// wait.
   std::shared_ptr<std::optional<long>> result{};
+  bool follows_wall_clock = false;  // The program gave the deadline as a time of that clock.
 };
 
 /// The kernel executes the call, which will not block.

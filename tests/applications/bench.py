@@ -18,6 +18,7 @@ RUNTIMES = (
     runtimes.python,
     runtimes.go,
     runtimes.node,
+    runtimes.dotnet,
     runtimes.java,
     runtimes.streams,
 )

@@ -61,6 +61,18 @@ def node(folder):
     )
 
 
+def dotnet(folder):
+    sdk = EXAMPLES.parent / "build/dotnet"
+    if not sdk.exists():
+        build(folder, "micromamba", "create", "-y", "-p", sdk, "-c", "conda-forge", "dotnet-sdk")
+    program = sdk / "lib/dotnet/dotnet"
+    shutil.copytree(EXAMPLES / "applications/dotnet", folder, dirs_exist_ok=True)
+    quietly = ("env", "DOTNET_CLI_TELEMETRY_OPTOUT=1", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1")
+    build(folder, *quietly, program, "build", "-o", "out", "--disable-build-servers")
+    options = ("--reads", "orders", "--writes", "-")
+    return Example(options, [program, "out/Billing.dll"], "commit-before-processing")
+
+
 def java_command(folder, project, main):
     build(
         folder,

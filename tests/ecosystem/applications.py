@@ -42,6 +42,14 @@ def find_mistake(runtime, program, folder):
     return f"found in {result['runs']} runs; {count_repeats(program, folder)}"
 
 
+def dotnet(program, folder):
+    found = find_mistake(runtimes.dotnet, program, folder)
+    example = runtimes.dotnet(folder)
+    held = app(program, folder, *example.options, "--", *example.command, "fixed")
+    expect(held["status"] == 0, held["text"])
+    return f"{found}; the fixed program holds through {held['runs']} runs"
+
+
 def build_early_programs(folder):
     """Each program of applications/stacks gets the libraries of its language's example."""
     shutil.copytree(STACKS, folder, dirs_exist_ok=True)

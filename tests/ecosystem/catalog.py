@@ -281,6 +281,11 @@ TESTS = {
         "`faultline app` finds the mistake in `examples/applications/go`, and its seeds repeat",
         nodes=(),
     ),
+    "app-dotnet": EcosystemTest(
+        applications.dotnet,
+        "`faultline app` finds the mistake in `examples/applications/dotnet`, and its fix holds",
+        nodes=(),
+    ),
     "app-node": EcosystemTest(
         partial(applications.find_mistake, runtimes.node),
         "`faultline app` finds the mistake in `examples/applications/node`, and its seeds repeat",

@@ -13,6 +13,7 @@ import select
 import shutil
 import socket
 import subprocess
+import termios
 import time
 
 from ecosystem.fixture import expect
@@ -23,7 +24,7 @@ PAGE = ROOT / "docs/applications/debugging.md"
 PROMPT = re.compile(r"(\$|\(faultline\)|app-0\$|postgres=#|>|\.\.\.\[1\]) (.*)")
 OF_JDB = re.compile(r"\$ jdb|Breakpoint hit")
 ESCAPES = re.compile(r"\x1b(\[[0-9;?]*[A-Za-z]|[=>])|\r")
-SECONDS_MAX = 600
+SECONDS_MAX = 300
 THINKING_SECONDS = 3
 
 
@@ -35,6 +36,7 @@ def pattern_of(text):
 class Terminal:
     def __init__(self, folder, environment, transcript):
         self._master, slave = pty.openpty()
+        termios.tcsetwinsize(slave, (50, 200))  # Without a size, psql pages each result.
         self._shell = subprocess.Popen(
             ["setsid", "--ctty", "bash", "--norc"],
             cwd=folder,

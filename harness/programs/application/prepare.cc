@@ -117,7 +117,7 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
 
   has_other_behaviour = true;
   RunSetting shifted = setting;
-  shifted.shifts_process_ids = true;
+  shifted.varies_start = true;
   Traces first = TRY(run_baseline(slower, shifted, baseline_seed + 1, other_date));
   has_other_behaviour = false;
   TRY(check_each(setting, [&](std::size_t index) {

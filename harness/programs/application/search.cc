@@ -7,6 +7,7 @@
 #include "harness/programs/application/deployment.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/prepare.h"
+#include "sim/process/copies.h"
 
 namespace faultline::harness {
 namespace {
@@ -97,12 +98,15 @@ class AppSearcher {
         .on_tick = [this] { show_progress(); },
         .enough =
             [this] {
-              return options_.is_interrupted() || has_all_before(wanted_) || is_out_of_time();
+              return options_.is_interrupted() || has_bad_copy() || has_all_before(wanted_) ||
+                     is_out_of_time();
             }};
     run_in_workers(
         {0, wanted_ - 1}, options_.in_real_time ? 1 : options_.jobs,
         [this](std::uint64_t number) { return work(number); }, events);
   }
+
+  bool has_bad_copy() const { return has_bad_copy_; }
 
   AppSearch sum_up(std::span<const FaultCategory> categories) const {
     AppSearch search{.interrupted = options_.is_interrupted()};
@@ -114,6 +118,9 @@ class AppSearcher {
       if (planned.category) ++search.runs;
       if (planned.category && number < plan_.required) ++kind.required_made;
       if (number == 0 && !options_.in_real_time) search.is_deterministic = !run.diverges;
+      if (run.diverges) search.difference = run.difference;
+      if (run.was_preempted) ++search.preempted_runs;
+      for (const auto& [reason, count] : run.starts) search.starts[reason] += count;
       for (const auto& [message, is_met] : run.assertions)
         search.assertions[message] = search.assertions[message] || is_met;
 
@@ -166,7 +173,17 @@ class AppSearcher {
       return run_and_check(plan_.scenario(number), plan_.seed(number), kept);
     };
     AppRunResult result = run();
-    if (number == 0 && !options_.in_real_time) result.diverges = run().hash != result.hash;
+    result.diverges_from_copy = sim::process::has_any_copy_failed();
+    if (number == 0 && !options_.in_real_time && !result.diverges_from_copy) {
+      const bool had_copies = sim::process::use_copies(false);
+      const std::uint64_t cold = run().hash;
+      result.diverges_from_copy =
+          cold != result.hash && result.starts.contains("") && run().hash == cold;
+      result.diverges = cold != result.hash;
+      if (result.diverges && !result.diverges_from_copy && !result.was_preempted)
+        result.difference = first_difference_of(plan_.scenario(number), plan_.seed(number));
+      sim::process::use_copies(had_copies);
+    }
 
     // The program has waited for the healing only if it also waits for a later one.
     if (result.has_stalled_until_healing && result.findings.size() == 1 && !result.diverges) {
@@ -180,6 +197,7 @@ class AppSearcher {
   // Records a run's result. After a failure, runs with higher numbers are ignored unless they are
   // required. This makes the result independent of which worker finishes first.
   void take(std::uint64_t number, AppRunResult result) {
+    has_bad_copy_ = has_bad_copy_ || result.diverges_from_copy;
     if (result.has_failed()) {
       if (failures_++ == 0) failed_after_seconds_ = seconds();
       wanted_ = std::min(
@@ -231,7 +249,19 @@ class AppSearcher {
   std::uint64_t wanted_;  // Only the runs with a lower number than this are needed.
   std::uint64_t failures_ = 0;
   double failed_after_seconds_ = 0;
+  bool has_bad_copy_ = false;
 };
+
+/// A program must not be blamed for its copy, so the failure that is reported is repeated cold.
+bool is_caused_by_copy(const AppSearch& search) {
+  if (!search.worst || search.interrupted || !search.worst->result.starts.contains(""))
+    return false;
+  sim::process::use_copies(false);
+  const AppRunResult cold = run_and_check(search.worst->scenario, search.worst->seed);
+  sim::process::use_copies(true);
+  return cold.hash != search.worst->result.hash && search.is_deterministic != false &&
+         !cold.was_preempted;
+}
 
 /// Orders the findings as the concluded run does, which also has those about the brokers.
 std::vector<AppFinding> findings_of(const RunResult& run, const AppRunResult& own) {
@@ -254,6 +284,7 @@ AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const K
   RunSetting setting = prepare_applications(sampled.scenario)->setting();
   setting.kept = kept;
   AppRunResult result;
+  sim::process::take_start_counts();
   std::map<std::string, Duration> injected;
   const sim::World* world = nullptr;
   RunOptions options{.on_built = [&](sim::World& built, Deployment&) { world = &built; }};
@@ -261,13 +292,17 @@ AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const K
     injected.emplace(fault.id, world->now() - Time{});
   };
   const RunResult run =
-      run_applications(sampled, setting, options,
-                       [&](Run& ended, const RunEnd& end) { result = report_run(ended, end); });
+      run_applications(sampled, setting, options, [&](Run& ended, const RunEnd& end) {
+        result = report_run(ended, end);
+        for (const TracedApp& one : end.applications)
+          result.was_preempted = result.was_preempted || one.trace.was_preempted;
+      });
 
   // A dependency that does not start again is no finding about the application.
   result.findings = findings_of(run, result);
   if (!result.findings.empty()) result.severity = run.outcome;
   result.hash = run.hash;
+  result.starts = sim::process::take_start_counts();
   for (const auto& [id, at] : injected) result.injected[id] = (at - run.set_up_time).count();
   return result;
 }
@@ -276,7 +311,13 @@ AppSearch search_app(const FaultPlan& plan, std::span<const FaultCategory> categ
                      const AppSearchOptions& options) {
   AppSearcher searcher(plan, options);
   searcher.run();
-  return searcher.sum_up(categories);
+  AppSearch search = searcher.sum_up(categories);
+  if (!searcher.has_bad_copy() && !is_caused_by_copy(search)) return search;
+
+  sim::process::use_copies(false);
+  search = search_app(plan, categories, options);
+  search.has_bad_copy = true;
+  return search;
 }
 
 }  // namespace faultline::harness

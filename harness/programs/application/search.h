@@ -70,6 +70,10 @@ struct AppSearch {
   bool is_out_of_budget = false;  // The budget has ended before the required runs.
   bool interrupted = false;
   std::optional<bool> is_deterministic{};  // True if a run that was made twice gave the same hash.
+  std::map<std::string, std::uint64_t> starts{};  // See sim::process::StartCounts.
+  std::string difference{};  // Where two runs of one seed differ, if that is known.
+  std::uint64_t preempted_runs = 0;
+  bool has_bad_copy = false;  // A copy has changed a run, so the search was made without copies.
   /// Why runs were inconclusive, each with the number of runs.
   std::map<std::string, std::uint64_t> doubts{};
   bool needs_option = false;  // See Doubt::needs_option().

@@ -68,7 +68,10 @@ Outcome Clocks::clock_nanosleep(Thread& thread, clockid_t clock, int flags, Addr
 
   if (thread.is_signalled && !is_absolute)
     thread.tracee.put(rest, timespec_of(timeout.deadline - scheduler_.now()));
-  return Wait{.deadline = timeout.deadline, .on_timeout = 0, .on_signal = restart_unless_caught};
+  return Wait{.deadline = timeout.deadline,
+              .on_timeout = 0,
+              .on_signal = restart_unless_caught,
+              .follows_wall_clock = timeout.follows_wall_clock};
 }
 
 }  // namespace faultline::sim::process

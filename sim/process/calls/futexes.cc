@@ -98,7 +98,8 @@ Outcome Futexes::wait(const Thread& thread, const FutexWait& futex, const Timeou
   return Wait{.deadline = timeout.deadline,
               .on_timeout = -ETIMEDOUT,
               .on_signal = on_signal,
-              .futex = futex};
+              .futex = futex,
+              .follows_wall_clock = timeout.follows_wall_clock};
 }
 
 // Returns the waiters that have waited longest.

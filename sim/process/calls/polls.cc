@@ -67,7 +67,7 @@ Outcome Polls::poll(Thread& thread, Address entries, unsigned count, int timeout
 
 Outcome Polls::ppoll(Thread& thread, Address entries, unsigned count, Address timeout,
                      Address mask) {
-  const auto [error, deadline] = scheduler_.timeout_at(thread, timeout);
+  const auto [error, deadline, is_wall] = scheduler_.timeout_at(thread, timeout);
   if (error != 0) return error;
 
   const timespec given = thread.tracee.get<timespec>(timeout).value_or(timespec{});
@@ -110,7 +110,7 @@ Outcome Polls::select(Thread& thread, int count, Address readable, Address writa
 
 Outcome Polls::pselect6(Thread& thread, int count, Address readable, Address writable,
                         Address exceptional, Address timeout, Address mask_and_size) {
-  const auto [error, deadline] = scheduler_.timeout_at(thread, timeout);
+  const auto [error, deadline, is_wall] = scheduler_.timeout_at(thread, timeout);
   if (error != 0) return error;
 
   const timespec given = thread.tracee.get<timespec>(timeout).value_or(timespec{});
@@ -179,7 +179,7 @@ Outcome Polls::epoll_pwait(Thread& thread, int set, Address, int capacity, int t
 
 Outcome Polls::epoll_pwait2(Thread& thread, int set, Address, int capacity, Address timeout,
                             Address mask) {
-  const auto [error, deadline] = scheduler_.timeout_at(thread, timeout);
+  const auto [error, deadline, is_wall] = scheduler_.timeout_at(thread, timeout);
   return error != 0 ? error
                     : poll_epoll_set(thread, set, capacity, poll_wait(thread, deadline, mask));
 }

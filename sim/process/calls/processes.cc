@@ -24,6 +24,12 @@ constexpr std::size_t threads_max = 2000;
 // watchdog ends the run.
 constexpr Duration time_slice = 4ms;
 constexpr int spins_max = 3;
+// Once a run cannot repeat any more, a thread is preempted after this much real time. The world
+// gets more time at each further slice without a call, so that a run with an endless loop ends too.
+constexpr Duration real_time_slice = 10ms;
+constexpr int slices_per_growth = 25;
+constexpr int slices_max = 6000;
+constexpr int interrupted = W_STOPCODE(SIGTRAP) | PTRACE_EVENT_STOP << 16;
 
 void release_vfork_parent(Process& process) {
   if (Thread* parent = std::exchange(process.vfork_parent, nullptr))
@@ -60,7 +66,6 @@ long map_vdso(Tracee& tracee) {
 // nullopt if the thread keeps running.
 std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog,
                                        const Scheduler& scheduler) {
-  constexpr int interrupted = W_STOPCODE(SIGTRAP) | PTRACE_EVENT_STOP << 16;
   thread.tracee.interrupt();
   std::optional<int> status = watchdog.await_thread();
   if (!status || *status != interrupted) return status;
@@ -81,6 +86,7 @@ std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog,
 
 Result<> Processes::start(const Command* other) {
   first_process_ = TRY(container_.spawn(other));
+  created_count_ = 0;
   add_thread(first_process_, nullptr);
   return {};
 }
@@ -121,11 +127,11 @@ void Processes::kill_all() {
   threads.clear();
 }
 
-// `process` is nullptr if the thread is the first thread of a new process.
 Thread& Processes::add_thread(pid_t id, std::shared_ptr<Process> process) {
   Thread& thread = scheduler_.threads.emplace_back(
       id, process ? std::move(process) : std::make_shared<Process>(id));
   thread.tracee.await();
+  ++created_count_;
   if (!thread.process->handle)
     scheduler_.fail("cannot be followed, because Faultline has too many open files");
   if (scheduler_.threads.size() > threads_max)
@@ -145,13 +151,19 @@ std::vector<Thread*> Processes::siblings_of(const Thread& thread) const {
 
 std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) {
   Watchdog watchdog(thread.process->id, thread.tracee.id());
+  const bool may_preempt =
+      !may_end_siblings && container_.options().may_be_preempted && thread.spins < slices_max;
   if (!may_end_siblings) {
-    if (const std::optional<int> status = watchdog.await_thread()) return status;
+    const bool has_slice = may_preempt && container_.notes.was_preempted;
+    if (const std::optional<int> status = watchdog.await_thread(has_slice ? real_time_slice : 1s))
+      return status;
+    if (has_slice && thread.tracee.is_running()) return preempt(thread);
   }
 
   for (;;) {
     if (const std::optional<int> status = reap_siblings_first(thread)) return status;
     if (const Result<> awaited = watchdog.await_any_child(); !awaited) {
+      if (may_preempt && awaited.error() == Errc::timed_out) return preempt(thread);
       scheduler_.fail(awaited.error().detail, awaited.error().code);
       return std::nullopt;
     }
@@ -162,6 +174,20 @@ std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) 
     if (const std::optional<int> status = preempt_if_spinning(thread, watchdog, scheduler_))
       return status;
   }
+}
+
+// Where the thread stops depends on the real machine, so this is the last resort.
+int Processes::preempt(Thread& thread) {
+  thread.tracee.interrupt();
+  const int status = thread.tracee.await();
+  if (status == interrupted) end_slice(thread);
+  return status;
+}
+
+void Processes::end_slice(Thread& thread) {
+  container_.notes.was_preempted = true;
+  thread.state = Thread::State::waiting;
+  thread.wait.deadline = scheduler_.now() + time_slice * (1 + thread.spins++ / slices_per_growth);
 }
 
 // The kernel reports an execve or a leader's exit only after the other threads have been reaped.

@@ -27,6 +27,10 @@ class Processes {
 
   /// Makes the first process. Errors: as Container::spawn().
   Result<> start(const Command* other);
+  /// Awaits the first stop of a new thread. `process` is nullptr if it is the first of its process.
+  Thread& add_thread(pid_t id, std::shared_ptr<Process> process);
+  /// Counts the threads and processes since start().
+  pid_t created_count() const { return created_count_; }
   void terminate();
   /// See Machine::signal_handlers().
   bool signal_handlers(int signal);
@@ -35,6 +39,8 @@ class Processes {
   /// Waits until a resumed thread stops again. Returns: the status from waitpid(), or nothing if
   /// the watchdog gives up, which ends the program.
   std::optional<int> await_stop(Thread& thread, bool may_end_siblings);
+  /// Lets other threads and the world run, at a point that another run would not repeat.
+  void end_slice(Thread& thread);
   void on_new_thread(Thread& parent, bool is_vfork);
   void on_exec(Thread& thread);
   void on_group_stop(Thread& thread);
@@ -43,9 +49,9 @@ class Processes {
   void reap_killed();
 
  private:
-  Thread& add_thread(pid_t id, std::shared_ptr<Process> process);
   std::vector<Thread*> siblings_of(const Thread& thread) const;
   std::optional<int> reap_siblings_first(Thread& thread);
+  int preempt(Thread& thread);
   void end_process(Thread& thread, int status);
 
   Scheduler& scheduler_;
@@ -54,6 +60,7 @@ class Processes {
   Timers& timers_;
   Futexes& futexes_;
   pid_t first_process_ = 0;
+  pid_t created_count_ = 0;
 };
 
 }  // namespace faultline::sim::process

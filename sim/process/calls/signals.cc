@@ -41,7 +41,7 @@ Outcome Signals::rt_sigtimedwait(Thread& thread, Address signals, Address, Addre
   scheduler_.step();
   const std::optional<SignalSet> awaited = thread.tracee.get<SignalSet>(signals);
   if (!awaited) return -EFAULT;
-  const auto [error, deadline] = scheduler_.timeout_at(thread, timeout);
+  const auto [error, deadline, is_wall] = scheduler_.timeout_at(thread, timeout);
   if (error != 0) return error;
 
   if ((thread.tracee.pending_signals() & *awaited) != 0) return Native{};

@@ -66,6 +66,7 @@ long Timers::set(const Thread& thread, Timer* timer, int flags, Address value, A
   const Duration reading = is_processor_clock(timer->clock) ? timer->process->processor_time
                                                             : scheduler_.reading_of(timer->clock);
   timer->due = is_absolute ? now_of(*timer) + (*time - reading) : due_after(*timer, *time);
+  timer->follows_wall_clock = is_absolute && is_wall_clock(timer->clock);
   timer->interval = *interval;
   timer->expirations = 0;
   return 0;
@@ -244,6 +245,17 @@ Time Timers::next_deadline() const {
     if (!is_processor_clock(timer.clock)) next = std::min(next, timer.due);
   }
   return next;
+}
+
+void Timers::follow_wall_clock(Duration step) {
+  for (Timer& timer : timers_) {
+    if (timer.follows_wall_clock && timer.due != no_deadline) timer.due -= step;
+  }
+}
+
+bool Timers::waits_for_wall_clock() const {
+  return std::ranges::any_of(
+      timers_, [](const Timer& one) { return one.follows_wall_clock && one.due != no_deadline; });
 }
 
 void Timers::on_exec(const Process& process) {

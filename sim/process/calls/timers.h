@@ -36,6 +36,9 @@ class Timers {
   /// Returns whether any timer was due.
   bool fire();
   Time next_deadline() const;
+  void follow_wall_clock(Duration step);
+  bool waits_for_wall_clock() const;
+  bool is_empty() const { return timers_.empty(); }
   void on_exec(const Process& process);
   void on_end(const Process& process);
 
@@ -50,7 +53,8 @@ class Timers {
     clockid_t clock;
     Time due = no_deadline;
     Duration interval{};
-    std::uint64_t expirations = 0;  // The number of expirations since the last read or signal.
+    std::uint64_t expirations = 0;    // The number of expirations since the last read or signal.
+    bool follows_wall_clock = false;  // It was set to a time of that clock.
 
     int signal = 0;
     sigval value{};

@@ -20,6 +20,7 @@
 #include "sim/process/calls/filter.h"
 #include "sim/process/command.h"
 #include "sim/process/container/facilities.h"
+#include "sim/process/container/foreign_files.h"
 #include "sim/process/container/private_files.h"
 #include "sim/process/container/users.h"
 #include "sim/process/network/socket_address.h"
@@ -66,6 +67,7 @@ std::string hosts_file(const MachineOptions& options, bool with_other_hosts) {
 constexpr std::size_t request_bytes_max = 128 << 10;
 constexpr char argument_tag = 'a';
 constexpr char variable_tag = 'v';
+constexpr char skip_tag = 's';  // This request is no list, but has the id of skip_ids_through().
 
 std::string request_for(const Command* other) {
   if (other == nullptr) return ".";
@@ -86,6 +88,19 @@ Command requested_command(std::string_view request, Command command) {
     request.remove_prefix(end + 1);
   }
   return command;
+}
+
+// Each id is used up by a process that shares this one's memory, and exits at once. To set
+// ns_last_pid would be faster, but Docker makes that file read-only.
+pid_t use_up_ids(pid_t last) {
+  constexpr pid_t round = 128;
+  constexpr int flags = CLONE_VM | CLONE_VFORK | CLONE_FS | CLONE_FILES | CLONE_UNTRACED | SIGCHLD;
+  alignas(16) static char stack[64 << 10];
+  for (pid_t previous = 0;;) {
+    const pid_t id = ::clone([](void*) { return 0; }, std::end(stack), flags, nullptr);
+    if (id < previous || (last == 0 ? id % round == 1 : id >= last)) return id;
+    previous = id;
+  }
 }
 
 template <bool has_disk>
@@ -117,6 +132,7 @@ Result<> Container::open() {
 
   TRY(check_facilities());
   filter_for(options_.has_disk);  // Build the filter now, so that child processes inherit it.
+  if (!options_.has_disk) foreign_files_in(directory);
   tracer_ = TracerSettings::get();
   output_ = TRY(Terminal::open());
   errors_ = TRY(Terminal::open());
@@ -189,6 +205,12 @@ void Container::serve_as_init(int requests) const {
   while (true) {
     const ssize_t length = ::read(0, message.data(), message.size());
     if (length <= 0) break;
+    if (message.front() == skip_tag) {
+      const pid_t id =
+          use_up_ids(std::stoi(message.substr(1, static_cast<std::size_t>(length) - 1)));
+      std::ignore = ::write(0, &id, sizeof id);
+      continue;
+    }
 
     const Command command =
         requested_command({message.data(), static_cast<std::size_t>(length)}, options_.command);
@@ -219,9 +241,35 @@ Result<pid_t> Container::spawn(const Command* other) {
   return Error(Errc::resource_exhausted, "no process could be made for the program");
 }
 
+Result<pid_t> Container::skip_ids_through(pid_t last) {
+  const std::string request = skip_tag + std::to_string(last);
+  ::send(requests_.number(), request.data(), request.size(), MSG_NOSIGNAL);
+
+  // A signal of the program may have stopped process 1.
+  pollfd response{requests_.number(), POLLIN, 0};
+  for (int status = 0; ::poll(&response, 1, 10) <= 0;) {
+    if (::waitpid(init_, &status, __WALL | WNOHANG) == init_)
+      ::ptrace(PTRACE_CONT, init_, nullptr, 0);
+  }
+  pid_t id = -1;
+  if (::read(requests_.number(), &id, sizeof id) == sizeof id && id > 0) return id;
+  return Error(Errc::resource_exhausted, "no process could be made for the program");
+}
+
+void Container::note_change(std::string path) {
+  constexpr std::size_t paths_max = 10'000;
+  // Such a file has no name, or is the kernel's.
+  if (!options_.start_seed || !path.starts_with('/') || path.starts_with("/proc/") ||
+      path.ends_with(" (deleted)"))
+    return;
+  if (changed_paths.size() >= paths_max) has_untracked_changes = true;
+  if (!has_untracked_changes) changed_paths.insert(std::move(path));
+}
+
 // Writes the container's own copy of /etc/hosts. The open must not follow a symbolic link, because
 // the kernel would resolve the link in the real root.
-Result<> Container::set_resolvable(bool resolvable) const {
+Result<> Container::set_resolvable(bool resolvable) {
+  note_change("/etc/hosts");
   const std::string text = hosts_file(options_, resolvable);
   const Descriptor file(
       ::open((root_.link() + "/etc/hosts").c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC));
@@ -254,6 +302,10 @@ void Container::note_unknown_host(std::string host) {
 std::optional<Output> Container::output_of(dev_t device) const {
   if (device == output_.device) return Output::standard;
   return device == errors_.device ? std::optional(Output::error) : std::nullopt;
+}
+
+std::string Container::path_of(Output output) const {
+  return (output == Output::standard ? output_ : errors_).slave.path();
 }
 
 bool Container::has_ipv6() {

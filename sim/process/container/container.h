@@ -39,11 +39,19 @@ class Container {
   /// Errors: resource_exhausted; too_large.
   Result<pid_t> spawn(const Command* other);
 
+  /// Both use up process ids, and return the last one. After a round id the next process has the
+  /// same id in many runs. Errors: resource_exhausted.
+  Result<pid_t> skip_ids_through(pid_t last);
+  Result<pid_t> skip_to_round_id() { return skip_ids_through(0); }
+
+  /// Notes that a program may have changed the file, or the directory's list of files.
+  void note_change(std::string path);
+
   /// See Machine::take_file().
   std::string take_file(const std::string& name, std::size_t bytes_max) const;
   void note_unknown_host(std::string host);
   /// Rewrites /etc/hosts, with or without the other hosts. Errors: io_error.
-  Result<> set_resolvable(bool resolvable) const;
+  Result<> set_resolvable(bool resolvable);
 
   const MachineOptions& options() const { return options_; }
   /// Returns the program's root directory, which is opened with O_PATH.
@@ -55,6 +63,7 @@ class Container {
   static bool has_ipv6();
   /// Returns which of the program's outputs `device` is, or nothing for any other device.
   std::optional<Output> output_of(dev_t device) const;
+  std::string path_of(Output output) const;
 
   /// The inodes of files in the data directory that the program may have written through a mapping,
   /// in any of its starts.
@@ -62,6 +71,9 @@ class Container {
   /// The mapped files that the last process renamed or removed, keyed by their former path on the
   /// simulated disk.
   std::map<std::string, Descriptor> former_mapped_files;
+  /// See note_change(). Only a machine with a `start_seed` has them.
+  std::set<std::string> changed_paths;
+  bool has_untracked_changes = false;
   MachineNotes notes;
   Duration skipped_time{};  // See Machine::skip_time().
 

@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <map>
 
+#include "sim/process/container/foreign_files.h"
 #include "sim/process/container/private_files.h"
 #include "sim/process/descriptor.h"
 
@@ -37,7 +38,9 @@ void copy_attributes(const struct stat& status, const std::string& to) {
 
 class OverlayMaker {
  public:
-  explicit OverlayMaker(const std::string& store) : store_(store) {
+  OverlayMaker(const std::string& store, const std::string& own,
+               const std::vector<std::string>& foreign)
+      : store_(store), own_(own), foreign_(foreign) {
     std::FILE* table = ::setmntent("/proc/self/mounts", "r");
     if (table == nullptr) return;
     while (const mntent* mount = ::getmntent(table)) mount_points_.emplace_back(mount->mnt_dir);
@@ -57,6 +60,7 @@ class OverlayMaker {
     const std::string upper = fmt::format("{}/upper-{}", store_, ++count_);
     const std::string work = fmt::format("{}/work-{}", store_, count_);
     if (::mkdir(upper.c_str(), 0755) != 0 || ::mkdir(work.c_str(), 0755) != 0) return false;
+    if (path == own_) copy_foreign_files(foreign_, original, upper);
     copy_attributes(original.status(), upper);
     set_fixed_time(upper);
 
@@ -101,6 +105,8 @@ class OverlayMaker {
   }
 
   const std::string& store_;
+  const std::string& own_;
+  const std::vector<std::string>& foreign_;
   std::vector<std::string> mount_points_;
   std::size_t count_ = 0;
 };
@@ -111,7 +117,8 @@ bool mount_empty(const std::string& path) {
   return ::mount("tmpfs", path.c_str(), "tmpfs", MS_NOATIME, "size=2g") == 0;
 }
 
-Result<> make_directories_writable(const std::string& own, const std::string& store) {
+Result<> make_directories_writable(const std::string& own, const std::vector<std::string>& foreign,
+                                   const std::string& store) {
   // A parent comes before its children. A mount on the root directory would have no effect.
   std::map<std::string, Descriptor> wanted;
   for (const char* path : std::initializer_list<const char*>{
@@ -121,7 +128,7 @@ Result<> make_directories_writable(const std::string& own, const std::string& st
     if (directory && real_path != "/") wanted[real_path] = std::move(directory);
   }
 
-  OverlayMaker maker(store);
+  OverlayMaker maker(store, own, foreign);
   for (const auto& [path, original] : wanted) {
     // An overlay cannot write below another user's directory, so the program's directory always
     // gets its own overlay.

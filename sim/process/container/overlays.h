@@ -5,16 +5,18 @@
 // treated in the same way.
 #pragma once
 
-#include <set>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 
 namespace faultline::sim::process {
 
-/// `own` is the program's directory, and `store` is an empty file system for the changes. Errors:
-/// unsupported, if `own` or /tmp stays read-only.
-Result<> make_directories_writable(const std::string& own, const std::string& store);
+/// `own` is the program's directory, and `foreign` has its files of other groups (foreign_files.h).
+/// `store` is an empty file system for the changes. Errors: unsupported, if `own` or /tmp stays
+/// read-only.
+Result<> make_directories_writable(const std::string& own, const std::vector<std::string>& foreign,
+                                   const std::string& store);
 
 /// Mounts a file system in memory. Returns: false, with errno, on failure.
 bool mount_empty(const std::string& path);

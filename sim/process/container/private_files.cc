@@ -10,6 +10,7 @@
 #include <filesystem>
 
 #include "sim/process/container/facilities.h"
+#include "sim/process/container/foreign_files.h"
 #include "sim/process/container/overlays.h"
 #include "sim/process/tracing/vdso.h"
 
@@ -132,7 +133,10 @@ bool make_read_only(const char* path) {
 Result<> make_files_private(const MachineOptions& options, std::string_view hosts) {
   if (!make_read_only("/") || !mount_empty(store))
     return refused_by_machine("mount private files", errno);
-  TRY(make_directories_writable(options.command.directory, store));
+  // A server has its data directory, and does not write into the project.
+  const std::string& own = options.command.directory;
+  TRY(make_directories_writable(
+      own, options.has_disk ? std::vector<std::string>() : foreign_files_in(own), store));
   TRY(put_files_at_paths(options));
   if (hide_real_machine(hosts) && mount_empty(store) && add_own_files(options)) return {};
   return refused_by_machine("mount private files", errno);

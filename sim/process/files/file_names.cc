@@ -28,6 +28,18 @@ FileName FileNames::name_at(const Thread& thread, int directory, Address path) c
   return find_name(container_, path_at(thread, directory, path));
 }
 
+void FileNames::note_change(const Descriptor& file) {
+  if (container_.options().start_seed) container_.note_change(file.path());
+}
+
+/// The program has added or removed the name.
+void FileNames::note_change(const FileName& name) {
+  touch(name.directory, scheduler_.wall());
+  if (!container_.options().start_seed) return;
+  container_.note_change(name.directory.path());
+  container_.note_change(name.directory.path() + "/" + name.name);
+}
+
 Outcome FileNames::openat(Thread& thread, int directory, Address path, int flags) {
   const std::string absolute = path_at(thread, directory, path);
   const Descriptor file = find_file(container_, absolute);
@@ -44,6 +56,7 @@ Outcome FileNames::openat(Thread& thread, int directory, Address path, int flags
   const struct stat status = file.status();
   if (leads_to_host(file, status)) return -EACCES;
   if (S_ISFIFO(status.st_mode)) return open_pipe(thread, file, directory, path, flags);
+  if (S_ISREG(status.st_mode) && (flags & O_ACCMODE) != O_RDONLY) note_change(file);
   if (!S_ISREG(status.st_mode) || (flags & O_TRUNC) == 0) return Native{};
   if (!data_.holds(status) || (flags & O_ACCMODE) == O_RDONLY)
     return resize(thread, file, 0, false);
@@ -102,7 +115,7 @@ long FileNames::create(Thread& thread, const FileName& name, mode_t type) {
   const long result = data_.create(thread, name, type);
   if (result < 0) return result;
 
-  touch(name.directory, scheduler_.wall());
+  note_change(name);
   touch(Descriptor(
             ::openat(name.directory.number(), name.name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)),
         scheduler_.wall());
@@ -127,14 +140,14 @@ Outcome FileNames::linkat(Thread& thread, int from_directory, Address from, int 
                           Address to) {
   const FileName target = name_at(thread, to_directory, to);
   const long result = data_.link(thread, name_at(thread, from_directory, from), target);
-  if (result == 0) touch(target.directory, scheduler_.wall());
+  if (result == 0) note_change(target);
   return result;
 }
 
 Outcome FileNames::unlinkat(Thread& thread, int directory, Address path, int flags) {
   const FileName name = name_at(thread, directory, path);
   const long result = data_.remove(thread, name, (flags & AT_REMOVEDIR) != 0);
-  if (result == 0) touch(name.directory, scheduler_.wall());
+  if (result == 0) note_change(name);
   return result;
 }
 
@@ -144,14 +157,18 @@ Outcome FileNames::renameat2(Thread& thread, int from_directory, Address from, i
   const FileName target = name_at(thread, to_directory, to);
   if (const long error = data_.rename(thread, source, target, flags)) return error;
 
-  touch(source.directory, scheduler_.wall());
-  touch(target.directory, scheduler_.wall());
+  note_change(source);
+  note_change(target);
+  if (S_ISDIR(source.status().st_mode) || S_ISDIR(target.status().st_mode))
+    container_.has_untracked_changes = true;
   return 0;
 }
 
 Outcome FileNames::utimensat(Thread& thread, int directory, Address path, Address times,
                              int flags) {
   using Times = std::array<timespec, 2>;
+  note_change(path == 0 ? thread.process->borrow(directory)
+                        : find_file(container_, path_at(thread, directory, path)));
   Times wanted = thread.tracee.get<Times>(times).value_or(Times{{{0, UTIME_NOW}, {0, UTIME_NOW}}});
   if (wanted[0].tv_nsec != UTIME_NOW && wanted[1].tv_nsec != UTIME_NOW) return Native{};
   // The thread's original call determines the result, because it needs fewer permissions than the
@@ -168,6 +185,7 @@ Outcome FileNames::utimensat(Thread& thread, int directory, Address path, Addres
 
 long FileNames::resize(Thread& thread, const Descriptor& file, off_t size, bool takes_space) {
   if (size < 0) return -EINVAL;
+  note_change(file);
   if (const long error = data_.resize(thread, file, static_cast<std::uint64_t>(size), takes_space))
     return error;
 

@@ -9,7 +9,7 @@ namespace faultline::sim::process {
 
 class FileNames {
  public:
-  FileNames(Scheduler& scheduler, const Container& container, DataDirectory& data)
+  FileNames(Scheduler& scheduler, Container& container, DataDirectory& data)
       : scheduler_(scheduler), container_(container), data_(data) {}
 
   Outcome openat(Thread& thread, int directory, Address path, int flags);
@@ -55,13 +55,15 @@ class FileNames {
 
  private:
   FileName name_at(const Thread& thread, int directory, Address path) const;
+  void note_change(const Descriptor& file);
+  void note_change(const FileName& name);
   long create(Thread& thread, const FileName& name, mode_t type);
   long resize(Thread& thread, const Descriptor& file, off_t size, bool takes_space);
   Outcome open_pipe(Thread& thread, const Descriptor& pipe, int directory, Address path, int flags);
   void meet_pipe_partners(const Descriptor& pipe, int access);
 
   Scheduler& scheduler_;
-  const Container& container_;
+  Container& container_;
   DataDirectory& data_;
 };
 

@@ -45,6 +45,7 @@ class Transfers {
 
   /// Delivers the last line of each output, if it lacks a final newline.
   void finish_output();
+  bool has_partial_line() const { return output_.has_partial_line() || errors_.has_partial_line(); }
 
  private:
   /// A descriptor number of the program, with the supervisor's duplicate of it and the file's

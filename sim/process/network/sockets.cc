@@ -2,6 +2,8 @@
 
 #include <sys/un.h>
 
+#include <algorithm>
+
 #include "sim/process/files/paths.h"
 
 namespace faultline::sim::process {
@@ -29,6 +31,14 @@ bool Sockets::names_host_socket(Thread& thread, const RawAddress& address) const
   return leads_to_host(file, file.status());
 }
 
+bool Sockets::uses_network(const Thread& thread) const {
+  constexpr long calls[] = {SYS_bind,   SYS_listen,  SYS_connect,
+                            SYS_sendto, SYS_sendmsg, SYS_sendmmsg};
+  if (std::ranges::count(calls, thread.tracee.call_number()) == 0) return false;
+  const Descriptor file = thread.process->borrow(static_cast<int>(thread.tracee.arguments()[0]));
+  return is_tcp(file.status()) || Udp::is_udp(file);
+}
+
 Outcome Sockets::socket(Thread& thread, int family, int type, int protocol) {
   scheduler_.step();
   if (family == AF_UNIX || family == AF_NETLINK) return Native{};
@@ -51,6 +61,8 @@ Outcome Sockets::bind(Thread& thread, int number, Address address, socklen_t siz
   const std::optional<RawAddress> local = RawAddress::read(thread.tracee, {address, size});
   if (!local) return Native{};
   if (tcp) return tcp_.bind(thread, *tcp, *local);
+  if (local->family() == AF_UNIX)
+    container_.note_change(path_at(thread, AT_FDCWD, address + offsetof(sockaddr_un, sun_path)));
   return Udp::is_udp(file) ? udp_.bind(file, *local) : Native{};
 }
 

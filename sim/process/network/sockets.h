@@ -10,7 +10,10 @@ namespace faultline::sim::process {
 class Sockets {
  public:
   Sockets(Env& env, Scheduler& scheduler, Container& container, Relay& relay)
-      : scheduler_(scheduler), tcp_(env, container, relay), udp_(env, container, relay) {}
+      : scheduler_(scheduler),
+        container_(container),
+        tcp_(env, container, relay),
+        udp_(env, container, relay) {}
 
   Outcome socket(Thread& thread, int family, int type, int protocol);
   Outcome bind(Thread& thread, int number, Address address, socklen_t size);
@@ -32,6 +35,10 @@ class Sockets {
     return tcp_.connect_from_outside(port);
   }
 
+  /// Returns whether the thread's call gives a TCP or UDP socket an address, or sends a datagram.
+  bool uses_network(const Thread& thread) const;
+  Tcp& tcp() { return tcp_; }
+
   bool is_tcp(const struct stat& status) const { return tcp_.find(status) != nullptr; }
   /// These two functions return nothing if the kernel should make the transfer. With MSG_DONTWAIT,
   /// a returned Outcome is always a plain result.
@@ -46,6 +53,7 @@ class Sockets {
   bool names_host_socket(Thread& thread, const RawAddress& address) const;
 
   Scheduler& scheduler_;
+  Container& container_;
   Tcp tcp_;
   Udp udp_;
 };

@@ -120,6 +120,16 @@ long Tcp::open(Thread& thread, int family, int flags) {
   return near;
 }
 
+long Tcp::open_like(Thread& thread, const UnconnectedSocket& original) {
+  const long number = open(thread, original.family, 0);
+  if (number < 0 || original.options.empty()) return number;
+  TcpSocket& socket = *find(thread.process->borrow(number).status());
+  socket.options = original.options;
+  socket.resets_on_close = original.resets_on_close;
+  const long error = make_real(thread, socket);
+  return error != 0 ? error : number;
+}
+
 // Replaces the socket pair, keeping the descriptor number, so that the program can connect again
 // after a failed attempt.
 long Tcp::renew(Thread& thread, TcpSocket& socket, int number, const Descriptor& file) {

@@ -64,6 +64,13 @@ struct TcpSocket : RelayedSocket {
   std::shared_ptr<LocalEnd> peer_end;
 };
 
+/// All that a program can have done to a socket that has no address yet.
+struct UnconnectedSocket {
+  int family = AF_INET;
+  std::map<std::pair<int, int>, std::string> options{};
+  bool resets_on_close = false;
+};
+
 class Tcp {
  public:
   /// Fibers share a socket, because they go on sending after the program has closed it.
@@ -76,6 +83,7 @@ class Tcp {
 
   // --- tcp.cc. A `long` is a system call's result; `file` is the program's end. ---
   long open(Thread& thread, int family, int flags);
+  long open_like(Thread& thread, const UnconnectedSocket& original);
   long bind(Thread& thread, TcpSocket& socket, const RawAddress& address);
   Outcome connect(Thread& thread, const Socket& socket, int number, Descriptor file,
                   const RawAddress& address);

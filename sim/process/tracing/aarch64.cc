@@ -47,7 +47,7 @@ faultline_vdso_gettimeofday:
   str x6, [x5, #16]
   b.mi .Lsystem_call
   ldp x6, x7, [x5]                 // monotonic and wall_offset
-  add x6, x6, #100
+  add x6, x6, #1100
   str x6, [x5]
   tbz w2, #0, 1f
   add x6, x6, x7
@@ -143,6 +143,10 @@ bool Registers::emulate_counter_read(std::uint32_t code, std::uint64_t counter) 
 
 // Before 6.12, Linux answers EINVAL. Most programs never read the counter, so they still run there.
 bool trap_counter_reads() { return ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 || errno == EINVAL; }
+
+// Each exec draws new keys for pointer authentication, which the saved stacks would not match.
+std::string other_registers_of(pid_t) { return {}; }
+bool set_other_registers(pid_t, const std::string&) { return false; }
 
 std::size_t hash_of_registers(pid_t thread) {
   const auto general = load_register_set<user_regs_struct>(thread, NT_PRSTATUS);

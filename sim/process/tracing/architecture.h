@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #if !defined(__x86_64__) && !defined(__aarch64__)
@@ -66,6 +67,11 @@ class Registers {
 /// From now on a read of the cycle counter raises SIGSEGV in this process and its descendants.
 /// Returns: false, with errno, on failure.
 bool trap_counter_reads();
+
+/// Returns the registers that Registers does not have, or an empty string if a thread of this
+/// processor cannot be copied.
+std::string other_registers_of(pid_t thread);
+bool set_other_registers(pid_t thread, const std::string& registers);
 
 /// Returns a hash of the general and floating-point registers of a stopped thread.
 std::size_t hash_of_registers(pid_t thread);

@@ -244,6 +244,24 @@ void Tracee::release_start() {
   finish(0);
 }
 
+void Tracee::make_calls_at(Address site) {
+  write(site, &call_instruction.code, call_instruction.bytes);
+  registers_.set_instruction_pointer(site + call_instruction.bytes);
+  is_past_call_ = true;
+}
+
+std::optional<Tracee::State> Tracee::state() const {
+  State state{registers_, other_registers_of(id_), blocked_signals()};
+  return state.other_registers.empty() ? std::nullopt : std::optional(std::move(state));
+}
+
+bool Tracee::set_state(const State& state) {
+  registers_ = state.registers;
+  rewind();
+  return ::ptrace(PTRACE_SETSIGMASK, id_, sizeof state.blocked, &state.blocked) == 0 &&
+         set_other_registers(id_, state.other_registers);
+}
+
 bool Tracee::read(Address address, void* to, std::size_t size) const {
   const iovec here{to, size};
   const iovec there = remote(address, size);

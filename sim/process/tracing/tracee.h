@@ -59,6 +59,8 @@ class Tracee {
   void interrupt();
   /// Returns false once the thread has been killed.
   bool is_stopped() const;
+  /// Returns whether the thread computes, and neither sleeps, has stopped nor has ended.
+  bool is_running() const { return status_field("State:").starts_with('R'); }
   /// Waits for a stop or an end that is certain to come. Returns: the status of waitpid().
   int await() const;
   /// Returns the id of the thread whose creation caused this stop.
@@ -101,6 +103,21 @@ class Tracee {
   /// instruction. Requires: the thread has stopped at an execve event.
   void hold_start();
   void release_start();
+
+  /// Makes all later calls from `site`, which is executable memory.
+  /// Requires: the thread has stopped at the end of a call.
+  void make_calls_at(Address site);
+
+  /// What a thread has of its own at the entry of a system call.
+  struct State {
+    Registers registers;
+    std::string other_registers;
+    SignalSet blocked = 0;
+  };
+  /// Returns nothing on a processor where a thread cannot be copied.
+  std::optional<State> state() const;
+  /// Moves the thread to the entry of that call. Requires: it has stopped at the end of a call.
+  bool set_state(const State& state);
 
   // --- Memory. A function fails unless the whole range exists. ---
 

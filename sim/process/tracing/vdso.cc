@@ -14,7 +14,7 @@ namespace faultline::sim::process {
 namespace {
 
 constexpr std::size_t code_offset = 2048;
-static_assert(Vdso::data_offset == code_offset + 4096 && Vdso::read_time == 100);
+static_assert(Vdso::data_offset == code_offset + 4096 && Vdso::read_time == 1100);
 
 /// The smallest ELF shared object that glibc, musl and Go accept.
 struct VdsoImage {

@@ -23,7 +23,8 @@ class Vdso {
     // their turn.
     std::int64_t reads_left;
   };
-  static constexpr std::int64_t read_time = 100;
+  /// .NET doubles a loop until two reads around it are more than a microsecond apart.
+  static constexpr std::int64_t read_time = 1100;
 
   /// The program finds the file here.
   static constexpr const char* path = "/dev/shm/.vdso";
@@ -32,6 +33,8 @@ class Vdso {
   /// The start of the scratch memory, which holds the arguments and results of injected system
   /// calls.
   static constexpr std::size_t scratch_offset = 8192;
+  /// A process whose code is being replaced makes its system calls here.
+  static constexpr std::size_t call_site_offset = bytes - 16;
 
   /// Writes the library into `file`. Requires: the file has `bytes` bytes.
   explicit Vdso(const Descriptor& file);

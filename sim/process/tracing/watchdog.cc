@@ -30,20 +30,20 @@ std::optional<long> call_in_kernel(pid_t thread) {
   return has_number && number >= 0 ? std::optional(number) : std::nullopt;
 }
 
-// Returns: false if a second has passed without the signal.
-bool await_child_signal() {
-  constexpr timespec second{1, 0};
+// Returns: false if the time has passed without the signal.
+bool await_child_signal(Duration time) {
+  const timespec timeout{time / 1s, (time % 1s).count()};
   sigset_t child;
   ::sigemptyset(&child);
   ::sigaddset(&child, SIGCHLD);
-  return ::sigtimedwait(&child, nullptr, &second) >= 0 || errno != EAGAIN;
+  return ::sigtimedwait(&child, nullptr, &timeout) >= 0 || errno != EAGAIN;
 }
 
 }  // namespace
 
-std::optional<int> Watchdog::await_thread() const {
+std::optional<int> Watchdog::await_thread(Duration timeout) const {
   int status = 0;
-  while (await_child_signal()) {
+  while (await_child_signal(timeout)) {
     if (::waitpid(thread_, &status, __WALL | WNOHANG) == thread_) return status;
   }
   return std::nullopt;
@@ -51,7 +51,7 @@ std::optional<int> Watchdog::await_thread() const {
 
 Result<> Watchdog::await_any_child() {
   is_computing_ = false;
-  if (await_child_signal()) return {};
+  if (await_child_signal(1s)) return {};
 
   const std::time_t used_seconds = processor_seconds_of(process_);
   first_used_seconds_ = first_used_seconds_.value_or(used_seconds);

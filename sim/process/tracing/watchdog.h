@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "base/result.h"
+#include "base/time.h"
 
 namespace faultline::sim::process {
 
@@ -15,9 +16,9 @@ class Watchdog {
  public:
   Watchdog(pid_t process, pid_t thread) : process_(process), thread_(thread) {}
 
-  /// Returns: the status of waitpid(); nothing if the thread has not stopped within a second or
-  /// two.
-  std::optional<int> await_thread() const;
+  /// Returns: the status of waitpid(); nothing if the thread has not stopped within `timeout`, or
+  /// twice that.
+  std::optional<int> await_thread(Duration timeout = 1s) const;
   /// Returns when any child may have stopped or ended. An error completes the sentence "the program
   /// ...".
   /// Errors: timed_out: the thread computes without end; unsupported: it waits in the kernel.

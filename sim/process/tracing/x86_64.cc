@@ -4,6 +4,7 @@
 #include <elf.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/uio.h>
 
 #include <tuple>
 
@@ -26,7 +27,7 @@ faultline_vdso_clock_gettime:
   jnc .Lsystem_call
   decq .Lreads_left(%rip)
   js .Lsystem_call
-  addq $100, .Lmonotonic(%rip)
+  addq $1100, .Lmonotonic(%rip)
   mov .Lmonotonic(%rip), %rax
   mov $0x21, %ecx                  # CLOCK_REALTIME and CLOCK_REALTIME_COARSE
   bt %edi, %ecx
@@ -65,7 +66,7 @@ faultline_vdso_time:
 1:ret
 
 .Lread_wall:
-  addq $100, .Lmonotonic(%rip)
+  addq $1100, .Lmonotonic(%rip)
   mov .Lmonotonic(%rip), %rax
   add .Lwall_offset(%rip), %rax
 .Lsplit:                           # nanoseconds in rax become seconds in rax and nanoseconds in rdx
@@ -124,6 +125,18 @@ bool Registers::emulate_counter_read(std::uint32_t code, std::uint64_t counter) 
 }
 
 bool trap_counter_reads() { return ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
+
+std::string other_registers_of(pid_t thread) {
+  std::string bytes(16384, '\0');
+  iovec area{bytes.data(), bytes.size()};
+  bytes.resize(::ptrace(PTRACE_GETREGSET, thread, NT_X86_XSTATE, &area) == 0 ? area.iov_len : 0);
+  return bytes;
+}
+
+bool set_other_registers(pid_t thread, const std::string& registers) {
+  iovec area{const_cast<char*>(registers.data()), registers.size()};
+  return ::ptrace(PTRACE_SETREGSET, thread, NT_X86_XSTATE, &area) == 0;
+}
 
 std::size_t hash_of_registers(pid_t thread) {
   struct {

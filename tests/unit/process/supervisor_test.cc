@@ -221,6 +221,34 @@ TEST_CASE("supervisor: what cannot be simulated is an error with a fix, and neve
   CHECK_THAT(Supervised(unseen_wait).run(), ContainsSubstring("waits in the system call recvfrom"));
 }
 
+TEST_CASE("supervisor: a wait for a time of the wall clock follows a step of that clock") {
+  const std::string script = R"(
+import ctypes, time
+begin, until = time.monotonic(), (ctypes.c_long * 2)(int(time.time()) + 100, 0)
+ctypes.CDLL(None).clock_nanosleep(time.CLOCK_REALTIME, 1, until, None)
+print(round(time.monotonic() - begin, -1))
+)";
+  for (const auto& [step, waited] : {std::pair(-50s, "150.0\n"), {60s, "40.0\n"}}) {
+    Supervised program(python(script));
+    program.world.run_for(10s);
+    program.world.step_wall_clock(program.app, step);
+    CHECK(program.run() == waited);
+  }
+}
+
+TEST_CASE("supervisor: an endless loop is preempted if the machine allows that") {
+  Supervised program(shell("true"));
+  program.machine =
+      Machine::supervised({.command = {shell("trap 'echo ended; exit' TERM; while :; do :; done")},
+                           .hosts = {"app"},
+                           .may_be_preempted = true})
+          .value();
+  program.world.run_for(100ms);
+  program.machine->terminate();
+  CHECK(program.run() == "ended\n");
+  CHECK(program.machine->notes().was_preempted);
+}
+
 TEST_CASE("supervisor: a call that is not simulated fails, and is noted") {
   Supervised program(
       python("import os\ntry: os.chroot('/')\nexcept OSError as error: print(error.strerror)"));

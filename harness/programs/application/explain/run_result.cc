@@ -9,7 +9,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wro
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
-                                   assertions, injected, hash, diverges)
+                                   assertions, injected, starts, hash, was_preempted, diverges,
+                                   difference, diverges_from_copy)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.
 std::string encode(const AppRunResult& result) {

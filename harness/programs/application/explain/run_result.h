@@ -47,8 +47,13 @@ struct AppRunResult {
 
   /// When each fault was injected, in nanoseconds since the workload began. The key is its id.
   std::map<std::string, std::int64_t> injected{};
+  std::map<std::string, std::uint64_t> starts{};  // See sim::process::StartCounts.
   std::uint64_t hash = 0;
-  bool diverges = false;  // The run was made twice, and gave two different hashes.
+  bool was_preempted = false;  // See MachineNotes.
+  bool diverges = false;       // The run was made twice, and gave two different hashes.
+
+  std::string difference{};         // Where two such runs differ.
+  bool diverges_from_copy = false;  // A copy has failed, or has changed the hash.
 
   bool has_failed() const { return severity != RunResult::Outcome::valid; }
 };

@@ -53,7 +53,7 @@ class AdapterWire final : public DebuggerWire {
   static Result<std::optional<JsonValue>> next_message(std::string& buffer) {
     constexpr std::string_view label = "Content-Length: ";
     constexpr std::size_t head_bytes_max = 1024;
-    const Error malformed(Errc::malformed, "it does not speak the Debug Adapter Protocol");
+    Error malformed(Errc::malformed, "it does not speak the Debug Adapter Protocol");
     const std::size_t head = std::string_view(buffer).substr(0, head_bytes_max).find("\r\n\r\n");
     if (!may_begin_with(buffer, label)) return malformed;
     if (head == std::string::npos && buffer.size() >= head_bytes_max) return malformed;
@@ -167,7 +167,7 @@ class JavaWire final : public DebuggerWire {
   static Result<std::optional<Packet>> next_packet(Direction& from) {
     constexpr std::string_view handshake = "JDWP-Handshake";
     constexpr std::size_t header_bytes = 11;
-    const Error malformed(Errc::malformed, "it does not speak JDWP");
+    Error malformed(Errc::malformed, "it does not speak JDWP");
     if (!from.has_greeted) {
       if (!may_begin_with(from.bytes, handshake)) return malformed;
       from.has_greeted = from.bytes.size() >= handshake.size();

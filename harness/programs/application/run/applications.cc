@@ -19,7 +19,7 @@ Applications::Applications(Run& run, RunSetting setting,
       setting_(std::move(setting)),
       brokers_(std::move(brokers)),
       dependencies_(run, setting_.servers),
-      context_{run, dependencies_, {}, setting_.dumper, setting_.shifts_process_ids},
+      context_{run, dependencies_, {}, setting_.dumper, setting_.varies_start},
       compared_(setting_.expectations.size()) {
   std::vector<const RequestKind*> of_brokers;
   for (const std::unique_ptr<MessageBroker>& broker : brokers_)
@@ -96,6 +96,7 @@ bool Applications::has_all_output(std::size_t index) {
 bool Applications::set_up() {
   if (failure() || !await_servers()) return false;
   for (Application& application : applications_) application.prepare();
+  run_.world.run_until(sim::process::next_start_time(run_.world.now()));
   return !failure();
 }
 

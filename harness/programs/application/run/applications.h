@@ -17,7 +17,8 @@ struct RunSetting {
   const ScenarioInput& input;
   std::vector<Expectation> expectations;  // One for each entry of applications_of().
   bool advances_sequences = false;        // The databases' sequences skip values before the input.
-  bool shifts_process_ids = false;        // The programs get other process ids than usual.
+  bool varies_start =
+      false;  // The programs start with other process ids and random bytes than usual.
   KeptFiles kept{};
   ThreadDumper* dumper = nullptr;  // With a dumper, the run ends early and has no verdict.
   std::function<void(Run& run, Applications& applications)> on_deployed{};

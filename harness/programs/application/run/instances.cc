@@ -39,6 +39,8 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
     return check(options.error());
   }
 
+  options->start_seed = context_.varies_start ? 2 : 1;
+  options->may_be_preempted = true;
   if (context_.dumper != nullptr) ThreadDumper::prepare(*options);
 
   const auto take_line = [this](const ProgramNode& node, sim::process::Output output,
@@ -83,7 +85,7 @@ Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& n
   networks_[node] = network;
 
   // A restart changes the process id, so a record that has it must differ between the baselines.
-  if (context_.shifts_process_ids && !program_.real_time)
+  if (context_.varies_start && !program_.real_time)
     TRY(own.machine()->exec(env, {{"/bin/sh", "-c", ":"}}, [](auto, auto) {}));
   Env intercepted = with_network(env, *network);
   return run(intercepted);
@@ -175,6 +177,7 @@ void Instances::remove() {
   for (ProgramNode& node : nodes_) {
     node.remove();
     take_assertions(node);
+    trace_.was_preempted = trace_.was_preempted || node.notes().was_preempted;
     trace_.missing_addresses.merge(node.notes().unknown_hosts);
   }
 }

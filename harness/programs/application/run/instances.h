@@ -13,7 +13,7 @@ struct ApplicationContext {
   Dependencies& dependencies;
   Interception interception;
   ThreadDumper* dumper = nullptr;
-  bool shifts_process_ids = false;
+  bool varies_start = false;  // See RunSetting.
 };
 
 class Instances {

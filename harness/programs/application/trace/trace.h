@@ -194,7 +194,8 @@ struct AppTrace {
   std::deque<ProgramStart> starts;
   /// The time of each SIGTERM after which some server could not serve.
   std::set<Time> disrupted_stops;
-  bool has_finished = false;  // Every instance has exited by itself with status 0.
+  bool has_finished = false;   // Every instance has exited by itself with status 0.
+  bool was_preempted = false;  // See MachineNotes.
   Assertions assertions;
   std::optional<Error> failure;  // This error is set if the program could not be run.
 

@@ -1,0 +1,28 @@
+// The start of a program is the same in many runs, and may cost more than all the rest. So the
+// supervisor keeps an image of the started program, and begins an equal start from a copy of it.
+//
+// The images are only a cache: a run has the same hash with and without them. They belong to this
+// process and its later forks. MachineOptions::start_seed selects the machines that use them.
+// docs/internals/supervisor.md has the design.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+namespace faultline::sim::process {
+
+/// Copies are on at first. Returns: the earlier setting.
+bool use_copies(bool is_on);
+
+/// Returns whether a copy has failed since use_copies(). The attempt has used up process ids and
+/// may have written files, so that run was not the cold one.
+bool has_any_copy_failed();
+
+/// Counts the starts. The key is empty for those from a copy, and otherwise completes the sentence
+/// "The program started cold, because ...".
+using StartCounts = std::map<std::string, std::uint64_t>;
+/// Returns the starts of this process since the last call.
+StartCounts take_start_counts();
+
+}  // namespace faultline::sim::process
