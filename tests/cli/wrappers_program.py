@@ -51,8 +51,9 @@ class Wrappers(unittest.TestCase):
 
         app = self.project / "app.py"
         app.write_text(app.read_text().replace("producer.poll(0)", "producer.flush()"))
+        self.assertIn("1 passed", self.pytest(0, kept))
         kept.write_text(kept.read_text() + NEVER_INJECTED)
-        self.assertIn("no seed injected more than 1 of 2 kill faults", self.pytest(0, kept))
+        self.assertIn("cannot be tested any more", self.pytest(1, kept))
 
     def test_the_cluster_of_pytest_survives_a_kill(self):
         self.assertIn("1 passed", self.pytest(0, "test_cluster.py"))
