@@ -389,8 +389,9 @@ class Explanations(InFolder):
 
 class SavedFailure(InFolder):
     HARMLESS_EDITS = (
-        ("while True:", "import time; time.sleep(0.02)\nwhile True:"),
-        ("import sys", "import sys, time; time.sleep(3)"),
+        ("    consumer.commit", "    import time; time.sleep(0.02)\n    consumer.commit"),
+        # The program then begins after the saved duration, so only a retargeted fault hits it.
+        ("import sys", "import sys, time; time.sleep(6)"),
         ("    producer.poll(0)", "    producer.poll(0); print('sending')"),
         ("    print(", "    import time; time.sleep(0.02)\n    print("),
         ('"billing"', '"accounting"'),
