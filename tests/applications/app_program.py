@@ -417,6 +417,12 @@ class SavedFailure(InFolder):
         self.edit("producer.poll(0)", "producer.flush()")
         self.call(0, "run", "saved.toml")
 
+    def test_a_kill_is_tried_on_both_sides_of_its_request(self):
+        saved = self.folder / "saved.toml"
+        saved.write_text(saved.read_text().replace("before Produce", "after Produce"))
+        self.edit(*self.HARMLESS_EDITS[0])
+        self.assertIn("never reached", self.call(1, "run", "saved.toml", "--no-shrink"))
+
     def test_a_fault_whose_request_is_gone_gives_status_6(self):
         self.edit("producer.poll(0)", "producer.flush()")
         saved = self.folder / "saved.toml"

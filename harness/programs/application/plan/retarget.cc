@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/faults/topology.h"
 #include "harness/programs/application/plan/occurrences.h"
 
 namespace faultline::harness {
@@ -16,7 +17,8 @@ const FaultSpec* anchor_of(const Scenario& scenario) {
   return anchor;
 }
 
-Scenario moved_to(const InjectionTime& time, const Scenario& saved, const FaultSpec& anchor) {
+Scenario moved_to(const Moment& moment, const InjectionTime& time, const Scenario& saved,
+                  const FaultSpec& anchor) {
   // The shrinker may have moved or removed the fault that `retarget_from` belongs to.
   const Duration origin = std::max(anchor.at.low, saved.retarget_from.value_or(Duration{}));
   const Duration shift = time.reached - origin;
@@ -29,6 +31,7 @@ Scenario moved_to(const InjectionTime& time, const Scenario& saved, const FaultS
     const bool has_same_trigger = fault.when == anchor.when && fault.at == anchor.at;
     const Duration at = has_same_trigger ? time.armed : std::max(fault.at.low + shift, Duration{});
     fault.at = {at, at};
+    if (has_same_trigger) fault.when = moment.probe().name;
   }
   return moved;
 }
@@ -50,14 +53,17 @@ std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> 
   const RequestKind* kind = anchor == nullptr ? nullptr : kind_with_probe(kinds, anchor->when);
   if (kind == nullptr) return {};
 
+  // Whether a loss needs the kill before or after the request can depend on a few milliseconds.
+  const bool tries_both_sides = anchor->kind == FaultKind::kill && anchor->node == actor;
   std::vector<Scenario> variants;
   for (const Occurrence occurrence :
        {Occurrence::busiest, Occurrence::first, Occurrence::last, Occurrence::middle}) {
     for (const Baseline& baseline : baselines) {
       for (const auto& [key, times] : baseline.trace.moments) {
-        if (key.first != anchor->when) continue;
-        const Moment moment{kind, kind->after.name == anchor->when, key.second};
-        Scenario moved = moved_to(time_of(occurrence, moment, baseline.trace), saved, *anchor);
+        if (tries_both_sides ? !kind->has_probe(key.first) : key.first != anchor->when) continue;
+        const Moment moment{kind, kind->after.name == key.first, key.second};
+        Scenario moved =
+            moved_to(moment, time_of(occurrence, moment, baseline.trace), saved, *anchor);
         if (moved.faults != saved.faults && std::ranges::count(variants, moved) == 0)
           variants.push_back(std::move(moved));
       }
