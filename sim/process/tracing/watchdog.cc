@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "sim/process/calls/call_table.h"
+#include "sim/process/tracing/blocking_wait.h"
 
 namespace faultline::sim::process {
 namespace {
@@ -42,6 +43,10 @@ bool await_child_signal(Duration time) {
 }  // namespace
 
 std::optional<int> Watchdog::await_thread(Duration timeout) const {
+  if (timeout >= 1s) {
+    if (const std::optional<int> status = wait_for_up_to_a_second(thread_)) return status;
+  }
+
   int status = 0;
   while (await_child_signal(timeout)) {
     if (::waitpid(thread_, &status, __WALL | WNOHANG) == thread_) return status;
