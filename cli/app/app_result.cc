@@ -311,12 +311,13 @@ void print_warnings(std::FILE* to, const AppResult& result) {
 std::string report_path(const AppResult& result) {
   return result.failure->written_to + "/report.html";
 }
+
 std::vector<reports::Row> starts_of(const harness::AppSearch& search) {
   std::vector<reports::Row> rows;
-  for (const auto& [reason, count] : search.starts) {
-    rows.push_back({reason.empty() ? "from a copy" : "cold",
-                    count_text(count, "start") + (reason.empty() ? "" : ", because " + reason)});
-  }
+  if (search.starts.copied > 0)
+    rows.push_back({"from a copy", count_text(search.starts.copied, "start")});
+  for (const auto& [reason, count] : search.starts.cold)
+    rows.push_back({"cold", count_text(count, "start") + ", because " + reason});
   if (search.has_bad_copy)
     rows.push_back({"copies", "were turned off, because one has behaved unlike its original"});
   return rows;
@@ -454,8 +455,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   for (const reports::Row& row : conditions_of(result)) json["conditions"][row.label] = row.text;
   if (!result.kept_folder.empty())
     json["kept"] = {{"folder", result.kept_folder}, {"files", result.kept_files}};
-  for (const auto& [reason, count] : search.starts)
-    (reason.empty() ? json["starts"]["copied"] : json["starts"]["cold"][reason]) = count;
+  json["starts"] = {{"copied", search.starts.copied}, {"cold", search.starts.cold}};
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);

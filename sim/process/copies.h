@@ -19,9 +19,18 @@ bool use_copies(bool is_on);
 /// may have written files, so that run was not the cold one.
 bool has_any_copy_failed();
 
-/// Counts the starts. The key is empty for those from a copy, and otherwise completes the sentence
-/// "The program started cold, because ...".
-using StartCounts = std::map<std::string, std::uint64_t>;
+struct StartCounts {
+  std::uint64_t copied = 0;
+  /// Each key completes the sentence "The program started cold, because ...".
+  std::map<std::string, std::uint64_t> cold{};
+
+  void add(const StartCounts& more) {
+    copied += more.copied;
+    for (const auto& [reason, count] : more.cold) cold[reason] += count;
+  }
+  bool operator==(const StartCounts&) const = default;
+};
+
 /// Returns the starts of this process since the last call.
 StartCounts take_start_counts();
 

@@ -49,7 +49,7 @@ Result<> Supervisor::start_ahead() {
   const StartCache::Key key = files ? start_key(last_id, *files) : 0;
   StartCache& cache = StartCache::get();
   const Result<> copied = files ? start_from_copy(key) : files.error();
-  ++cache.counts[copied ? "" : copied.error().detail];
+  ++(copied ? cache.counts.copied : cache.counts.cold[copied.error().detail]);
 
   if (!copied) {
     MachineNotes earlier =

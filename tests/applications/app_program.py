@@ -52,6 +52,19 @@ async def main():
             producer.flush()
 asyncio.run(main())
 """
+# A copy does not have the state of prctl().
+NOTICES_COPY = """
+import ctypes, confluent_kafka
+SET_TIMERSLACK, GET_TIMERSLACK = 29, 30
+prctl = ctypes.CDLL(None).prctl
+prctl(SET_TIMERSLACK, 12345)
+sum(range(10_000_000))
+producer = confluent_kafka.Producer({"bootstrap.servers": "localhost:9092"})
+producer.produce("out", "first")
+producer.flush()
+producer.produce("out", f"slack {prctl(GET_TIMERSLACK)}")
+producer.flush()
+"""
 
 
 def processes_with(word):
@@ -321,6 +334,20 @@ class Evidence(InFolder):
                 self.assertTrue(any(one.startswith(label + ": ") for one in listed), label)
             self.assertIn(f"  {label}  ", result["text"])
             self.assertIn(f'name="{label}: ', junit)
+
+
+class Repetition(InFolder):
+    OPTIONS = ("--writes", "out", "--faults", "lost-response", "--runs", 1, "--verbose")
+
+    def test_the_first_system_call_that_differs_is_named(self):
+        program = "print(open('/proc/self/schedstat').read())" + PRODUCER % "producer.flush()"
+        result = self.app(0, *self.OPTIONS, "--", PYTHON, "-c", program)
+        self.assertRegex(result["text"], r"first run: .* read\(/proc/\d+/schedstat\)")
+
+    def test_copies_are_turned_off_if_one_changes_a_run(self):
+        result = self.app(0, *self.OPTIONS, "--", PYTHON, "-c", NOTICES_COPY)
+        self.assertRegex(result["text"], "copies +were turned off")
+        self.assertEqual((result["starts"]["copied"], result["deterministic"]), (0, True))
 
 
 class Explanations(InFolder):

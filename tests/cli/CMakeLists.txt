@@ -54,6 +54,7 @@ slow_test(app_program applications/app_program.py App)
 slow_test(app_mistakes applications/app_program.py Mistakes)
 slow_test(app_verdicts applications/app_program.py Verdicts)
 slow_test(app_explanations applications/app_program.py Explanations)
+slow_test(app_repetition applications/app_program.py Repetition)
 slow_test(app_saved_failures applications/app_program.py SavedFailure Debug)
 slow_test(app_evidence applications/app_program.py Evidence)
 # In real time, this test takes port 9092.

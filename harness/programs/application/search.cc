@@ -120,7 +120,7 @@ class AppSearcher {
       if (number == 0 && !options_.in_real_time) search.is_deterministic = !run.diverges;
       if (run.diverges) search.difference = run.difference;
       if (run.was_preempted) ++search.preempted_runs;
-      for (const auto& [reason, count] : run.starts) search.starts[reason] += count;
+      search.starts.add(run.starts);
       for (const auto& [message, is_met] : run.assertions)
         search.assertions[message] = search.assertions[message] || is_met;
 
@@ -135,7 +135,8 @@ class AppSearcher {
         for (const std::string& doubt : run.doubts) ++search.doubts[doubt];
         search.needs_option = search.needs_option || run.needs_option;
       } else if (!search.worst || is_worse(run, search.worst->result)) {
-        search.worst = {plan_.scenario(number), plan_.seed(number), run};
+        search.worst = {plan_.scenario(run.is_prolonged ? planned.prolonged() : planned),
+                        plan_.seed(number), run};
       }
     }
 
@@ -169,8 +170,9 @@ class AppSearcher {
   std::string work(std::uint64_t number) const {
     const KeptFiles kept{options_.kept.paths,
                          options_.kept.folder + "/run-" + std::to_string(number)};
+    PlannedRun planned = plan_.run(number);
     const auto run = [&] {
-      return run_and_check(plan_.scenario(number), plan_.seed(number), kept);
+      return run_and_check(plan_.scenario(planned), plan_.seed(number), kept);
     };
     AppRunResult result = run();
     result.diverges_from_copy = sim::process::has_any_copy_failed();
@@ -178,17 +180,25 @@ class AppSearcher {
       const bool had_copies = sim::process::use_copies(false);
       const std::uint64_t cold = run().hash;
       result.diverges_from_copy =
-          cold != result.hash && result.starts.contains("") && run().hash == cold;
+          cold != result.hash && result.starts.copied > 0 && run().hash == cold;
       result.diverges = cold != result.hash;
       if (result.diverges && !result.diverges_from_copy && !result.was_preempted)
-        result.difference = first_difference_of(plan_.scenario(number), plan_.seed(number));
+        result.difference = first_difference_of(plan_.scenario(planned), plan_.seed(number));
       sim::process::use_copies(had_copies);
+    }
+
+    const bool is_open = !result.has_failed() && !result.diverges && !result.diverges_from_copy;
+    if (is_open && planned.extension &&
+        Duration(result.longest_hold) >= planned.extension->after_hold) {
+      planned = planned.prolonged();
+      result = run();
+      result.is_prolonged = true;
     }
 
     // The program has waited for the healing only if it also waits for a later one.
     if (result.has_stalled_until_healing && result.findings.size() == 1 && !result.diverges) {
       AppRunResult control =
-          run_and_check(with_later_healing(plan_.scenario(number)), plan_.seed(number));
+          run_and_check(with_later_healing(plan_.scenario(planned)), plan_.seed(number));
       if (!control.has_failed()) result = std::move(control);
     }
     return encode(result);
@@ -254,8 +264,7 @@ class AppSearcher {
 
 /// A program must not be blamed for its copy, so the failure that is reported is repeated cold.
 bool is_caused_by_copy(const AppSearch& search) {
-  if (!search.worst || search.interrupted || !search.worst->result.starts.contains(""))
-    return false;
+  if (!search.worst || search.interrupted || search.worst->result.starts.copied == 0) return false;
   sim::process::use_copies(false);
   const AppRunResult cold = run_and_check(search.worst->scenario, search.worst->seed);
   sim::process::use_copies(true);

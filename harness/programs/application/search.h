@@ -70,7 +70,7 @@ struct AppSearch {
   bool is_out_of_budget = false;  // The budget has ended before the required runs.
   bool interrupted = false;
   std::optional<bool> is_deterministic{};  // True if a run that was made twice gave the same hash.
-  std::map<std::string, std::uint64_t> starts{};  // See sim::process::StartCounts.
+  sim::process::StartCounts starts{};
   std::string difference{};  // Where two runs of one seed differ, if that is known.
   std::uint64_t preempted_runs = 0;
   bool has_bad_copy = false;  // A copy has changed a run, so the search was made without copies.

@@ -78,7 +78,7 @@ print(os.urandom(4), time.time(), os.stat("/tmp/made").st_mtime, open("/proc/sel
   const Seen cold = run_starts(script);
   const Seen copied = run_starts(script);
   CHECK_THAT(cold.printed, ContainsSubstring("b'piped' 3 13 ['before', 'after']"));
-  CHECK(copied.starts == StartCounts{{"", 1}});
+  CHECK(copied.starts == StartCounts{.copied = 1});
   CHECK(copied.printed == cold.printed);
   CHECK(copied.hash == cold.hash);
 
@@ -103,11 +103,11 @@ with open("/tmp/seen", "w") as seen:
   // Such a restart is saved at its second occurrence.
   run_starts(script, 2);
   const Seen copied = run_starts(script, 2);
-  CHECK(copied.starts == StartCounts{{"", 2}});
+  CHECK(copied.starts == StartCounts{.copied = 2});
   CHECK(copied.printed == cold.printed);
 
   const Seen other_file = run_starts(script, 2, 2);
-  CHECK(other_file.starts.at("") == 1);
+  CHECK(other_file.starts.copied == 1);
   CHECK(other_file.printed != cold.printed);
 }
 
@@ -120,7 +120,7 @@ print("done")
 )";
   run_starts(script);
   const Seen again = run_starts(script);
-  CHECK(again.starts == StartCounts{{"it holds a lock on /tmp/lock", 1}});
+  CHECK(again.starts == StartCounts{.cold = {{"it holds a lock on /tmp/lock", 1}}});
   CHECK(again.printed == "done\n");
 }
 #endif

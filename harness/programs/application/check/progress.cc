@@ -42,6 +42,8 @@ void ProgressMonitor::tick(Time now, bool can_serve, bool has_all_output) {
   const bool has_advanced = has_taken_input() || has_output;
   const bool is_waiting = has_input_waiting(trace_, expectation_);
   const bool has_new_work = !std::exchange(had_input_waiting_, is_waiting) && is_waiting;
+  if (!is_waiting || has_new_work) backlog_since_ = now;
+  trace_.longest_backlog_time = std::max(trace_.longest_backlog_time, now - backlog_since_);
   if (has_advanced || !can_serve || (has_new_work && !trace_.input_ended))
     trace_.last_progress = now;
 

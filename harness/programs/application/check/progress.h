@@ -43,6 +43,7 @@ class ProgressMonitor {
 
   InputProgress highest_;
   bool had_input_waiting_ = false;
+  Time backlog_since_{};
   Time waits_since_{};  // Like the last progress, but time without work does not count.
 };
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/faults/words.h"
+#include "harness/programs/application/check/holds.h"
 #include "harness/programs/application/explain/cause.h"
 #include "harness/programs/application/explain/explanation.h"
 #include "harness/programs/application/explain/mistakes.h"
@@ -76,6 +77,7 @@ class VerdictReporter {
       run_.result.exemptions.push_back({"the whole output", result_.doubts.back()});
     }
     result_.has_settled = result_.has_settled || verdict_.has_settled;
+    result_.longest_hold = std::max(result_.longest_hold, longest_hold(seen_).count());
     if (result_.outcome != AppOutcome::broken && verdict_.outcome != AppOutcome::held)
       result_.outcome = verdict_.outcome;
     if (has_failed_ && run_.keeps_trace())

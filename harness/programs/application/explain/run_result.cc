@@ -2,6 +2,10 @@
 
 #include <nlohmann/json.hpp>
 
+namespace faultline::sim::process {
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartCounts, copied, cold)
+}  // namespace faultline::sim::process
+
 namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application)
@@ -9,8 +13,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wro
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
-                                   assertions, injected, starts, hash, was_preempted, diverges,
-                                   difference, diverges_from_copy)
+                                   longest_hold, is_prolonged, assertions, injected, starts, hash,
+                                   was_preempted, diverges, difference, diverges_from_copy)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.
 std::string encode(const AppRunResult& result) {

@@ -7,6 +7,7 @@
 
 #include "harness/programs/application/check/verdict.h"
 #include "harness/run/result.h"
+#include "sim/process/copies.h"
 
 namespace faultline::harness {
 
@@ -42,12 +43,14 @@ struct AppRunResult {
   bool needs_option = false;          // See Doubt::needs_option().
   bool has_settled = false;
   bool has_stalled_until_healing = false;
+  std::int64_t longest_hold = 0;  // In nanoseconds. See check/holds.h.
+  bool is_prolonged = false;      // See PlannedRun::prolonged().
   /// For each assertion that some run must meet, whether this run has met it.
   std::map<std::string, bool> assertions{};
 
   /// When each fault was injected, in nanoseconds since the workload began. The key is its id.
   std::map<std::string, std::int64_t> injected{};
-  std::map<std::string, std::uint64_t> starts{};  // See sim::process::StartCounts.
+  sim::process::StartCounts starts{};
   std::uint64_t hash = 0;
   bool was_preempted = false;  // See MachineNotes.
   bool diverges = false;       // The run was made twice, and gave two different hashes.

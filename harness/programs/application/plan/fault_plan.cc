@@ -15,6 +15,8 @@ constexpr std::int64_t random_faults_per_run = 6;  // Swarm testing disables hal
 // After the required runs, the plan has one random run for this many targeted runs.
 constexpr std::size_t targeted_runs_per_random = 10;
 constexpr Duration random_fault_length_max = 60s;
+// This is twice as long as a failover and the clients' usual backoff.
+constexpr Duration broker_away_at_first = 60s;
 
 using Queues = std::map<std::optional<FaultCategory>, std::vector<PlannedRun>>;
 
@@ -43,6 +45,18 @@ bool rotates_forms(FaultCategory category) {
 bool suits_random_runs(const FaultSpec& fault) {
   using enum FaultKind;
   return fault.kind != power_loss && fault.kind != missing_topic && fault.kind != missing_partition;
+}
+
+void set_length(FaultSpec& fault, Duration length) {
+  (fault.lasts ? fault.lasts : fault.restart_after) = {{length, length}};
+}
+
+/// Keeps the broker away for the whole time only if the program waits for it.
+void shorten_absence(PlannedRun& run) {
+  const Duration length = length_of(run.faults.front());
+  if (length <= broker_away_at_first) return;
+  run.extension = {.after_hold = broker_away_at_first / 2, .length = length};
+  set_length(run.faults.front(), broker_away_at_first);
 }
 
 /// Merges the queues into `runs`, and spreads each queue evenly. With `in_rounds`, takes runs from
@@ -208,6 +222,8 @@ class Planner {
       add(category, forms[rotates_forms(category) ? i % forms.size() : 0], moments[i],
           Occurrence::busiest);
     }
+    if (category == FaultCategory::broker_down && setting_.expectation.has_input)
+      std::ranges::for_each(queues_[category], shorten_absence);
     if (category == FaultCategory::cut_off)
       add_round(category, moments, Occurrence::busiest, SIZE_MAX);
     if (category != FaultCategory::kill) return;
@@ -318,12 +334,18 @@ class Planner {
 
 }  // namespace
 
+PlannedRun PlannedRun::prolonged() const {
+  PlannedRun longer = *this;
+  set_length(longer.faults.front(), extension->length);
+  longer.extension.reset();
+  return longer;
+}
+
 PlannedRun FaultPlan::run(std::uint64_t number) const {
   return number < runs.size() ? runs[number] : PlannedRun{FaultCategory::random};
 }
 
-Scenario FaultPlan::scenario(std::uint64_t number) const {
-  const PlannedRun planned = run(number);
+Scenario FaultPlan::scenario(const PlannedRun& planned) const {
   if (planned.category == FaultCategory::random) return random;
 
   Scenario scenario = planned.has_irregular_input ? with_irregular_input(fault_free) : fault_free;

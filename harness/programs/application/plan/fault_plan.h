@@ -21,6 +21,16 @@ namespace faultline::harness {
 /// the first fault is injected.
 inline constexpr std::uint64_t baseline_seed = 1;
 
+/// A long fault is costly, and shows nothing new if the program has caught up meanwhile. So it is
+/// first tried for a short time.
+struct Extension {
+  /// If the fault has held some record up for this long (check/holds.h), the run is repeated.
+  Duration after_hold;
+  Duration length;  // How long the run's first fault lasts then.
+
+  bool operator==(const Extension&) const = default;
+};
+
 struct PlannedRun {
   std::optional<FaultCategory>
       category;  // If unset, the run has no fault and reports a baseline's finding.
@@ -28,7 +38,10 @@ struct PlannedRun {
   Duration wait{};  // The longest time for which a fault may have to wait for its probe.
   bool has_irregular_input = false;  // The input has transactions and gaps.
   bool settles = false;  // Even if no output is missing, the program gets the settle time.
+  std::optional<Extension> extension{};
 
+  /// Returns the run with the long fault. Requires: there is an extension.
+  PlannedRun prolonged() const;
   bool operator==(const PlannedRun&) const = default;
 };
 
@@ -38,10 +51,10 @@ struct FaultPlan {
   std::vector<PlannedRun> runs{};
   std::size_t required = 0;  // The number of required runs at the start of `runs`.
 
-  /// These three functions accept any run number. All runs after the planned ones are random.
+  /// These two functions accept any run number. All runs after the planned ones are random.
   PlannedRun run(std::uint64_t number) const;
-  Scenario scenario(std::uint64_t number) const;
   std::uint64_t seed(std::uint64_t number) const;
+  Scenario scenario(const PlannedRun& planned) const;
 };
 
 /// Returns the scenario with transactions and gaps added to its input.

@@ -188,7 +188,8 @@ struct AppTrace {
   /// See check/progress.h. A time in which the program could not be served counts as progress.
   Time last_progress{};
   Standstill longest_standstill;
-  Duration longest_delay{};  // The longest standstill that has ended.
+  Duration longest_delay{};         // The longest standstill that has ended.
+  Duration longest_backlog_time{};  // The longest time for which some input was always waiting.
 
   // --- processes ---
   std::deque<ProgramStart> starts;
