@@ -11,6 +11,7 @@
 
 #include "cli/app/app_result.h"
 #include "cli/app/app_scenario.h"
+#include "cli/app/shards.h"
 #include "cli/common/colour.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
@@ -31,23 +32,29 @@ namespace {
 
 constexpr Duration app_shrinking_time = 10s;
 
-/// Returns the fault kinds that --faults selects, or all kinds if `names` is empty. Combinations
-/// are left out.
-Result<std::vector<harness::FaultCategory>> chosen_categories(
-    const std::vector<std::string>& names) {
+/// Returns the fault kinds that the options select. Combinations are left out.
+Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& options) {
   std::vector<std::string_view> known;
   std::vector<harness::FaultCategory> categories;
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
     if (kind.is_combination()) continue;
     known.push_back(kind.name);
-    if (names.empty() || std::ranges::count(names, kind.name) > 0)
+    const bool is_implied = kind.category == harness::FaultCategory::repeat
+                                ? options.idempotent
+                                : options.faults.empty();
+    if ((is_implied || std::ranges::count(options.faults, kind.name) > 0) &&
+        std::ranges::count(options.skipped_faults, kind.name) == 0)
       categories.push_back(kind.category);
   }
-  for (const std::string& name : names) {
-    if (std::ranges::count(known, name) == 0)
-      return Error(Errc::invalid_argument,
-                   "--faults: " + harness::unknown_word("kind", name, known));
+
+  for (const auto& [option, names] :
+       {std::pair("--faults: ", &options.faults), {"--skip-faults: ", &options.skipped_faults}}) {
+    for (const std::string& name : *names) {
+      if (std::ranges::count(known, name) == 0)
+        return Error(Errc::invalid_argument, option + harness::unknown_word("kind", name, known));
+    }
   }
+  if (categories.empty()) return Error(Errc::invalid_argument, "--skip-faults: no fault is left");
   return categories;
 }
 
@@ -81,8 +88,17 @@ Result<> prepare_kept_folder(const AppOptions& options) {
   return harness::save_text(mark.string(), "");
 }
 
-harness::AppSearch search_in_terminal(const AppOptions& options, const harness::FaultPlan& plan,
-                                      std::span<const harness::FaultCategory> categories) {
+/// A program without servers or topics to read needs no row that says so.
+void drop_kinds_without_subject(harness::FaultPlan& plan) {
+  using enum harness::FaultCategory;
+  for (const harness::FaultCategory kind : {server_down, refusal, bad_record, change}) {
+    const bool is_expected = kind == server_down && has_servers(plan.settings.front().fault_free);
+    if (!is_expected && std::ranges::count(plan.runs, kind, &harness::PlannedRun::category) == 0)
+      std::erase(plan.categories, kind);
+  }
+}
+
+harness::AppSearch search_in_terminal(const AppOptions& options, const harness::FaultPlan& plan) {
   const Interruption interruption;
   Progress progress("runs");
   const auto show = [&](std::uint64_t runs, std::uint64_t failures, double seconds_left) {
@@ -91,7 +107,7 @@ harness::AppSearch search_in_terminal(const AppOptions& options, const harness::
         runs == 0 ? "" : fmt::format(", {} failed, about {:.0f} s left", failures, seconds_left));
   };
   return search_app(
-      plan, categories,
+      plan,
       {.budget = options.budget_ns ? std::optional(Duration(*options.budget_ns)) : std::nullopt,
        .runs = options.runs,
        .jobs = options.jobs,
@@ -133,14 +149,13 @@ class AppTest {
   }
 
   harness::BaselineCheck search() {
-    std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_.faults));
+    std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_));
+    const harness::Shard shard = TRY(shard_of(options_));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
     if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
 
     TRY(prepare_kept_folder(options_));
     result_.program = spec_of(fault_free).programs.front();
-    if (!has_servers(fault_free) && options_.faults.empty())
-      std::erase(categories, harness::FaultCategory::server_down);
     result_.conditions = fault_free.system->conditions(fault_free);
 
     if (options_.tested.real_time)
@@ -165,10 +180,14 @@ class AppTest {
     for (const auto& [trace, expectation] : prepared->baselines)
       settings.push_back({fault_free, expectation.program, trace, expectation,
                           harness::kafka_faults(), options_.fatal_faults});
-    const harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
+    harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
+    if (options_.thorough) plan.make_thorough();
+    if (options_.faults.empty()) drop_kinds_without_subject(plan);
+    result_.fingerprint = fingerprint_of(plan);
+    plan.keep_only(shard);
     if (!options_.save.empty())
       TRY(harness::save_text(options_.save, harness::write_scenario(plan.random)));
-    result_.search = search_in_terminal(options_, plan, categories);
+    result_.search = search_in_terminal(options_, plan);
     return {};
   }
 
@@ -220,10 +239,11 @@ class AppTest {
                                const std::string& text) const {
     fmt::print(options_.json ? stderr : stdout, "{}: {}\n",
                coloured(options_.json ? stderr : stdout, Colour::red, verdict), text);
-    const nlohmann::ordered_json json{
+    nlohmann::ordered_json json{
         {"verdict", verdict},        {"exit_code", static_cast<int>(ExitCode::safety_violated)},
         {"violated", true},          {"runs", 0},
         {"wall_seconds", seconds()}, {"failure", {{"rule", rule}, {"text", text}}}};
+    if (!options_.shard.empty()) json["shard"] = {{"part", options_.shard}};
     if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
     const reports::TestCase only{"without faults", "", reports::TestCase::Status::failure,
                                  std::string(rule), text};

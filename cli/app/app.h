@@ -29,7 +29,12 @@ struct AppOptions {
   /// Additional topics that must exist, besides the program's inputs and outputs.
   std::vector<std::string> topics;
   std::vector<std::string> faults;  // The fault kinds to inject. An empty list selects all kinds.
+  std::vector<std::string> skipped_faults;
   bool fatal_faults = false;
+  bool idempotent = false;  // Adds the kind `repeat` to the default ones.
+  bool thorough = false;
+  std::string shard;   // I/N, or empty.
+  bool merge = false;  // If set, the command's words are the JSON files of shards.
   /// Without a budget, all required runs are made, however long they take.
   std::optional<std::int64_t> budget_ns;
   std::uint64_t runs = UINT64_MAX;

@@ -26,6 +26,16 @@ using harness::AppFinding;
 using harness::AppSearch;
 using harness::KindResult;
 
+constexpr std::size_t what_columns = 42;
+
+/// Lists as many names as fit into `columns`, as in "cut-off, move and 4 more".
+std::string abridged(std::span<const std::string> names, std::size_t columns) {
+  std::string text = fmt::format("{}", fmt::join(names, ", "));
+  for (std::size_t shown = names.size() - 1; text.size() > columns && shown > 0; --shown)
+    text = fmt::format("{} and {} more", fmt::join(names.first(shown), ", "), names.size() - shown);
+  return text;
+}
+
 std::string count_text(std::uint64_t count, std::string_view noun) {
   return harness::counted(static_cast<std::int64_t>(count), noun);
 }
@@ -194,15 +204,48 @@ std::string baseline_result(const AppResult& result) {
   return fmt::format("{}{}", fmt::join(parts, "; "), warnings_text(repeated, result));
 }
 
+/// Merges the kinds of each group that have the same result, so that the table fits on a screen.
+std::vector<KindResult> grouped(const std::vector<KindResult>& kinds, const AppResult& result) {
+  const auto state_of = [&](const KindResult& kind) {
+    return std::tuple(kind.group, kind.is_planned, kind.runs == 0, kind.runs == kind.inconclusive,
+                      warnings_text(kind, result));
+  };
+  std::vector<KindResult> rows;
+  std::vector<std::vector<std::string>> names;
+  for (const KindResult& kind : kinds) {
+    const auto same = std::ranges::find_if(rows, [&](const KindResult& row) {
+      return !kind.group.empty() && !kind.example && !row.example &&
+             state_of(row) == state_of(kind);
+    });
+    if (same == rows.end()) {
+      rows.push_back(kind);
+      names.push_back({kind.name});
+    } else {
+      same->add(kind);
+      names[static_cast<std::size_t>(same - rows.begin())].push_back(kind.name);
+    }
+  }
+
+  for (std::size_t index = 0; index < rows.size(); ++index) {
+    if (names[index].size() == 1) continue;
+    rows[index].name = rows[index].group;
+    rows[index].what = abridged(names[index], what_columns - 2);
+  }
+  return rows;
+}
+
 void print_table(std::FILE* to, const AppResult& result) {
   const auto row = [&](std::string_view name, std::string_view what, const std::string& runs,
                        const std::string& required, std::string_view text) {
-    fmt::print(to, "  {:<16}{:<42}{:>4}{:>10}  {}\n", name, what, runs, required, text);
+    fmt::print(to, "  {:<16}{:<{}}{:>4}{:>10}  {}\n", name, what, what_columns, runs, required,
+               text);
   };
   row("FAULT", "", "RUNS", "REQUIRED", "RESULT");
   const std::size_t baselines = result.prepared->runs + (result.irregular != nullptr ? 1 : 0);
   row("none", "", std::to_string(baselines), "", baseline_result(result));
-  for (const KindResult& kind : result.search.kinds)
+  const bool shows_each_kind = result.options.verbose || !result.options.faults.empty();
+  for (const KindResult& kind :
+       shows_each_kind ? result.search.kinds : grouped(result.search.kinds, result))
     row(kind.name, kind.what, std::to_string(kind.runs),
         kind.required == 0 ? "" : fmt::format("{} of {}", kind.required_made, kind.required),
         result_of_kind(kind, result));
@@ -224,6 +267,17 @@ std::string settle_text(const AppResult& result) {
       awaits_surplus ? ", and in one run of each kind for extra ones" : "");
 }
 
+/// Says whether a longer search is worth its time.
+std::string exploration_text(const AppSearch& search) {
+  const bool was_still_finding = search.last_new_run * 4 > search.runs * 3;
+  const std::string found = count_text(search.behaviours, "behaviour") + " of the program, and ";
+  if (was_still_finding)
+    return fmt::format("{}still new ones at the end; a longer --budget has {} to make", found,
+                       count_text(search.runs_left, "more run"));
+  return fmt::format("{}no new one in the last {}", found,
+                     count_text(search.runs - search.last_new_run, "run"));
+}
+
 /// Returns all rows that qualify the verdict, with one row for each label.
 std::vector<reports::Row> conditions_of(const AppResult& result) {
   std::vector<reports::Row> items{{"waited", settle_text(result)}};
@@ -232,6 +286,17 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
       items.push_back(
           {"dead letters", "an input that reaches '" + output + "' is expected nowhere else"});
   }
+  const AppSearch& search = result.search;
+  if (search.has_outlasting_retries)
+    items.push_back(
+        {"retries", "it still retried after 1 h, so no fault has outlasted its retries"});
+  if (!result.options.shard.empty())
+    items.push_back(
+        {"shard", result.options.shard + " of the search; --merge gives the verdict of all"});
+  if (!search.worst) items.push_back({"explored", exploration_text(search)});
+  if (!search.worst && search.rare_left > 0 && !result.options.thorough)
+    items.push_back({"explored", "--thorough requires " + count_text(search.rare_left, "more run") +
+                                     " with rare bad records, rare paths and hour-long faults"});
   std::ranges::move(unchecked_in(result), std::back_inserter(items));
 
   std::vector<reports::Row> rows = result.conditions;
@@ -392,7 +457,8 @@ ExitCode AppResult::exit_code() const {
   if (search.interrupted) return ExitCode::interrupted;
   if (search.is_out_of_budget || is_inconclusive(search) || !untried_kinds(search).empty())
     return ExitCode::no_verdict;
-  return sum_of(search, &KindResult::runs) > 0 ? ExitCode::ok : ExitCode::vacuous;
+  return sum_of(search, &KindResult::runs) > 0 || !options.shard.empty() ? ExitCode::ok
+                                                                         : ExitCode::vacuous;
 }
 
 void print_result(std::FILE* to, const AppResult& result) {
@@ -448,6 +514,9 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"required_runs", search.required},
       {"required_runs_left", search.required_left},
       {"required_runs_missed", sum_of(search, &KindResult::missed)},
+      {"rare_runs_left", search.rare_left},
+      {"behaviours", search.behaviours},
+      {"last_new_behaviour_in_run", search.last_new_run},
       {"untried", untried_kinds(search)},
       {"unmet_assertions", unmet_assertions(result)},
       {"wall_seconds", result.seconds}};
@@ -455,6 +524,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   for (const reports::Row& row : conditions_of(result)) json["conditions"][row.label] = row.text;
   if (!result.kept_folder.empty())
     json["kept"] = {{"folder", result.kept_folder}, {"files", result.kept_files}};
+  if (!result.options.shard.empty())
+    json["shard"] = {{"part", result.options.shard}, {"of_test", result.fingerprint}};
   json["starts"] = {{"copied", search.starts.copied}, {"cold", search.starts.cold}};
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
@@ -468,7 +539,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                      {"cause", finding.cause},
                      {"mistake", finding.mistake},
                      {"fix", fix_of(finding)},
-                     {"application", subject_of(result).name}};
+                     {"application", subject_of(result).name},
+                     {"first_in_run", search.first_failed_run}};
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
   const reports::Explanation& explanation = result.failure->explanation;

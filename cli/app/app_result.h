@@ -27,6 +27,7 @@ struct AppResult {
   harness::AppFinding finding{};  // The first finding of search.worst, after shrinking.
   /// The shrunk failure of search.worst, with its report.
   std::optional<harness::Failure> failure{};
+  std::string fingerprint{};  // Of the whole plan. It is equal in all shards of one test.
   std::string kept_folder{};  // Empty if no run was asked to keep its files.
   std::size_t kept_files = 0;
   double seconds = 0;

@@ -5,6 +5,7 @@
 
 #include "cli/app/app.h"
 #include "cli/app/doctor.h"
+#include "cli/app/shards.h"
 #include "cli/commands.h"
 #include "cli/common/shared_options.h"
 #include "harness/programs/application/explain/rules.h"
@@ -137,8 +138,20 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
     if (!kind.is_combination()) kinds += fmt::format("\n  {:<17}{}", kind.name, kind.what);
   }
-  add_list("--faults", options.faults, "KIND",
-           "Faults to inject, separated by commas (default: all). Possible values:" + kinds);
+  add_list(
+      "--faults", options.faults, "KIND",
+      "Faults to inject, separated by commas (default: all but repeat). Possible values:" + kinds);
+  add_list("--skip-faults", options.skipped_faults, "KIND",
+           "Faults to leave out, separated by commas");
+  sub->add_flag("--idempotent", options.idempotent,
+                "The application claims to be idempotent, so also deliver an input twice (repeat)");
+  sub->add_flag("--thorough", options.thorough,
+                "Also require the rare runs: more bad records, paths and hour-long faults");
+  sub->add_option("--shard", options.shard,
+                  "Make only the Ith of N parts of the search, such as 2/4, for parallel CI jobs")
+      ->type_name("I/N");
+  sub->add_flag("--merge", options.merge,
+                "Run nothing, and merge the --json results of all shards: --merge shard-*.json");
   sub->add_flag("--fatal-faults", options.fatal_faults,
                 "Also inject faults that a correct program need not survive: fatal error codes,\n"
                 "and the loss of the application's files");
@@ -180,7 +193,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       {"--with", "--setup", "--respond", "--broker-address", "--tls", "--tls-ca", "--login",
        "--name", "--partitions", "--topic", "--instances", "--env", "--like", "--real-time"});
   set_heading(*sub, "Search",
-              {"--faults", "--fatal-faults", "--budget", "--runs", "--jobs", "--no-copies"});
+              {"--faults", "--skip-faults", "--fatal-faults", "--idempotent", "--thorough",
+               "--budget", "--runs", "--shard", "--merge", "--jobs", "--no-copies"});
   set_heading(*sub, "Output", {"--save", "--keep", "--keep-from", "--verbose"});
   sub->footer(
       "Example: faultline app --reads in --writes out -- python3 app.py\n"
@@ -191,7 +205,12 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "program cannot be tested,\n"
       "3 it stalls, 5 internal error, 6 incomplete or inconclusive, 130 interrupted with no "
       "failure so far.");
-  sub->callback([&] { line.command = [&] { return test_app(options); }; });
+  sub->callback([&, sub] {
+    // The shards of a Slurm array share their working directory.
+    if (!options.shard.empty() && sub->count("--out") == 0)
+      options.out += "-" + options.shard.substr(0, options.shard.find('/'));
+    line.command = [&] { return options.merge ? merge_shards(options) : test_app(options); };
+  });
 }
 
 void add_doctor_command(CLI::App& app, CommandLine& line) {

@@ -56,6 +56,11 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
   for (const auto& [doubt, runs] : search.doubts)
     rows.push_back({"inconclusive", fmt::format("in {}, {}", runs_text(runs), doubt)});
 
+  if (search.partial_runs > 0)
+    rows.push_back({"compared", fmt::format("in {} with a bad record or a change, only the output "
+                                            "whose ids or keys show its input",
+                                            runs_text(search.partial_runs))});
+
   std::uint64_t missed = 0;
   std::vector<std::string> kinds;
   for (const harness::KindResult& kind : search.kinds) {

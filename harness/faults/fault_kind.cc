@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // The rows are in the order of FaultKind.
-constexpr std::array<FaultInfo, 55> table{{
+constexpr std::array<FaultInfo, 61> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -271,6 +271,25 @@ constexpr std::array<FaultInfo, 55> table{{
      .name = "unresolved_names",
      .what = "a program cannot resolve the names of the servers",
      .lasts = span(1s, 20s)},
+    {.kind = FaultKind::lasting_error,
+     .name = "lasting_error",
+     .what = "programs get the same error for each request of one kind",
+     .lasts = span(1s, 20s)},
+    {.kind = FaultKind::refuse_record,
+     .name = "refuse_record",
+     .what = "a database or mock server refuses each write of one input, for the rest of the run"},
+    {.kind = FaultKind::bad_record,
+     .name = "bad_record",
+     .what = "a record in the next burst of a program's input is followed by a damaged copy"},
+    {.kind = FaultKind::repeat_record,
+     .name = "repeat_record",
+     .what = "a record in the next burst of a program's input is written twice"},
+    {.kind = FaultKind::add_partition,
+     .name = "add_partition",
+     .what = "a program's input topic gets another partition, and one key moves there"},
+    {.kind = FaultKind::add_instance,
+     .name = "add_instance",
+     .what = "a spare instance of a program starts, and stays"},
 }};
 
 }  // namespace

@@ -78,6 +78,13 @@ enum class FaultKind : std::uint8_t {
   missing_topic,
   missing_partition,
   unresolved_names,
+  lasting_error,
+  refuse_record,
+  // These faults change a program's input or its instances.
+  bad_record,
+  repeat_record,
+  add_partition,
+  add_instance,
 };
 
 /// Describes a fault's effect, parameters and target. It becomes one line of the reference
@@ -109,6 +116,12 @@ EnumNames<FaultKind> names_of(FaultKind);
 bool needs_system(FaultKind kind);
 /// Returns whether the fault happens between an unmodified program and the servers.
 inline bool is_of_program(FaultKind kind) { return kind >= FaultKind::lost_response; }
+inline bool changes_input(FaultKind kind) {
+  return kind >= FaultKind::bad_record && kind <= FaultKind::add_partition;
+}
+inline bool gives_error(FaultKind kind) {
+  return kind == FaultKind::error_response || kind == FaultKind::lasting_error;
+}
 /// Returns whether the fault is an operator's action. Such a fault takes the run beyond the fault
 /// model (Run::is_beyond_fault_model()).
 inline bool is_of_operator(FaultKind kind) {

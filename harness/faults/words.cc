@@ -7,6 +7,11 @@
 namespace faultline::harness {
 namespace {
 
+// Kafka's codes and HTTP's statuses need no explanation. The errors of SQL are in lower case.
+std::string spoken_error(const std::string& error) {
+  return error.front() >= 'a' ? "the SQL error '" + spoken(error) + "'" : error;
+}
+
 std::string verb_of(const FaultSpec& fault) {
   const std::string peer = peer_text(fault.peer);
   const std::string request =
@@ -59,7 +64,7 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::late_response:
       return "had a response delayed by " + in_seconds(fault.latency->low);
     case FaultKind::error_response:
-      return "was given " + (fault.error.empty() ? "a retriable error" : fault.error);
+      return "was given " + (fault.error.empty() ? "a retriable error" : spoken_error(fault.error));
     case FaultKind::half_sent_request:
       return "had half of a request delayed by " + in_seconds(fault.latency->low);
     case FaultKind::throttle:
@@ -70,6 +75,17 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::missing_topic: return "found a topic missing from the metadata";
     case FaultKind::missing_partition: return "found a partition missing from the metadata";
     case FaultKind::unresolved_names: return "could not resolve the names of the servers";
+    case FaultKind::lasting_error:
+      return "was given " +
+             (fault.error.empty() ? "a retriable error" : spoken_error(fault.error)) +
+             " again and again";
+    case FaultKind::refuse_record: return "had one record refused from now on";
+    case FaultKind::bad_record:
+      return "got a bad record" + (fault.form.empty() ? "" : " (" + fault.form + ")") +
+             " in its next burst of input";
+    case FaultKind::repeat_record: return "got a record twice in its next burst of input";
+    case FaultKind::add_partition: return "had a partition added to its input";
+    case FaultKind::add_instance: return "was joined by another instance";
     default: return "had a disk with " + spoken(info_of(fault.kind).name) + "s";
   }
 }

@@ -59,13 +59,14 @@ EnumNames<Warning> names_of(Warning) {
                                                            {hang, "hang"},
                                                            {stopped_commits, "stopped-commits"},
                                                            {failed_sends, "failed-sends"},
-                                                           {aborted_input, "aborted-input"}});
+                                                           {aborted_input, "aborted-input"},
+                                                           {blocked, "blocked"}});
   return names;
 }
 
 NodeNames Program::nodes() const {
   NodeNames names;
-  for (std::int64_t i = 0; i < count; ++i) names.push_back(name + "-" + std::to_string(i));
+  for (std::int64_t i = 0; i < count + spare; ++i) names.push_back(name + "-" + std::to_string(i));
   return names;
 }
 
@@ -107,8 +108,11 @@ void describe(Fields& fields, Program& program) {
   fields.add("input_template", program.input_template, fixed);
   fields.add("records", program.records, {.min = 1, .max = 100'000, .fixed = true});
   fields.add("input_time", program.input_time, fixed);
+  fields.add("input_until", program.input_until, fixed);
+  fields.add("input_waits", program.input_waits, fixed);
   fields.add("input_transactions", program.input_transactions, fixed);
   fields.add("input_gaps", program.input_gaps, fixed);
+  fields.add("spare", program.spare, {.min = 0, .max = 16, .fixed = true});
   fields.add("real_time", program.real_time, fixed);
   fields.add("suspect", program.suspect, fixed);
 }

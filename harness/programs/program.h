@@ -43,7 +43,8 @@ enum class Warning : std::uint8_t {
   hang,
   stopped_commits,
   failed_sends,
-  aborted_input
+  aborted_input,
+  blocked
 };
 EnumNames<Warning> names_of(Warning);
 
@@ -102,10 +103,17 @@ struct ApplicationKeys {
   /// By default, the schedule depends on the program's timers and the faults
   /// (application/trace/input_schedule.h).
   std::optional<Duration> input_time;
+  /// By default, the middle part of the input is spread over the scenario's duration. With this key
+  /// it ends at another time, so that a longer run has the same beginning.
+  std::optional<Duration> input_until;
+  /// Whether the last part of the input waits for the end of the faults. By default it does, unless
+  /// a fault waits for a request that only that part causes.
+  std::optional<bool> input_waits;
   /// The input also has transactions that stay open for a while, and are then aborted.
   bool input_transactions = false;
   bool input_gaps = false;  // Compaction has left gaps between the first input records.
 
+  std::int64_t spare = 0;  // These further instances start only at an `add_instance` fault.
   bool real_time = false;
   Suspect suspect = Suspect::program;
 
@@ -121,7 +129,7 @@ struct Program : ProgramSpec, ServiceKeys, ApplicationKeys {
   Role role() const {
     return stated_role.value_or(reads.empty() && writes.empty() ? Role::server : Role::client);
   }
-  /// Returns: "NAME-0", "NAME-1" and so on.
+  /// Returns: "NAME-0", "NAME-1" and so on. The spare instances come last.
   NodeNames nodes() const;
 
   bool operator==(const Program&) const = default;

@@ -81,6 +81,7 @@ ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::Mac
       is_server_(std::ranges::count(run.topology.servers, name_) > 0),
       options_(std::move(options)) {
   options_.traces_calls = run.traces_calls();
+  if (hooks_.is_spare) state_ = State::finished;
   const sim::NodeOptions machine{.disk = run.world.options().disk,
                                  .start = is_server_ && hooks_.disk == nullptr};
   id_ = run.world.add_node(name_, {name_}, [this](Env& env) { keep_running(env); }, machine);
@@ -251,6 +252,11 @@ std::string ProgramNode::failure_reason() const {
   return has_lines ? fmt::format("{}. Its last lines were:\n| {}", text,
                                  fmt::join(shown->last_lines, "\n| "))
                    : text;
+}
+
+void ProgramNode::start_spare() {
+  state_ = State::down;
+  run_.world.restart(id_, Duration{});
 }
 
 void ProgramNode::stop(Duration restart_after) {

@@ -45,6 +45,7 @@ struct ProgramHooks {
   PassedEnvironment secrets{};                 // The log does not show these values.
   std::vector<Subject> subjects{};             // The subjects of all the node's events.
   bool is_under_test = true;                   // If so, a server that ends by itself is a finding.
+  bool is_spare = false;  // If so, the client counts as finished until start_spare() is called.
 };
 
 class ProgramNode {
@@ -84,6 +85,9 @@ class ProgramNode {
   /// program is not ready.
   std::string failure_reason() const;
 
+  bool is_unused_spare() const { return hooks_.is_spare && has_finished() && starts() == 0; }
+  /// Requires: is_unused_spare().
+  void start_spare();
   /// Sends SIGTERM. Once the program has ended, it is restarted after `restart_after`.
   void stop(Duration restart_after);
   /// Sends SIGTERM, and does not start the program again.

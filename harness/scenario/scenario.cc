@@ -29,6 +29,7 @@ void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("release_when", fault.release_when);
   fields.add("error", fault.error);
   fields.add("topic", fault.topic);
+  fields.add("form", fault.form);
 }
 
 }  // namespace

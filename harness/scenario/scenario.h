@@ -65,9 +65,10 @@ struct FaultParameters {
   /// The code for an error_response, such as "NOT_COORDINATOR". Empty means the usual code for the
   /// request.
   std::string error;
-  /// The topic that a `no_leader` fault affects. If empty, it is the topic that the program used
-  /// last.
+  /// The topic that a `no_leader` fault or a change of the input affects. If empty, it is the topic
+  /// that the program used last, or that of the next input.
   std::string topic;
+  std::string form;  // How a `bad_record` is damaged, such as "tombstone". Empty means "malformed".
 
   bool operator==(const FaultParameters&) const = default;
 };

@@ -131,8 +131,9 @@ class ScenarioChecker {
     check("path", !fault.path.empty(), info.takes_path);
     check("request", !fault.request.empty(), holds_message(kind));
     check("release_when", !fault.release_when.empty(), holds_message(kind));
-    check("error", !fault.error.empty(), kind == FaultKind::error_response);
-    check("topic", !fault.topic.empty(), kind == FaultKind::no_leader);
+    check("error", !fault.error.empty(), gives_error(kind));
+    check("topic", !fault.topic.empty(), kind == FaultKind::no_leader || changes_input(kind));
+    check("form", !fault.form.empty(), kind == FaultKind::bad_record);
     check("share", fault.share.has_value(), info.share.has_value());
 
     for (const std::string_view key : refused)

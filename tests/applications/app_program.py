@@ -1,6 +1,7 @@
 """Tests `faultline app` from the outside, with programs in Python and C. usage: app_program.py
 FAULTLINE [CLASS]"""
 
+import json
 import os
 import pathlib
 import re
@@ -20,6 +21,7 @@ PROGRAM = os.path.abspath(sys.argv[1])
 PYTHON = sys.executable
 EXAMPLE = runtimes.python(None)
 SYMPTOMS = COPIER.with_name("symptoms.py")
+PRODUCTION = COPIER.with_name("production.py")
 TIMERS = COPIER.with_name("timers.py")
 IN_AND_OUT = ("--reads", "in", "--writes", "out")
 UNHURRIED = ("--budget", "10m")  # a busy machine must not end a search before its runs are made
@@ -64,6 +66,20 @@ producer.produce("out", "first")
 producer.flush()
 producer.produce("out", f"slack {prctl(GET_TIMERSLACK)}")
 producer.flush()
+"""
+# Its idempotency keys differ after each start, and its start is slow enough to be copied.
+NEW_KEYS = """
+import urllib.request, uuid, confluent_kafka
+PREFIX = uuid.uuid4().hex
+sum(range(10_000_000))
+settings = {"group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False}
+consumer = confluent_kafka.Consumer({"bootstrap.servers": "localhost:9092"} | settings)
+consumer.subscribe(["in"])
+while True:
+    if record := consumer.poll(1):
+        key = {"Idempotency-Key": PREFIX + record.value().decode()}
+        urllib.request.urlopen(urllib.request.Request("http://pay:80/", record.value(), key))
+        consumer.commit(record, asynchronous=False)
 """
 
 
@@ -127,18 +143,18 @@ class Verdicts(InFolder):
     def test_a_limit_that_leaves_a_kind_untried_gives_no_green_verdict(self):
         arguments = ("--reads", "in", "--writes", "out", "--runs", 1, "--junit", "junit.xml")
         result = self.app(6, *arguments, "--", PYTHON, COPIER, "acks-not-all")
-        self.assertEqual((result["verdict"], len(result["untried"])), ("incomplete", 12))
+        self.assertEqual((result["verdict"], len(result["untried"])), ("incomplete", 15))
         self.assertNotIn(" held:", result["text"])
         self.assertEqual(
-            (self.folder / "junit.xml").read_text().count('<error type="incomplete"'), 12
+            (self.folder / "junit.xml").read_text().count('<error type="incomplete"'), 15
         )
 
     def test_a_limit_counts_only_the_runs_with_faults(self):
         options = (*IN_AND_OUT, "--faults", "kill", "--runs", 1)
         result = self.app(0, *options, "--", PYTHON, COPIER, "read-uncommitted")
         self.assertEqual([result["faults"][kind]["runs"] for kind in ("none", "kill")], [1, 1])
-        self.assertRegex(result["text"], r"at-least-once held: 1 of \d required runs")
-        self.assertRegex(result["text"], r"kill .* 1 of \d  held so far")
+        self.assertRegex(result["text"], r"at-least-once held: 1 of \d+ required runs")
+        self.assertRegex(result["text"], r"kill .* 1 of \d+  held so far")
         self.assertRegex(result["warnings"][-1], "not run: the search ended before")
 
     def test_a_limit_of_time_that_ends_before_the_required_runs_is_incomplete(self):
@@ -182,7 +198,7 @@ class Verdicts(InFolder):
                     "--faults",
                     "kill,metadata",
                     "--runs",
-                    9,
+                    12,
                 )
                 self.assertEqual(
                     self.app(1, *options, "--", PYTHON, SYMPTOMS, name)["faults"]["pairs"]["rule"],
@@ -336,6 +352,109 @@ class Evidence(InFolder):
             self.assertIn(f'name="{label}: ', junit)
 
 
+class Production(InFolder):
+    ORDERS = (
+        "--reads",
+        "in",
+        "--input-template",
+        '{"id": "{{id}}", "euros": 5}',
+        "--settle",
+        "20s",
+    )
+    TO_TOPIC = (*ORDERS, "--writes", "out")
+    TO_SERVER = (*ORDERS, "--with", "http://payments:8080", "--writes", "payments:POST /charges")
+
+    def check(self, status, mistake, faults, runs, *options):
+        """Returns the failure of the program, after its fixed version has held."""
+        words = [mistake, *(["http"] if "payments:POST /charges" in options else [])]
+        options = (*options, "--faults", faults, "--runs", runs, "--", PYTHON, PRODUCTION, *words)
+        fixed = self.app(0, *options, "fixed")
+        self.assertEqual(
+            [kind for kind in fixed["faults"].values() if "blocked" in kind["warnings"]], []
+        )
+        return self.app(status, *options)["failure"]
+
+    def test_a_bad_record_must_not_take_others_with_it(self):
+        failure = self.check(1, "drops-batch", "bad-record", 6, *self.TO_TOPIC)
+        self.assertEqual(failure["mistake"], "lost-with-bad-record")
+        self.assertRegex(failure["cause"], r"the bad record \d+ of in-\d \(malformed\)")
+        failure = self.check(1, "drops-after-refusal", "refusal", 1, *self.TO_SERVER)
+        self.assertRegex(failure["cause"], "which payments-0 refuses")
+
+    def test_blocked_input_is_a_warning_that_can_fail_the_test(self):
+        options = (*self.TO_TOPIC, "--faults", "bad-record", "--runs", 1)
+        held = self.app(0, *options, "--", PYTHON, PRODUCTION, "poison-record")
+        self.assertEqual(held["faults"]["bad-record"]["warnings"], {"blocked": 1})
+
+        for mistake, faults, runs, named in (
+            ("poison-record", "bad-record", 1, "poison-record"),
+            ("fixed-partitions", "change", 2, "new-partition-unread"),
+        ):
+            failure = self.check(3, mistake, faults, runs, *self.TO_TOPIC, "--fail-on", "blocked")
+            self.assertEqual((failure["rule"], failure["mistake"]), ("input-blocked", named))
+
+    def test_an_error_lasts_until_the_program_gives_up(self):
+        for mistake, faults, runs in (
+            ("gives-up-late", "server-down", 2),
+            ("drops-unauthorized", "lasting-error", 2),
+            ("commits-at-sigterm", "lasting-error,sigterm", 3),
+        ):
+            with self.subTest(mistake):
+                failure = self.check(1, mistake, faults, runs, *self.TO_SERVER)
+                self.assertEqual(failure["rule"], "output-lost")
+
+    def test_an_input_can_arrive_twice(self):
+        options = (*self.TO_TOPIC, "--guarantee", "exactly-once")
+        failure = self.check(1, "not-idempotent", "repeat", 1, *options)
+        self.assertEqual(failure["mistake"], "duplicate-input")
+
+    def test_like_kafka_3_offers_the_versions_of_that_release(self):
+        program = (PRODUCER % "pass").replace('9092"', '9092", "debug": "feature"')
+        for like, offered in ("kafka-3", False), ("kafka-4", True):
+            self.app(
+                0,
+                "--writes",
+                "out",
+                "--like",
+                like,
+                "--faults",
+                "kill",
+                "--runs",
+                1,
+                "--save",
+                "t.toml",
+                "--",
+                PYTHON,
+                "-c",
+                program,
+            )
+            self.call(0, "run", "t.toml", "--seed", 1, "--set", "chaos={}", "--trace", "trace.txt")
+            highest = re.search(
+                r"ApiKey Produce \(0\) Versions \d+\.\.(\d+)",
+                (self.folder / "trace.txt").read_text(),
+            )
+            self.assertEqual(int(highest[1]) > 11, offered)
+
+    def test_the_shards_of_a_search_merge_to_its_verdict(self):
+        def shard(part, *words):
+            options = (*self.TO_TOPIC, "--faults", "bad-record", "--runs", 3, "--shard", part)
+            done = app(PROGRAM, self.folder, *UNHURRIED, *options, "--", PYTHON, PRODUCTION, *words)
+            path = self.folder / f"{words[-1]}-{part[0]}.json"
+            path.write_text(json.dumps(done))
+            return path
+
+        held = [shard(part, "fixed") for part in ("1/2", "2/2")]
+        self.assertIn(
+            "held: 6 runs with faults in 2 of 2 shards", self.call(0, "app", "--merge", *held)
+        )
+        self.assertIn("the shards [2] are missing", self.call(6, "app", "--merge", held[0]))
+        self.assertIn(
+            "another file has shard 1/2", self.call(2, "app", "--merge", held[0], held[0])
+        )
+        broken = shard("1/2", "drops-batch")
+        self.assertIn("app-report-1/report.html", self.call(1, "app", "--merge", broken, held[1]))
+
+
 class Repetition(InFolder):
     OPTIONS = ("--writes", "out", "--faults", "lost-response", "--runs", 1, "--verbose")
 
@@ -348,6 +467,26 @@ class Repetition(InFolder):
         result = self.app(0, *self.OPTIONS, "--", PYTHON, "-c", NOTICES_COPY)
         self.assertRegex(result["text"], "copies +were turned off")
         self.assertEqual((result["starts"]["copied"], result["deterministic"]), (0, True))
+
+    def test_a_key_that_is_drawn_at_each_start_is_caught_with_and_without_copies(self):
+        options = ("--with", "http://pay:80", "--reads", "in", "--writes", "pay:POST /")
+        options += (
+            "--guarantee",
+            "exactly-once",
+            "--faults",
+            "kill",
+            "--runs",
+            4,
+            "--settle",
+            "9s",
+        )
+        copied, cold = (
+            self.app(1, *options, *more, "--jobs", 1, "--", PYTHON, "-c", NEW_KEYS)
+            for more in ([], ["--no-copies"])
+        )
+        self.assertEqual(copied["failure"]["mistake"], "no-idempotency-key")
+        self.assertGreater(copied["starts"]["copied"], copied["runs"])
+        self.assertEqual(copied["faults"], cold["faults"])
 
 
 class Explanations(InFolder):
@@ -518,7 +657,7 @@ class App(InFolder):
         (self.folder / "fixed.py").write_text(
             EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()")
         )
-        held = self.app(0, *EXAMPLE.options, "--runs", 14, "--", PYTHON, "fixed.py")
+        held = self.app(0, *EXAMPLE.options, "--runs", 18, "--", PYTHON, "fixed.py")
         self.assertTrue(held["deterministic"])
         self.assertEqual(
             ([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]),

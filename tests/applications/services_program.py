@@ -161,6 +161,20 @@ class Servers(InFolder):
         result = self.app(0, *options, "--writes", rows, *ONE_KILL, *SERVICE, "mariadb")
         self.assertIn("without /ticket", result["conditions"]["compared"])
 
+    def test_a_database_raises_the_injected_errors_itself(self):
+        mariadb = ("--with", "mariadb", "--setup", f"mariadb:{TABLE}", "--reads", "in")
+        mariadb += ("--writes", "mariadb:select * from seen")
+        for server, options, kind, text in (
+            ("postgres", (*POSTGRES, *ROWS), "error-response", "SerializationFailure"),
+            ("postgres", (*POSTGRES, *ROWS), "lasting-error", "ReadOnlySqlTransaction"),
+            ("mariadb", mariadb, "error-response", "(1020, 'Record has changed"),
+            ("mariadb", mariadb, "lasting-error", "(1290, 'The server is running"),
+        ):
+            with self.subTest(server=server, kind=kind):
+                faults = ("--faults", kind, "--runs", 1, "--fail-on", "crash")
+                self.app(1, *options, *faults, *SERVICE, server)
+                self.assertIn(text, (self.folder / "app-report/logs/app-0.log").read_text())
+
     def test_a_server_keeps_its_installation_and_is_named_if_it_does_not_start_again(self):
         (self.folder / "server.py").write_text(IDENTITY_SERVER)
         options = ("--with", "server.toml", *IN_AND_OUT, "--faults", "server-down", "--runs", 1)

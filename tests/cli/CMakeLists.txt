@@ -49,11 +49,12 @@ slow_test(servers_program applications/servers_program.py)
 
 program_test(app_sample applications/app_program.py
   -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_fix -k late_duplicate
-  -k not_checked -k leave_the_run)
+  -k not_checked -k leave_the_run -k arrive_twice)
 slow_test(app_program applications/app_program.py App)
 slow_test(app_mistakes applications/app_program.py Mistakes)
 slow_test(app_verdicts applications/app_program.py Verdicts)
 slow_test(app_explanations applications/app_program.py Explanations)
+slow_test(app_production applications/app_program.py Production)
 slow_test(app_repetition applications/app_program.py Repetition)
 slow_test(app_saved_failures applications/app_program.py SavedFailure Debug)
 slow_test(app_evidence applications/app_program.py Evidence)

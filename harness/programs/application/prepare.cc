@@ -247,7 +247,14 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
   spec_of(fault_free).cluster = spec_of(sampled).cluster;
   spec_of(fault_free).topics = spec_of(sampled).topics;
   spec_of(fault_free).programs = spec_of(sampled).programs;
-  for (Program& program : spec_of(fault_free).programs) program.settle_always = false;
+  // These settings matter only under faults, so runs that differ in them share their baselines.
+  for (Topic& topic : spec_of(fault_free).topics) topic.config.erase("min.insync.replicas");
+  for (Program& program : spec_of(fault_free).programs) {
+    program.settle_always = false;
+    program.input_until.reset();
+    program.input_waits.reset();
+    program.spare = 0;
+  }
 
   Scenario of_plain_input = fault_free;
   for (Program& program : spec_of(of_plain_input).programs)

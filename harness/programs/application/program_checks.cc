@@ -7,6 +7,8 @@
 #include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/kafka/error_codes.h"
 #include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/protocols/sql_errors.h"
+#include "harness/programs/application/records/bad_records.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/identity.h"
 #include "harness/programs/application/system.h"
@@ -16,13 +18,23 @@
 namespace faultline::harness {
 namespace {
 
+void check_sql_error(const std::string& path, const FaultParameters& fault, Problems& problems) {
+  if (!fault.when.starts_with("before"))
+    problems.add(path + ".when", "a database refuses a statement before it carries it out");
+  std::vector<std::string_view> known;
+  for (const SqlError& error : sql_errors::all) known.push_back(error.name);
+  if (sql_errors::named(fault.error) == nullptr)
+    problems.add(path + ".error", unknown_word("error of SQL", fault.error, known));
+}
+
 void check_error_code(const std::string& path, const FaultParameters& fault, Problems& problems) {
   const RequestProbes* target = probes_named(fault.when);
   if (const RequestKind* kind = kind_with_probe(with_server_requests({}), fault.when)) {
+    if (is_sql(*kind)) return check_sql_error(path, fault, problems);
     const int status = fault.error.empty() ? 503 : integer_value<int>(fault.error).value_or(0);
     if (!is_http(*kind))
       problems.add(path + ".when",
-                   "only a request to a broker or over HTTP can get an error response");
+                   "only a request to a broker, in SQL or over HTTP can get an error response");
     if (status < 400 || status > 599)
       problems.add(path + ".error", "expected a status of HTTP from 400 to 599");
     return;
@@ -49,11 +61,30 @@ void check_topic(const std::string& path, const FaultParameters& fault, const Sc
     problems.add(path + ".topic", unknown_word("topic", fault.topic, known));
 }
 
+void check_change(const std::string& path, const FaultParameters& fault, FaultKind kind,
+                  const Scenario& scenario, Problems& problems) {
+  const std::vector<const Program*> all = applications_of(scenario);
+  if (!fault.form.empty() && !is_bad_form(fault.form))
+    problems.add(
+        path + ".form",
+        "expected malformed, tombstone, empty, unknown-schema, too-large, 'missing /MEMBER' "
+        "or 'mistyped /MEMBER'");
+  if (changes_input(kind) && std::ranges::none_of(all.front()->reads, is_topic))
+    problems.add(path + ".kind", "the first application reads no topic");
+  if (kind == FaultKind::add_instance &&
+      std::ranges::none_of(all, [](const Program* one) { return one->spare > 0; }))
+    problems.add(path + ".kind", "no program has an instance to add; set spare = 1");
+  if (kind == FaultKind::refuse_record && fault.when != request_kinds::sql_write.before.name &&
+      fault.when != request_kinds::http_write.before.name)
+    problems.add(path + ".when", "expected 'before SQL write' or 'before HTTP write'");
+}
+
 void check_faults_of_program(const Scenario& scenario, Problems& problems) {
   const auto check = [&](const std::string& path, const FaultParameters& fault,
                          std::optional<FaultKind> kind) {
-    if (kind == FaultKind::error_response) check_error_code(path, fault, problems);
-    if (kind == FaultKind::no_leader) check_topic(path, fault, scenario, problems);
+    if (kind && gives_error(*kind)) check_error_code(path, fault, problems);
+    check_topic(path, fault, scenario, problems);
+    if (kind) check_change(path, fault, *kind, scenario, problems);
     if (kind == FaultKind::unresolved_names && applications_of(scenario).front()->real_time)
       problems.add(path + ".kind", "in real time the program has the machine's own resolver");
   };
@@ -232,7 +263,7 @@ class ProgramChecker {
     require(program_.id != "key" || !(is_last_value || prints || program_.ordered), "id",
             "'key' cannot tell the records of one key apart, and a printed line has none; name a "
             "part of the value");
-    require(!program_.real_time || program_.count == 1, "count",
+    require(!program_.real_time || program_.count + program_.spare == 1, "count",
             "in real time the connections of instances cannot be told apart");
 
     require(program_.ignore.empty() || program_.id.empty(), "ignore",

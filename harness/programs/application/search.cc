@@ -4,8 +4,10 @@
 #include <chrono>
 
 #include "harness/campaign/worker_pool.h"
+#include "harness/programs/application/check/holds.h"
 #include "harness/programs/application/deployment.h"
 #include "harness/programs/application/explain/rules.h"
+#include "harness/programs/application/plan/explorer.h"
 #include "harness/programs/application/prepare.h"
 #include "sim/process/copies.h"
 
@@ -18,6 +20,10 @@ constexpr Duration default_budget = 1min;
 // After a failure, the required runs continue for this fraction of the budget, so that the table
 // shows which other fault kinds pass.
 constexpr double share_after_failure = 0.25;
+// The runs after the required ones are chosen in waves, each from the results of the earlier ones.
+// The sizes do not depend on the number of workers, so the runs do not either.
+constexpr std::uint64_t first_wave = 32;
+constexpr std::uint64_t largest_wave = 128;
 
 /// Returns whether the run passed without injecting all its faults. This happens if the program
 /// never sends the request that triggers a fault.
@@ -25,6 +31,12 @@ bool has_missed(const PlannedRun& planned, const AppRunResult& run) {
   const bool has_all_faults =
       run.injected.size() >= planned.faults.size() && (!run.injected.empty() || !planned.category);
   return !has_all_faults && !run.has_failed() && run.outcome != AppOutcome::inconclusive;
+}
+
+void raise(RecordCounts& most, const RecordCounts& counts) {
+  for (const auto count :
+       {&RecordCounts::duplicated, &RecordCounts::dead_letters, &RecordCounts::failed_requests})
+    most.*count = std::max(most.*count, counts.*count);
 }
 
 void add_run(KindResult& kind, const AppRunResult& run) {
@@ -36,9 +48,7 @@ void add_run(KindResult& kind, const AppRunResult& run) {
   }
 
   if (run.outcome == AppOutcome::inconclusive) ++kind.inconclusive;
-  for (const auto count :
-       {&RecordCounts::duplicated, &RecordCounts::dead_letters, &RecordCounts::failed_requests})
-    kind.most.*count = std::max(kind.most.*count, run.counts.*count);
+  raise(kind.most, run.counts);
 }
 
 int rank_of(const AppRunResult& run) {
@@ -76,6 +86,31 @@ Scenario with_later_healing(Scenario scenario) {
   return scenario;
 }
 
+/// Requires: the run has injected its only fault.
+bool was_held_up(const PlannedRun& planned, const AppRunResult& run, const Extension& extension) {
+  const Duration end = Duration(run.injected.begin()->second) + length_of(planned.faults.front());
+  const bool has_given_up = Duration(run.first_exit) < end || run.counts.dead_letters > 0;
+  return Duration(run.longest_hold) >= extension.after_hold &&
+         !(extension.needs_retries && has_given_up);
+}
+
+/// Returns the runs that the result of `planned` calls for. The same worker makes them at once, and
+/// they count as a part of that run.
+std::vector<PlannedRun> sequels_of(const PlannedRun& planned, const AppRunResult& result,
+                                   const FaultPlan& plan) {
+  std::vector<PlannedRun> sequels;
+  if (result.has_failed() || result.diverges || has_missed(planned, result)) return sequels;
+  for (const Behaviour& commit : result.premature_commits) {
+    const std::optional<PlannedRun> with_kill = with_kill_after(commit, planned);
+    if (with_kill && planned.follows_up && plan.has_kind(FaultCategory::kill))
+      sequels.push_back(*with_kill);
+  }
+  if (planned.extension && !result.injected.empty() &&
+      was_held_up(planned, result, *planned.extension))
+    sequels.push_back(planned.prolonged());
+  return sequels;
+}
+
 class AppSearcher {
  public:
   AppSearcher(const FaultPlan& plan, const AppSearchOptions& options)
@@ -83,61 +118,45 @@ class AppSearcher {
         plan_(plan),
         budget_seconds_(
             std::chrono::duration<double>(options.budget.value_or(default_budget)).count()),
+        runs_(plan.runs.begin(), plan.runs.begin() + static_cast<std::ptrdiff_t>(plan.required)),
         wanted_(runs_needed_for(options.runs, plan)) {}
 
   void run() {
-    const PoolEvents events{
-        .on_result = [this](std::uint64_t number,
-                            const std::string& text) { take(number, decode_app_run_result(text)); },
-        .on_crash =
-            [this](std::uint64_t number, const std::string& how) {
-              take(number, {.outcome = AppOutcome::inconclusive,
-                            .severity = Severity::internal,
-                            .findings = {{"crash", "the process of the run was " + how}}});
-            },
-        .on_tick = [this] { show_progress(); },
-        .enough =
-            [this] {
-              return options_.is_interrupted() || has_bad_copy() || has_all_before(wanted_) ||
-                     is_out_of_time();
-            }};
-    run_in_workers(
-        {0, wanted_ - 1}, options_.in_real_time ? 1 : options_.jobs,
-        [this](std::uint64_t number) { return work(number); }, events);
+    std::uint64_t first = 0;
+    for (std::uint64_t wave = first_wave; !is_over(); wave = std::min(2 * wave, largest_wave)) {
+      const std::uint64_t end = std::min<std::uint64_t>(runs_.size(), wanted_);
+      if (first < end) run_wave({first, end - 1});
+      learn_from(std::exchange(first, end));
+      while (!is_over() && runs_.size() < std::min(end + wave, wanted_))
+        runs_.push_back(explorer_.next());
+    }
   }
 
   bool has_bad_copy() const { return has_bad_copy_; }
 
-  AppSearch sum_up(std::span<const FaultCategory> categories) const {
+  AppSearch sum_up() const {
     AppSearch search{.interrupted = options_.is_interrupted()};
-    std::map<FaultCategory, KindResult> rows = empty_rows(categories);
-    for (const auto& [number, run] : results_) {
+    std::map<FaultCategory, KindResult> rows = empty_rows();
+    search.rare_left = plan_.rare;
+    const auto rare = std::span(plan_.runs).subspan(plan_.required, plan_.rare);
+    for (const auto& [number, results] : results_) {
       if (number >= wanted_) break;
-      const PlannedRun planned = plan_.run(number);
+      const PlannedRun& planned = runs_[number];
+      const AppRunResult& run = results.front();
       KindResult& kind = planned.category ? rows.at(*planned.category) : search.baseline;
       if (planned.category) ++search.runs;
       if (planned.category && number < plan_.required) ++kind.required_made;
+      if (number >= plan_.required && search.rare_left > 0 &&
+          std::ranges::count(rare, planned.faults, &PlannedRun::faults) > 0)
+        --search.rare_left;
       if (number == 0 && !options_.in_real_time) search.is_deterministic = !run.diverges;
       if (run.diverges) search.difference = run.difference;
-      if (run.was_preempted) ++search.preempted_runs;
-      search.starts.add(run.starts);
-      for (const auto& [message, is_met] : run.assertions)
-        search.assertions[message] = search.assertions[message] || is_met;
-
+      if (with_news_.contains(number)) search.last_new_run = search.runs;
       if (has_missed(planned, run)) {
         if (number < plan_.required) ++kind.missed;
         kind.has_missed_settling = kind.has_missed_settling || planned.settles;
-        continue;
       }
-      add_run(kind, run);
-      if (run.has_settled) ++search.settled_runs;
-      if (!run.has_failed()) {
-        for (const std::string& doubt : run.doubts) ++search.doubts[doubt];
-        search.needs_option = search.needs_option || run.needs_option;
-      } else if (!search.worst || is_worse(run, search.worst->result)) {
-        search.worst = {plan_.scenario(run.is_prolonged ? planned.prolonged() : planned),
-                        plan_.seed(number), run};
-      }
+      add_results(search, rows, planned, results);
     }
 
     for (auto& [category, row] : rows) {
@@ -145,75 +164,157 @@ class AppSearcher {
       search.required_left += row.required - row.required_made;
       search.kinds.push_back(std::move(row));
     }
+    search.behaviours = explorer_.behaviours();
+    search.runs_left = explorer_.runs_left() + runs_.size() - results_.size();
     search.is_out_of_budget = !has_all_before(std::min<std::uint64_t>(plan_.required, wanted_));
     return search;
   }
 
  private:
-  std::map<FaultCategory, KindResult> empty_rows(std::span<const FaultCategory> categories) const {
+  bool is_over() const {
+    return options_.is_interrupted() || has_bad_copy() || has_all_before(wanted_) ||
+           is_out_of_time();
+  }
+
+  void run_wave(SeedRange numbers) {
+    const PoolEvents events{
+        .on_result = [this](
+                         std::uint64_t number,
+                         const std::string& text) { take(number, decode_app_run_results(text)); },
+        .on_crash =
+            [this](std::uint64_t number, const std::string& how) {
+              take(number, {{.outcome = AppOutcome::inconclusive,
+                             .severity = Severity::internal,
+                             .findings = {{"crash", "the process of the run was " + how}}}});
+            },
+        .on_tick = [this] { show_progress(); },
+        .enough = [this] { return is_over(); }};
+    const bool has_started = run_in_workers(
+        numbers, options_.in_real_time ? 1 : options_.jobs,
+        [this](std::uint64_t number) { return work(number); }, events);
+    if (!has_started) events.on_crash(numbers.first, "not started");
+  }
+
+  void learn_from(std::uint64_t first) {
+    for (auto entry = results_.lower_bound(first); entry != results_.end(); ++entry) {
+      AppRunResult& run = entry->second.front();
+      std::int64_t last_fault = 0;
+      for (const auto& [id, at] : run.injected) last_fault = std::max(last_fault, at);
+      if (!has_missed(runs_[entry->first], run) &&
+          explorer_.learn(runs_[entry->first],
+                          {run.behaviours, run.premature_commits, Duration(last_fault)}))
+        with_news_.insert(entry->first);
+      for (AppRunResult& one : entry->second) one.behaviours = {};
+    }
+  }
+
+  /// A run with a longer fault replaces the first result, and one with a further fault is a pair.
+  void add_results(AppSearch& search, std::map<FaultCategory, KindResult>& rows,
+                   const PlannedRun& planned, std::span<const AppRunResult> results) const {
+    const std::vector<PlannedRun> sequels = sequels_of(planned, results.front(), plan_);
+    bool is_replaced = false;
+    for (std::size_t index = results.size(); index-- > 0;) {
+      const PlannedRun& made = index == 0 ? planned : sequels.at(index - 1);
+      const AppRunResult& run = results[index];
+      search.starts.add(run.starts);
+      if (made.category != planned.category) ++search.runs;
+      if (made.category == planned.category && std::exchange(is_replaced, true)) continue;
+      add_result(search, made.category ? rows.at(*made.category) : search.baseline, made, run);
+    }
+  }
+
+  void add_result(AppSearch& search, KindResult& kind, const PlannedRun& planned,
+                  const AppRunResult& run) const {
+    if (run.was_preempted) ++search.preempted_runs;
+    for (const auto& [message, is_met] : run.assertions)
+      search.assertions[message] = search.assertions[message] || is_met;
+    if (has_missed(planned, run)) return;
+
+    add_run(kind, run);
+    if (run.has_settled) ++search.settled_runs;
+    if (run.has_failed()) {
+      if (!search.worst) search.first_failed_run = search.runs;
+      if (!search.worst || is_worse(run, search.worst->result))
+        search.worst = {plan_.scenario(planned), planned.seed, run};
+      return;
+    }
+
+    for (const std::string& doubt : run.doubts) ++search.doubts[doubt];
+    search.needs_option = search.needs_option || run.needs_option;
+    if (run.is_partial) ++search.partial_runs;
+    if (planned.duration() > longest_fault_time && run.injected.size() == 1 &&
+        was_held_up(planned, run, {longest_fault_time * 3 / 4, {}, /*needs_retries=*/true}))
+      search.has_outlasting_retries = true;
+  }
+
+  std::map<FaultCategory, KindResult> empty_rows() const {
     std::map<FaultCategory, KindResult> rows;
     for (const CategoryInfo& kind : fault_categories()) {
       const auto count_in = [&](std::span<const PlannedRun> runs) {
         return static_cast<std::uint64_t>(
             std::ranges::count(runs, kind.category, &PlannedRun::category));
       };
-      const bool is_chosen = std::ranges::count(categories, kind.category) > 0;
-      const bool is_planned = kind.category == FaultCategory::random || count_in(plan_.runs) > 0;
-      if (is_chosen || (kind.is_combination() && is_planned))
-        rows[kind.category] = {std::string(kind.name), std::string(kind.what), is_chosen,
-                               is_planned, count_in(std::span(plan_.runs).first(plan_.required))};
+      // A shard has only some runs of a kind, so only the merged result can miss one.
+      const bool is_shard = plan_.shard.count > 1;
+      const bool is_planned = kind.is_combination() || is_shard || count_in(plan_.runs) > 0;
+      if (plan_.has_kind(kind.category) || kind.is_combination())
+        rows[kind.category] = {std::string(kind.name),
+                               std::string(kind.what),
+                               std::string(kind.group),
+                               plan_.has_kind(kind.category) && !is_shard,
+                               is_planned,
+                               count_in(std::span(plan_.runs).first(plan_.required))};
     }
     return rows;
   }
 
   /// This function runs in a worker process.
   std::string work(std::uint64_t number) const {
+    std::vector<AppRunResult> results{
+        make(runs_[number], number, /*checks_repetition=*/number == 0)};
+    for (const PlannedRun& sequel : sequels_of(runs_[number], results.front(), plan_)) {
+      if (results.back().has_failed() || results.back().diverges_from_copy) break;
+      results.push_back(make(sequel, number, false));
+    }
+    return encode(results);
+  }
+
+  AppRunResult make(const PlannedRun& planned, std::uint64_t number, bool checks_repetition) const {
     const KeptFiles kept{options_.kept.paths,
                          options_.kept.folder + "/run-" + std::to_string(number)};
-    PlannedRun planned = plan_.run(number);
-    const auto run = [&] {
-      return run_and_check(plan_.scenario(planned), plan_.seed(number), kept);
-    };
+    const Scenario scenario = plan_.scenario(planned);
+    const auto run = [&] { return run_and_check(scenario, planned.seed, kept); };
     AppRunResult result = run();
     result.diverges_from_copy = sim::process::has_any_copy_failed();
-    if (number == 0 && !options_.in_real_time && !result.diverges_from_copy) {
+    if (checks_repetition && !options_.in_real_time && !result.diverges_from_copy) {
       const bool had_copies = sim::process::use_copies(false);
       const std::uint64_t cold = run().hash;
       result.diverges_from_copy =
           cold != result.hash && result.starts.copied > 0 && run().hash == cold;
       result.diverges = cold != result.hash;
       if (result.diverges && !result.diverges_from_copy && !result.was_preempted)
-        result.difference = first_difference_of(plan_.scenario(planned), plan_.seed(number));
+        result.difference = first_difference_of(scenario, planned.seed);
       sim::process::use_copies(had_copies);
-    }
-
-    const bool is_open = !result.has_failed() && !result.diverges && !result.diverges_from_copy;
-    if (is_open && planned.extension &&
-        Duration(result.longest_hold) >= planned.extension->after_hold) {
-      planned = planned.prolonged();
-      result = run();
-      result.is_prolonged = true;
     }
 
     // The program has waited for the healing only if it also waits for a later one.
     if (result.has_stalled_until_healing && result.findings.size() == 1 && !result.diverges) {
-      AppRunResult control =
-          run_and_check(with_later_healing(plan_.scenario(planned)), plan_.seed(number));
+      AppRunResult control = run_and_check(with_later_healing(scenario), planned.seed);
       if (!control.has_failed()) result = std::move(control);
     }
-    return encode(result);
+    return result;
   }
 
-  // Records a run's result. After a failure, runs with higher numbers are ignored unless they are
+  // Records a run's results. After a failure, runs with higher numbers are ignored unless they are
   // required. This makes the result independent of which worker finishes first.
-  void take(std::uint64_t number, AppRunResult result) {
-    has_bad_copy_ = has_bad_copy_ || result.diverges_from_copy;
-    if (result.has_failed()) {
+  void take(std::uint64_t number, std::vector<AppRunResult> results) {
+    has_bad_copy_ = has_bad_copy_ || results.back().diverges_from_copy;
+    if (results.back().has_failed()) {
       if (failures_++ == 0) failed_after_seconds_ = seconds();
       wanted_ = std::min(
           wanted_, std::max<std::uint64_t>(number + 1, options_.in_real_time ? 0 : plan_.required));
     }
-    results_.emplace(number, std::move(result));
+    results_.emplace(number, std::move(results));
   }
 
   double seconds() const { return options_.seconds() - started_; }
@@ -255,8 +356,12 @@ class AppSearcher {
   const double budget_seconds_;
   const double started_ = options_.seconds();
 
-  std::map<std::uint64_t, AppRunResult> results_;  // The key is the number of the run.
-  std::uint64_t wanted_;  // Only the runs with a lower number than this are needed.
+  Explorer explorer_{plan_};
+  std::vector<PlannedRun> runs_;  // The index is the number of the run.
+  /// The result of each run, and then those of its sequels. The key is the number of the run.
+  std::map<std::uint64_t, std::vector<AppRunResult>> results_;
+  std::set<std::uint64_t> with_news_;  // The runs that have shown a new behaviour.
+  std::uint64_t wanted_;               // Only the runs with a lower number than this are needed.
   std::uint64_t failures_ = 0;
   double failed_after_seconds_ = 0;
   bool has_bad_copy_ = false;
@@ -286,7 +391,33 @@ std::vector<AppFinding> findings_of(const RunResult& run, const AppRunResult& ow
   return findings;
 }
 
+/// Adds what the search learns from one application.
+void add_lessons(AppRunResult& result, const TracedApp& application) {
+  const auto& [trace, expectation] = application;
+  const std::string& name = expectation.program.name;
+  std::ranges::move(behaviours_in(trace, name), std::back_inserter(result.behaviours));
+  if (const InputCommit* commit = premature_commit(trace)) {
+    const std::int64_t sent = (commit->sent - trace.began).count();
+    result.premature_commits.push_back(
+        {name + " premature commit", std::string(commit->kind->after.name), "", name, sent, sent});
+  }
+
+  result.longest_hold = std::max(result.longest_hold, longest_hold(trace).count());
+  for (const ProgramStart& start : trace.starts) {
+    if (start.ended)
+      result.first_exit = std::min(result.first_exit, (*start.ended - trace.began).count());
+  }
+  result.was_preempted = result.was_preempted || trace.was_preempted;
+}
+
 }  // namespace
+
+void KindResult::add(const KindResult& other) {
+  for (const auto count : {&KindResult::required, &KindResult::required_made, &KindResult::runs,
+                           &KindResult::inconclusive, &KindResult::missed})
+    this->*count += other.*count;
+  raise(most, other.most);
+}
 
 AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const KeptFiles& kept) {
   const SampledScenario sampled = sample(scenario, seed);
@@ -303,8 +434,10 @@ AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const K
   const RunResult run =
       run_applications(sampled, setting, options, [&](Run& ended, const RunEnd& end) {
         result = report_run(ended, end);
-        for (const TracedApp& one : end.applications)
-          result.was_preempted = result.was_preempted || one.trace.was_preempted;
+        for (const TracedApp& one : end.applications) {
+          add_lessons(result, one);
+          for (const std::string& id : one.trace.idle_faults) injected.erase(id);
+        }
       });
 
   // A dependency that does not start again is no finding about the application.
@@ -316,15 +449,14 @@ AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const K
   return result;
 }
 
-AppSearch search_app(const FaultPlan& plan, std::span<const FaultCategory> categories,
-                     const AppSearchOptions& options) {
+AppSearch search_app(const FaultPlan& plan, const AppSearchOptions& options) {
   AppSearcher searcher(plan, options);
   searcher.run();
-  AppSearch search = searcher.sum_up(categories);
+  AppSearch search = searcher.sum_up();
   if (!searcher.has_bad_copy() && !is_caused_by_copy(search)) return search;
 
   sim::process::use_copies(false);
-  search = search_app(plan, categories, options);
+  search = search_app(plan, options);
   search.has_bad_copy = true;
   return search;
 }

@@ -35,6 +35,7 @@ struct AppSearchOptions {
 struct KindResult {
   std::string name;
   std::string what;
+  std::string group;       // See CategoryInfo.
   bool is_chosen = false;  // If true, the verdict "held" needs a run of this kind.
   bool is_planned = false;
   std::uint64_t required = 0;
@@ -49,6 +50,8 @@ struct KindResult {
   std::map<Warning, std::uint64_t> warnings{};  // The number of runs with each warning.
   std::optional<AppRunResult> example{};        // The first failed run.
 
+  /// Adds the runs of a kind that has not failed.
+  void add(const KindResult& other);
   bool lacks_verdict() const { return is_chosen && is_planned && runs == inconclusive; }
 };
 
@@ -60,14 +63,21 @@ struct FailedRun {
 
 struct AppSearch {
   /// The runs without faults. They exist only to reproduce a finding from a baseline run.
-  KindResult baseline{"none", "", false, true};
+  KindResult baseline{"none", "", "", false, true};
   std::vector<KindResult> kinds{};
   std::optional<FailedRun> worst{};
   std::uint64_t runs = 0;
   std::uint64_t settled_runs = 0;
   std::uint64_t required = 0;  // With faults.
   std::uint64_t required_left = 0;
-  bool is_out_of_budget = false;  // The budget has ended before the required runs.
+  std::uint64_t rare_left = 0;     // The rare runs that were not made (plan/fault_plan.h).
+  std::uint64_t runs_left = 0;     // The planned and the learned runs that were not made.
+  std::uint64_t behaviours = 0;    // See trace/behaviour.h.
+  std::uint64_t last_new_run = 0;  // The count of runs when the last new behaviour appeared.
+  std::uint64_t first_failed_run = 0;
+  std::uint64_t partial_runs = 0;       // See Difference::is_partial.
+  bool has_outlasting_retries = false;  // The program still retried after the longest fault.
+  bool is_out_of_budget = false;        // The budget has ended before the required runs.
   bool interrupted = false;
   std::optional<bool> is_deterministic{};  // True if a run that was made twice gave the same hash.
   sim::process::StartCounts starts{};
@@ -81,7 +91,6 @@ struct AppSearch {
   std::map<std::string, bool> assertions{};
 };
 
-AppSearch search_app(const FaultPlan& plan, std::span<const FaultCategory> categories,
-                     const AppSearchOptions& options);
+AppSearch search_app(const FaultPlan& plan, const AppSearchOptions& options);
 
 }  // namespace faultline::harness

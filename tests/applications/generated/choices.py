@@ -16,8 +16,11 @@ VALUES = {
     "cache": ("none", "none", "after", "before"),
     "write": ("topic", "topic", "topic", "http", "http", "insert", "update", "delete"),
     "idempotent": (False, True),
-    "errors": ("exit", "drop", "retry", "retry-topic", "sweeper", "dead-letter"),
-    "commit": ("before", "after", "timer-fetched", "timer-finished", "transaction"),
+    "errors": ("exit", "drop", "retry", "retry-topic", "sweeper", "dead-letter")
+    + ("give-up", "drop-refused", "drop-invalid", "drop-at-stop"),
+    "bad": ("exit", "skip", "drop-batch"),
+    "commit": ("before", "after", "timer-fetched", "timer-finished", "transaction")
+    + ("before-on-timer", "on-revoke"),
     "timer_ms": (100, 1_000, 5_000, 60_000, 240_000, 600_000, 1_800_000),
     "guarantee": ("at-least-once", "exactly-once"),
 }
@@ -40,6 +43,12 @@ FLAWS = {
         "no-idempotency-key",
         "state-out-of-step",
     ),
+    "drops a batch": ("lost-with-bad-record",),
+    "gives up late": ("delivery-error-ignored", "failed-write-skipped"),
+    "drops refused writes": ("failed-write-skipped",),
+    "gives up at SIGTERM": ("commit-on-close", "delivery-error-ignored", "failed-write-skipped"),
+    "commits early on a timer": ("commit-before-processing", "no-flush", "auto-commit"),
+    "commits at a rebalance": ("commit-on-revoke", "commit-before-processing", "no-flush"),
 }
 QUERIES = {"update": "select * from orders", "delete": "select * from tickets"}
 
@@ -53,6 +62,7 @@ class Choices:
     write: str
     idempotent: bool  # a unique column, an Idempotency-Key, or totals that are kept in a file
     errors: str
+    bad: str  # what it does with a record that it cannot parse
     commit: str
     timer_ms: int  # of batches, retries, the sweeper and commits
     guarantee: str  # the one that is tested
@@ -66,6 +76,12 @@ class Choices:
             self.errors == "drop",
             self.cache == "before",
             needs_atomic and not is_atomic,
+            self.bad == "drop-batch",
+            self.errors == "give-up",
+            self.errors == "drop-refused",
+            self.errors == "drop-at-stop",
+            self.commit == "before-on-timer",
+            self.commit == "on-revoke",
         )
         return list(itertools.compress(FLAWS, applies))
 
@@ -91,13 +107,21 @@ class Choices:
             in_kafka_transaction and self.work not in ("inline", "pool", "filter"),
             in_kafka_transaction and (self.errors != "exit" or self.cache != "none"),
             # The input takes seconds, so a slower timer would not fire while the program works.
-            self.commit == "timer-fetched" and self.timer_ms > 5_000,
+            self.commit in ("timer-fetched", "before-on-timer") and self.timer_ms > 5_000,
+            # These flaws need records that are held together, or an error of a server.
+            self.bad == "drop-batch" and self.read == "one" and not self.work.startswith("batch"),
+            self.commit == "before-on-timer" and self.work != "batch-size",
+            self.commit == "on-revoke" and (self.work != "batch-timer" or self.timer_ms < 5_000),
+            self.errors in ("drop-refused", "drop-invalid") and to_topic,
+            self.errors == "drop-invalid" and self.work.startswith("batch"),
+            self.errors == "drop-at-stop" and self.commit not in ("after", "transaction"),
         )
         return not any(conflicts)
 
     def name(self):
         words = [self.guarantee, self.read, self.start, self.work, f"cache={self.cache}"]
         words += [self.write + "(idempotent)" * self.idempotent, self.errors, self.commit]
+        words.append(f"bad={self.bad}")
         return " ".join([*words, f"{self.timer_ms / 1000:g}s"])
 
     def output(self):
@@ -127,7 +151,7 @@ def draw(source, flaws):
     # These two are drawn first, so that values with few possible combinations are not rare.
     while True:
         first = {name: source.choice(VALUES[name]) for name in ("write", "guarantee")}
-        for _ in range(2000):
+        for _ in range(20_000):
             drawn = {name: source.choice(values) for name, values in VALUES.items()} | first
             if drawn["work"] == "aggregate" or drawn["write"] in ("update", "delete"):
                 drawn["guarantee"] = "last-value"

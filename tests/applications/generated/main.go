@@ -10,15 +10,16 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 type Choices struct {
-	Read, Start, Work, Cache, Write, Errors, Commit string
-	Idempotent                                      bool
-	TimerMs                                         int `json:"timer_ms"`
+	Read, Start, Work, Cache, Write, Errors, Bad, Commit string
+	Idempotent                                           bool
+	TimerMs                                              int `json:"timer_ms"`
 }
 
 type Order struct {
@@ -85,7 +86,17 @@ func isBatching() bool { return strings.HasPrefix(choices.Work, "batch") }
 func process(records []*kgo.Record) {
 	var orders []Order
 	for _, record := range records {
-		if order := orderIn(record); choices.Work != "filter" || order.Amount%3 == 0 {
+		var order Order
+		err := json.Unmarshal(record.Value, &order)
+		switch {
+		case err != nil && choices.Bad == "drop-batch":
+			fmt.Println("dropped a batch after", err)
+			return
+		case err != nil && choices.Bad == "skip":
+			fmt.Println("skipped a record after", err)
+		case err != nil:
+			log.Fatal(err)
+		case choices.Work != "filter" || order.Amount%3 == 0:
 			orders = append(orders, order)
 		}
 	}
@@ -171,7 +182,17 @@ func (c *Committer) reach(records []*kgo.Record, atOnce, onTimer bool) {
 }
 
 func consume() {
-	client := newClient(consumerOptions("orders", choices.Start)...)
+	options := consumerOptions("orders", choices.Start)
+	var wasRevoked atomic.Bool
+	if choices.Commit == "on-revoke" {
+		options = append(options, kgo.OnPartitionsRevoked(
+			func(_ context.Context, client *kgo.Client, revoked map[string][]int32) {
+				if len(revoked) > 0 && client.CommitUncommittedOffsets(ctx) == nil {
+					wasRevoked.Store(true)
+				}
+			}))
+	}
+	client := newClient(options...)
 	committer := &Committer{client: client}
 	if strings.HasPrefix(choices.Commit, "timer") {
 		go func() {
@@ -181,7 +202,7 @@ func consume() {
 		}()
 	}
 	// A transaction of the database has the ids of its orders, and the offsets follow it.
-	commitsAfter := choices.Commit == "after" || choices.Commit == "transaction"
+	commitsAfter := choices.Commit != "before" && !strings.HasPrefix(choices.Commit, "timer")
 
 	var held []*kgo.Record
 	var due time.Time
@@ -193,6 +214,9 @@ func consume() {
 		}
 		polled := client.PollRecords(wait, pollSize()).Records()
 		cancel()
+		if wasRevoked.Swap(false) {
+			held = nil
+		}
 		committer.reach(polled, choices.Commit == "before", choices.Commit == "timer-fetched")
 
 		// After a rebalance the client fetches records again that this process already has.
@@ -208,8 +232,11 @@ func consume() {
 
 		isFull := choices.Work == "batch-size" && len(held) >= batchSize
 		if len(held) > 0 && (!isBatching() || isFull || !time.Now().Before(due)) {
+			committer.reach(held, choices.Commit == "before-on-timer" && !isFull, false)
+			isWorking.Lock()
 			process(held)
 			committer.reach(held, commitsAfter, choices.Commit == "timer-finished")
+			isWorking.Unlock()
 			held = nil
 		} else if len(held) == 0 && commitsAfter {
 			committer.commitDue()

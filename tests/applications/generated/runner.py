@@ -11,6 +11,7 @@ import os
 import pathlib
 import re
 import shutil
+import statistics
 import subprocess
 
 from .choices import FLAWS, input_lines, sample
@@ -44,7 +45,7 @@ def test(program, choices, folder):
     result = app("--runs", "1")
     if result.get("violated") or not result.get("required_runs_left"):
         return result
-    return app("--runs", str(result["runs"] + result["required_runs_left"]))
+    return app("--runs", str(result["required_runs"]))
 
 
 def result_of(program, choices, results):
@@ -90,7 +91,7 @@ def main(arguments):
     programs = sample(options.seed, options.count)
     programs = [choices for choices in programs if choices.flaws() or not options.faulty]
 
-    counts = collections.Counter()
+    counts, runs_to_failure = collections.Counter(), []
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         tested = pool.map(lambda choices: result_of(program, choices, results), programs)
         for choices, result in zip(programs, tested):
@@ -98,15 +99,19 @@ def main(arguments):
             counts["faulty" if choices.flaws() else "correct", score] += 1
             cause = cause_of(choices, result)
             counts[cause] += 1
+            if cause:
+                runs_to_failure.append(result["failure"].get("first_in_run", 0))
             truth = ", ".join(choices.flaws()) or "correct"
             seconds = result.get("wall_seconds", 0)
             print(
-                f"{score:<13}{cause:<12}{seconds:4.0f} s  {truth:<24}{choices.name()}", flush=True
+                f"{score:<13}{cause:<12}{seconds:4.0f} s  {truth:<26}{choices.name()}", flush=True
             )
 
     print(f"\n{'':<10}" + "".join(f"{score:>14}" for score in SCORES))
     for truth in ("correct", "faulty"):
         print(f"{truth:<10}" + "".join(f"{counts[truth, score]:>14}" for score in SCORES))
     print("\nOf the failures: " + ", ".join(f"{counts[cause]} {cause}" for cause in CAUSES))
+    if runs_to_failure:
+        print(f"The median failure came in run {statistics.median(runs_to_failure):g}.")
     print(f"Each program's output is in {results}.")
     return 1 if counts["correct", "false alarm"] or counts["false cause"] else 0

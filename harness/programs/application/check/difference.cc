@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "harness/programs/application/check/disturbance.h"
 #include "harness/programs/application/records/json.h"
 
 namespace faultline::harness {
@@ -58,11 +59,18 @@ void add_dead_letters(const TracedApp& application, DeadLetters which, Excuses& 
 
   const OutputNames usual = names_in(expectation.records);
   OutputNames dead_letters;
+  std::optional<OutputNames::value_type> of_bad_record;
   for (const OutputRecord& record : trace.output) {
     const bool is_declared = is_declared_dead_letter(expectation, record.topic);
     if (!is_declared && !(may_have_undeclared && expectation.empty_outputs.contains(record.topic)))
       continue;
     if (usual.contains({record.topic, record.id})) continue;
+
+    // The bad record's own dead letter has the id of the record that it was made from, or none.
+    const std::optional<std::size_t> bad = trace.disturbance.bad_input;
+    if (bad && record.inputs.empty() && !of_bad_record) of_bad_record = {record.topic, record.id};
+    if (of_bad_record == OutputNames::value_type(record.topic, record.id)) continue;
+    if (bad && record.inputs == std::vector{*bad}) continue;
 
     if (!is_declared) excuses.undeclared.insert(record.topic);
     excuses.inputs.insert(record.inputs.begin(), record.inputs.end());
@@ -283,6 +291,7 @@ Difference difference_of(const AppTrace& trace, const Expectation& expectation,
   const auto is_of_excused_input = [&](std::size_t index) {
     return has_any_input(trace.output[index], excuses.inputs);
   };
+  if (trace.disturbance.is_any()) set_disturbed_records_aside(trace, expectation, difference);
   std::erase_if(records.duplicated, is_dead_letter);
   std::erase_if(records.unexpected, is_dead_letter);
   std::erase_if(records.unexpected, is_of_excused_input);
@@ -334,7 +343,8 @@ bool has_all_output(std::span<const TracedApp> applications, std::size_t index) 
   if (trace.confirmed.size() < expectation.confirmed.size()) return false;
 
   const bool counts = program.confirms.empty() && program.guarantee != Guarantee::last_value;
-  if (counts && excuses == Excuses() && trace.output.size() < expectation.records.size())
+  if (counts && excuses == Excuses() && !trace.disturbance.is_any() &&
+      trace.output.size() < expectation.records.size())
     return false;
   // The second baseline cannot compare its records yet, because their changing parts are unknown.
   if (counts && expectation.identity.comparisons.empty()) return true;

@@ -58,6 +58,8 @@ struct Difference {
   std::vector<checkers::OutputRecord> required;  // `records.lost` has indices into this list.
   checkers::OutputDifference records;            // Its other indices are into AppTrace::output.
   std::set<Doubt> doubts;                        // What they cover is not in `records`.
+  /// A disturbance may explain some differences, although nothing shows that it does.
+  bool is_partial = false;
 };
 
 Difference difference_of(const AppTrace& trace, const Expectation& expectation,

@@ -3,27 +3,67 @@
 #include <algorithm>
 
 namespace faultline::harness {
+namespace {
 
-Duration longest_hold(const AppTrace& trace) {
-  std::map<std::size_t, Time> fed;
+constexpr Duration premature_by = 1s;
+// A commit so soon after the beginning of an outage may cover only earlier records.
+constexpr Duration commit_delay = 500ms;
+
+/// The first copy of an output record, and the last of the inputs that it quotes.
+struct Passage {
+  Time written;
+  const FedRecord* input = nullptr;
+};
+
+std::vector<Passage> passages_in(const AppTrace& trace) {
+  std::map<std::size_t, const FedRecord*> fed;
   for (const FedRecord& record : trace.input) {
-    for (const std::size_t input : record.inputs) fed.try_emplace(input, record.written);
+    for (const std::size_t input : record.inputs) fed.try_emplace(input, &record);
   }
 
-  Duration longest = trace.longest_backlog_time;
+  std::vector<Passage> passages;
   std::set<std::pair<std::string_view, std::string_view>> seen;
   for (std::size_t index = 0; index < trace.output.size(); ++index) {
     const checkers::OutputRecord& record = trace.output[index];
     if (!seen.emplace(record.topic, record.id).second) continue;
-
-    Time complete = trace.began;
-    for (const std::size_t input : record.inputs) {
-      if (const auto found = fed.find(input); found != fed.end())
-        complete = std::max(complete, found->second);
-    }
-    longest = std::max(longest, trace.output_times[index] - complete);
+    const auto input = record.inputs.empty() ? fed.end() : fed.find(record.inputs.back());
+    passages.push_back({trace.output_times[index], input == fed.end() ? nullptr : input->second});
   }
+  return passages;
+}
+
+}  // namespace
+
+Duration longest_hold(const AppTrace& trace) {
+  Duration longest = trace.longest_backlog_time;
+  for (const auto& [written, input] : passages_in(trace))
+    longest = std::max(longest, written - (input != nullptr ? input->written : trace.began));
   return longest;
+}
+
+const InputCommit* premature_commit(const AppTrace& trace) {
+  Duration longest = premature_by;
+  std::optional<Time> acknowledged;
+  bool has_untraced_output = false;
+  for (const auto& [written, input] : passages_in(trace)) {
+    has_untraced_output = has_untraced_output || input == nullptr;
+    if (input == nullptr || written - input->first_acknowledged.value_or(written) <= longest)
+      continue;
+    acknowledged = input->first_acknowledged;
+    longest = written - *acknowledged;
+  }
+
+  const std::vector<InputCommit>& commits = trace.commits;
+  const auto first_after = [&](Time time) {
+    return std::ranges::upper_bound(commits, time, {}, &InputCommit::sent);
+  };
+  if (acknowledged && first_after(*acknowledged) != commits.begin())
+    return &*std::prev(first_after(*acknowledged));
+  if (!has_untraced_output || trace.outages.empty()) return nullptr;
+
+  const auto& [from, to] = trace.outages.front();
+  const auto commit = first_after(from + commit_delay);
+  return commit != commits.end() && commit->sent < to ? &*commit : nullptr;
 }
 
 }  // namespace faultline::harness

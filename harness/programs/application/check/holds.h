@@ -9,4 +9,9 @@ namespace faultline::harness {
 /// on its way to the output. If the output does not show its input, only the whole run bounds that.
 Duration longest_hold(const AppTrace& trace);
 
+/// Returns the commit whose input had to wait longest for its output, if that took more than a
+/// second. A kill after it would lose the record, unless the program has stored it elsewhere. If
+/// the output does not show its input, returns the first commit during an outage.
+const InputCommit* premature_commit(const AppTrace& trace);
+
 }  // namespace faultline::harness

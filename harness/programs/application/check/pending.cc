@@ -164,8 +164,10 @@ std::optional<Pending> pending(const AppTrace& trace, const Expectation& expecta
 
   const WaitLimits& limits = expectation.limits;
   const Time stalled_at = stall_deadline(trace, limits);
-  if (!has_all_output && is_crashing(trace, expectation, now))
-    return Pending{Reason::crashing, expectation.is_baseline() ? now : stalled_at};
+  // Time does not heal a bad record, and each start of a program is costly.
+  const bool is_crash_final = expectation.is_baseline() || trace.disturbance.bad_input;
+  if ((!has_all_output || trace.disturbance.bad_input) && is_crashing(trace, expectation, now))
+    return Pending{Reason::crashing, is_crash_final ? now : stalled_at};
   if (expectation.is_baseline() && trace.requests.failed_in_row >= failed_requests_max)
     return Pending{Reason::requests_failing, now};
   if (!trace.input_ended)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "harness/programs/application/check/disturbance.h"
 #include "harness/programs/application/check/progress.h"
 
 namespace faultline::harness {
@@ -27,6 +28,14 @@ bool has_waited_for_healing(const AppTrace& trace, const Expectation& expectatio
          trace.skipped.between(*trace.healed, *longest.ended) <= recovery_time;
 }
 
+/// A client may have fetched all input of a program that commits nothing. Then only the output
+/// shows that the program has not got past a bad record.
+bool has_input_left(const TracedApp& application) {
+  const auto& [trace, expectation] = application;
+  return !has_consumed_input(trace, expectation) ||
+         (!expectation.acknowledges_all() && has_no_output_after_bad_input(trace));
+}
+
 /// A restart would deliver the unacknowledged input again, so its output is late and not lost.
 /// Returns the number of such records.
 std::size_t set_late_records_aside(const AppTrace& trace, bool may_be_lost, Difference& difference,
@@ -39,7 +48,9 @@ std::size_t set_late_records_aside(const AppTrace& trace, bool may_be_lost, Diff
   const bool is_last_value = guarantee == checkers::Guarantee::last_value;
   const auto is_late = [&](std::size_t index) {
     const std::vector<std::size_t>& inputs = difference.required[index].inputs;
-    return !may_be_lost || is_last_value || inputs.empty() || !acknowledged.contains(inputs.back());
+    if (is_last_value || inputs.empty() || !acknowledged.contains(inputs.back())) return true;
+    difference.is_partial = difference.is_partial || !may_be_lost;
+    return !may_be_lost;
   };
   const std::size_t late = std::erase_if(difference.records.lost, is_late);
   difference.records.wrong_last.clear();
@@ -49,6 +60,10 @@ std::size_t set_late_records_aside(const AppTrace& trace, bool may_be_lost, Diff
 
 std::vector<Warning> warnings_in(const AppTrace& trace, const Expectation& expectation,
                                  const AppVerdict& verdict) {
+  // The other warnings would be expected reactions to a disturbance.
+  if (verdict.is_blocked) return {Warning::blocked};
+  if (trace.disturbance.is_any()) return {};
+
   const bool has_stopped_commits = expectation.acknowledges_all() && !verdict.is_stuck &&
                                    !has_consumed_input(trace, expectation);
   const bool lacks_confirmations =
@@ -87,12 +102,21 @@ AppVerdict check(std::span<const TracedApp> applications, std::size_t index) {
   const std::optional<Pending> left =
       pending(trace, expectation, has_all_output(applications, index), trace.ended);
   verdict.is_stuck = (left && left->is_stall()) || fails_each_request(trace);
-  verdict.is_stall = !trace.client.is_stopped_by_library &&
+  if (trace.disturbance.is_any()) {
+    const auto waits = [&](std::size_t upstream) { return has_input_left(applications[upstream]); };
+    const checkers::OutputDifference& records = verdict.difference.records;
+    const bool differs = !records.lost.empty() || !records.wrong_last.empty();
+    verdict.is_stuck = verdict.is_stuck || !has_consumed_input(trace, expectation) ||
+                       (differs && std::ranges::any_of(expectation.upstream, waits));
+    verdict.is_blocked = verdict.is_stuck && !trace.client.is_stopped_by_library;
+  }
+  verdict.is_stall = !trace.client.is_stopped_by_library && !trace.disturbance.is_any() &&
                      (verdict.is_stuck || has_waited_for_healing(trace, expectation));
   if (verdict.is_stuck) {
     verdict.late =
         set_late_records_aside(trace, verdict.has_settled, verdict.difference, program.guarantee);
-    if (!verdict.is_stall) verdict.difference.doubts.insert({Doubt::Kind::stopped_by_library});
+    if (trace.client.is_stopped_by_library)
+      verdict.difference.doubts.insert({Doubt::Kind::stopped_by_library});
   }
   verdict.warnings = warnings_in(trace, expectation, verdict);
 
@@ -104,9 +128,10 @@ AppVerdict check(std::span<const TracedApp> applications, std::size_t index) {
   if (!verdict.difference.doubts.empty()) verdict.outcome = AppOutcome::inconclusive;
   if (is_broken) verdict.outcome = AppOutcome::broken;
 
-  // Each required record is found, lost or late, and "held" means that all of them were found.
+  // Each required record is found, lost or late, and "held" means that all of them were found,
+  // or still wait in a blocked partition.
   ENSURE(missing == verdict.difference.records.lost.size() + verdict.late);
-  ENSURE(verdict.outcome != AppOutcome::held || missing == 0);
+  ENSURE(verdict.outcome != AppOutcome::held || missing == 0 || verdict.is_blocked);
   return verdict;
 }
 

@@ -21,8 +21,9 @@ struct AppVerdict {
   /// The missing records that are not in `difference`, because the program has stalled before them.
   std::size_t late = 0;
 
-  bool is_stall = false;  // The program has stalled, for good or for longer than it may.
-  bool is_stuck = false;  // It still had work when the run ended, whoever is to blame.
+  bool is_stall = false;    // The program has stalled, for good or for longer than it may.
+  bool is_stuck = false;    // It still had work when the run ended, whoever is to blame.
+  bool is_blocked = false;  // It is stuck after a Disturbance, which is no stall.
   bool has_settled = false;
   std::vector<Warning> warnings;
 };

@@ -12,13 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/programs/application/trace/trace.h"
+#include "harness/programs/application/trace/statement.h"
 
 namespace faultline::harness {
-
-/// Returns the part of a call that says where it writes, without its values: "insert into
-/// invoices".
-std::string statement_of(const ServerCall& call);
 
 class Attribution {
  public:

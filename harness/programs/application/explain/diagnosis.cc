@@ -7,7 +7,6 @@
 #include <set>
 
 #include "harness/faults/words.h"
-#include "harness/programs/application/check/holds.h"
 #include "harness/programs/application/explain/cause.h"
 #include "harness/programs/application/explain/explanation.h"
 #include "harness/programs/application/explain/mistakes.h"
@@ -77,7 +76,7 @@ class VerdictReporter {
       run_.result.exemptions.push_back({"the whole output", result_.doubts.back()});
     }
     result_.has_settled = result_.has_settled || verdict_.has_settled;
-    result_.longest_hold = std::max(result_.longest_hold, longest_hold(seen_).count());
+    result_.is_partial = result_.is_partial || verdict_.difference.is_partial;
     if (result_.outcome != AppOutcome::broken && verdict_.outcome != AppOutcome::held)
       result_.outcome = verdict_.outcome;
     if (has_failed_ && run_.keeps_trace())
@@ -172,6 +171,16 @@ class VerdictReporter {
     return text;
   }
 
+  /// The baseline differs from a run with this one fault in nothing else.
+  void blame_bad_record(Explanation& loss) const {
+    if (!seen_.disturbance.bad_input || run_.scenario.faults.size() != 1) return;
+    loss.text += fmt::format("{} only fault was {}", loss.text.empty() ? "the" : ". The",
+                             seen_.disturbance.bad_text);
+    const bool has_lived_on = loss.mistake.empty() || loss.mistake == mistakes::ignored_error.id ||
+                              loss.mistake == mistakes::ignored_failure.id;
+    if (has_lived_on) loss.mistake = mistakes::lost_with_bad_record.id;
+  }
+
   void report_missing() {
     if (!difference_.lost.empty()) {
       const OutputRecord& first = required_[difference_.lost.front()];
@@ -180,6 +189,8 @@ class VerdictReporter {
       if (explanation.mistake.empty()) {
         if (std::optional<std::string> other = other_form_of(first)) explanation.text = *other;
       }
+
+      blame_bad_record(explanation);
 
       const std::string outputs = program_.confirms.empty()
                                       ? outputs_text(required_, difference_.lost)

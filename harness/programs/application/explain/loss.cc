@@ -286,6 +286,10 @@ class LossCause {
     const bool is_closing = start.exit && (commit_->at >= start.terminated.value_or(no_deadline) ||
                                            is_followed_by(ApiKey::leave_group));
     if (is_closing) return with(mistakes::commit_on_close, commit_, text);
+    if (failed_ == nullptr && is_followed_by(ApiKey::join_group))
+      return with(mistakes::commit_on_revoke, commit_,
+                  fmt::format("{} at a rebalance, and {} before {}", commit_text(), end.text,
+                              missing_step()));
     if (failed_ == nullptr && has_written_later_record())
       return with(mistakes::parallel_commit, commit_, text);
     if (!goes_to_broker()) return with(mistakes::early_commit, commit_, text);

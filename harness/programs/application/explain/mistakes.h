@@ -63,6 +63,10 @@ inline constexpr Mistake commit_on_revoke{
 inline constexpr Mistake no_rewind{"abort-without-rewind",
                                    "After a transaction is aborted, seek back to the committed "
                                    "offsets before the next poll, or end the program."};
+inline constexpr Mistake lost_with_bad_record{
+    "lost-with-bad-record",
+    "One record that cannot be processed must not take others with it. Handle the error for each "
+    "record and not for the whole batch, and after a refused batch write its records one by one."};
 inline constexpr Mistake reused_sequence{"sequence-reused", library_fix};
 inline constexpr Mistake skipped_sequence{"sequence-skipped", library_fix};
 inline constexpr Mistake commit_after_failure{
@@ -167,6 +171,14 @@ inline constexpr Mistake lost_offset_fetch{
 inline constexpr Mistake no_recovery{"no-recovery",
                                      "After an error that the client cannot retry, create a new "
                                      "client, or end the program so that it is started again."};
+inline constexpr Mistake poison_record{
+    "poison-record",
+    "No retry and no restart gets past this record. Send a record that cannot be processed to a "
+    "dead-letter topic, or log it, and then commit it. A tombstone has no value at all."};
+inline constexpr Mistake unread_partition{
+    "new-partition-unread",
+    "Let the consumer notice new partitions: subscribe to the topic instead of assigning its "
+    "partitions, and let the client refresh its metadata (in kafka-go: WatchPartitionChanges)."};
 inline constexpr Mistake forgotten_retry{"retry-beyond-window", library_fix};
 
 // With suspect = "broker", this mistake replaces all others.
@@ -177,19 +189,27 @@ inline constexpr Mistake of_broker{
 
 /// Returns the fix for a mistake, or an empty string for an unknown id.
 inline std::string_view fix_of(std::string_view id) {
-  for (const Mistake& known : {early_commit,       no_flush,           ignored_error,
-                               weak_acks,          parallel_commit,    reset_to_latest,
-                               commit_on_close,    commit_on_revoke,   no_rewind,
-                               reused_sequence,    no_idempotence,     own_retry,
-                               offsets_outside,    work_after_revoke,  no_transaction,
-                               slow_poll,          lost_offset_fetch,  no_recovery,
-                               raised_epoch,       of_broker,          timed_commit,
-                               skipped_sequence,   commit_after_abort, unfenced_transaction,
-                               changed_group,      read_uncommitted,   aborted_delivered,
-                               abort_after_commit, forgotten_retry,    commit_after_failure,
-                               ignored_failure,    early_mark,         early_outbox_mark,
-                               dual_write,         early_confirmation, write_not_idempotent,
-                               no_idempotency_key, duplicate_input,    state_out_of_step}) {
+  for (const Mistake& known : {early_commit,       no_flush,
+                               ignored_error,      weak_acks,
+                               parallel_commit,    reset_to_latest,
+                               commit_on_close,    commit_on_revoke,
+                               no_rewind,          reused_sequence,
+                               no_idempotence,     own_retry,
+                               offsets_outside,    work_after_revoke,
+                               no_transaction,     slow_poll,
+                               lost_offset_fetch,  no_recovery,
+                               raised_epoch,       of_broker,
+                               timed_commit,       skipped_sequence,
+                               commit_after_abort, unfenced_transaction,
+                               changed_group,      read_uncommitted,
+                               aborted_delivered,  abort_after_commit,
+                               forgotten_retry,    commit_after_failure,
+                               ignored_failure,    early_mark,
+                               early_outbox_mark,  dual_write,
+                               early_confirmation, write_not_idempotent,
+                               no_idempotency_key, duplicate_input,
+                               state_out_of_step,  lost_with_bad_record,
+                               poison_record,      unread_partition}) {
     if (known.id == id) return known.fix;
   }
   return {};

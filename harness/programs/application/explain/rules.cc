@@ -34,6 +34,8 @@ std::span<const checkers::Rule> program_rules::all() {
        "while the cluster is available, the program makes progress within a session timeout plus a "
        "request timeout",
        source},
+      {blocked, liveness, "program",
+       "the program gets past a bad or refused record, and reads a new partition", source},
       {hung, liveness, "program", "the program exits within 30 s of SIGTERM", source},
       {commits_stopped, liveness, "program", "the program commits the input that it has processed",
        source}};
@@ -55,6 +57,8 @@ std::span<const WarningInfo> warning_infos() {
        "it stopped retrying sends that the cluster had not acknowledged"},
       {Warning::aborted_input, program_rules::from_aborted,
        "it processed records of aborted transactions"},
+      {Warning::blocked, program_rules::blocked,
+       "its input stayed uncommitted behind a bad or refused record, or after a change"},
   };
   return all;
 }

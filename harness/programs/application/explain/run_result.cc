@@ -8,21 +8,24 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartCounts, copied, cold)
 
 namespace faultline::harness {
 
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, at, previous,
+                                   is_recovery)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
-                                   longest_hold, is_prolonged, assertions, injected, starts, hash,
-                                   was_preempted, diverges, difference, diverges_from_copy)
+                                   is_partial, behaviours, premature_commits, longest_hold,
+                                   first_exit, assertions, injected, starts, hash, was_preempted,
+                                   diverges, difference, diverges_from_copy)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.
-std::string encode(const AppRunResult& result) {
-  return nlohmann::json(result).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+std::string encode(const std::vector<AppRunResult>& results) {
+  return nlohmann::json(results).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-AppRunResult decode_app_run_result(const std::string& text) {
-  return nlohmann::json::parse(text).get<AppRunResult>();
+std::vector<AppRunResult> decode_app_run_results(const std::string& text) {
+  return nlohmann::json::parse(text).get<std::vector<AppRunResult>>();
 }
 
 }  // namespace faultline::harness

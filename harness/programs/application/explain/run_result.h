@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/programs/application/check/verdict.h"
+#include "harness/programs/application/trace/behaviour.h"
 #include "harness/run/result.h"
 #include "sim/process/copies.h"
 
@@ -43,8 +44,14 @@ struct AppRunResult {
   bool needs_option = false;          // See Doubt::needs_option().
   bool has_settled = false;
   bool has_stalled_until_healing = false;
-  std::int64_t longest_hold = 0;  // In nanoseconds. See check/holds.h.
-  bool is_prolonged = false;      // See PlannedRun::prolonged().
+  bool is_partial = false;  // See Difference.
+
+  // What the search learns from the run.
+  std::vector<Behaviour> behaviours{};
+  std::vector<Behaviour> premature_commits{};  // For each application at most one.
+  std::int64_t longest_hold = 0;               // In nanoseconds. See check/holds.h.
+  std::int64_t first_exit = INT64_MAX;  // When a process first ended. It counts like `injected`.
+
   /// For each assertion that some run must meet, whether this run has met it.
   std::map<std::string, bool> assertions{};
 
@@ -61,8 +68,8 @@ struct AppRunResult {
   bool has_failed() const { return severity != RunResult::Outcome::valid; }
 };
 
-std::string encode(const AppRunResult& result);
+std::string encode(const std::vector<AppRunResult>& results);
 /// Requires: encode() has made the text.
-AppRunResult decode_app_run_result(const std::string& text);
+std::vector<AppRunResult> decode_app_run_results(const std::string& text);
 
 }  // namespace faultline::harness

@@ -82,6 +82,23 @@ ExplainedWarning explain_aborted_input(const AppTrace& seen, const Expectation& 
   return {counted(std::ssize(surplus), "record") + " came from aborted transactions", cause};
 }
 
+ExplainedWarning explain_blocked(const AppTrace& seen) {
+  const Disturbance& disturbance = seen.disturbance;
+  const auto is_waiting = [](const FedRecord& one) { return !one.is_acknowledged; };
+  const std::string impact = counted(std::ranges::count_if(seen.input, is_waiting), "record") +
+                             " of its input stayed uncommitted";
+  const bool is_unread =
+      std::ranges::count(seen.client.unread_queues, disturbance.new_partition) > 0;
+  if (is_unread)
+    return {impact,
+            {"it never fetched from the new partition " + disturbance.new_partition,
+             mistakes::unread_partition.id}};
+
+  Explanation cause = explain_stall(seen, seen.last_progress);
+  if (!disturbance.bad_input) return {impact, cause};
+  return {impact + " after " + disturbance.bad_text, {cause.text, mistakes::poison_record.id}};
+}
+
 }  // namespace
 
 ExplainedWarning explain_warning(Warning warning, const AppTrace& seen,
@@ -95,6 +112,7 @@ ExplainedWarning explain_warning(Warning warning, const AppTrace& seen,
               {"it was killed 30 s later" + last_line_of(*first_hung_start(seen))}};
     case Warning::stopped_commits: return explain_stopped_commits(seen);
     case Warning::failed_sends: return explain_failed_sends(seen, expectation);
+    case Warning::blocked: return explain_blocked(seen);
     case Warning::aborted_input: break;
   }
   return explain_aborted_input(seen, expectation);

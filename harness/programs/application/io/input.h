@@ -29,6 +29,10 @@ class InputWriter {
   /// Returns when each record has arrived, or has failed for good.
   virtual Result<> feed(std::span<const InputRecord> records, bool is_burst,
                         const OnFed& on_fed) = 0;
+  /// Gives the channel one more partition than the scenario states. Returns: its index.
+  virtual Result<std::int32_t> add_partition(const std::string& channel) {
+    return Error(Errc::invalid_argument, "'" + channel + "' has no partitions");
+  }
   virtual void finish() {}
 };
 

@@ -1,9 +1,10 @@
 #include "harness/programs/application/kafka/broker_faults.h"
 
 #include <algorithm>
-#include "harness/programs/application/kafka/fault_pairs.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/kafka/wire_log.h"
+#include "harness/programs/application/plan/input_runs.h"
+#include "harness/programs/application/records/channel.h"
 #include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
@@ -19,6 +20,8 @@ constexpr Duration no_leader_time = 60s;
 constexpr Duration broker_away_max = 10min;
 // Extra downtime, which allows for the progress that the program may still make on other brokers.
 constexpr Duration failover_time = 60s;
+// This time is longer than the usual timeouts of flush(), after which some programs commit anyway.
+constexpr Duration output_hold_time = 130s;
 // An endless producer may write this many records during one fault.
 constexpr std::int64_t endless_records_max = output_records_max / 5;
 
@@ -34,6 +37,7 @@ class BrokerFormMaker : private FaultMaker {
   std::vector<FaultForm> forms_of(FaultCategory category) const {
     switch (category) {
       case FaultCategory::error_response: return errors();
+      case FaultCategory::lasting_error: return lasting_errors();
       case FaultCategory::move: return {{fault(FaultKind::stop, subject)}};
       case FaultCategory::cut_off: return cut_offs();
       case FaultCategory::outage: return outages();
@@ -91,8 +95,18 @@ class BrokerFormMaker : private FaultMaker {
       const bool fits =
           error.api == api_ && error.fits(traits) && error.is_possible(moment_.is_after);
       if (!fits || (error.is_fatal && !setting_.has_fatal_faults)) continue;
-      forms.push_back({fault(FaultKind::error_response, actor)});
-      forms.back().front().error = to_string(error.code);
+      forms.push_back({FaultMaker::error(to_string(error.code))});
+    }
+    return forms;
+  }
+
+  // A write that is carried out again at each retry is left to the faults that cause that for real.
+  std::vector<FaultForm> lasting_errors() const {
+    std::vector<FaultForm> forms;
+    if (moment_.is_after && moment_.request->purpose == Purpose::write) return forms;
+    for (const FaultForm& once : errors()) {
+      if (!find_injected_error(api_, once.front().error)->is_fatal)
+        forms.push_back({error(once.front().error, short_fault_time)});
     }
     return forms;
   }
@@ -162,6 +176,52 @@ class BrokerFormMaker : private FaultMaker {
   const Program& program_;
 };
 
+/// Returns runs in which one partition of each output has no leader for a long time, so that the
+/// program can go on with the others.
+std::vector<PlannedRun> output_holds(const Moment& send, const FaultSetting& setting) {
+  std::vector<PlannedRun> runs;
+  for (const std::string& topic : setting.program.writes) {
+    if (!is_topic(topic) || setting.baseline.commits.empty()) continue;
+    FaultSpec hold = FaultMaker(send).lasting(FaultKind::no_leader, actor, output_hold_time);
+    hold.topic = topic;
+    runs.push_back(run_at(FaultCategory::metadata, {hold},
+                          time_of(Occurrence::busiest, send, setting.baseline)));
+    runs.back().follows_up = true;
+  }
+  return runs;
+}
+
+/// With three brokers, the controllers would lose their majority before a partition lacks replicas.
+/// So the outputs need all three, and one broker is down.
+std::vector<PlannedRun> loss_of_replicas(const Moment& send, const FaultSetting& setting) {
+  PlannedRun run =
+      run_at(FaultCategory::lasting_error, {FaultMaker(send).away(subject, no_leader_time)},
+             time_of(Occurrence::busiest, send, setting.baseline));
+  run.topics = spec_of(setting.fault_free).topics;
+  for (Topic& topic : run.topics) {
+    if (std::ranges::count(setting.program.writes, topic.name) > 0)
+      topic.config["min.insync.replicas"] = {"3"};
+  }
+  if (run.topics == spec_of(setting.fault_free).topics) return {};
+  return {run};
+}
+
+/// Returns runs with a new partition, and with a group that keeps rebalancing.
+std::vector<PlannedRun> changes_of_group(const FaultSetting& setting) {
+  std::vector<PlannedRun> runs;
+  // The last value of a key is not defined if its records are in two partitions.
+  if (has_changeable_input(setting) && setting.program.guarantee != checkers::Guarantee::last_value)
+    runs.push_back(input_run(FaultCategory::change, FaultKind::add_partition,
+                             setting.program.reads.front(), setting));
+
+  const Moment heartbeat{probes_of(protocol::ApiKey::heartbeat), false};
+  if (heartbeat.times_in(setting.baseline) != nullptr)
+    runs.push_back(run_at(FaultCategory::change,
+                          {FaultMaker(heartbeat).error("REBALANCE_IN_PROGRESS", short_fault_time)},
+                          time_of(Occurrence::middle, heartbeat, setting.baseline)));
+  return runs;
+}
+
 class KafkaFaults final : public BrokerFaults {
  public:
   RequestKinds request_kinds() const override { return kafka_request_kinds(); }
@@ -171,9 +231,14 @@ class KafkaFaults final : public BrokerFaults {
     return BrokerFormMaker(moment, setting).forms_of(category);
   }
 
-  FaultPairs pairs(const FaultSetting& setting, std::span<const Moment> moments,
-                   std::span<const FaultCategory> categories) const override {
-    return plan_pairs(setting, moments, categories);
+  std::vector<PlannedRun> own_runs(FaultCategory category,
+                                   const FaultSetting& setting) const override {
+    const Moment send{probes_of(protocol::ApiKey::produce), false};
+    if (category == FaultCategory::change) return changes_of_group(setting);
+    if (send.times_in(setting.baseline) == nullptr) return {};
+    if (category == FaultCategory::metadata) return output_holds(send, setting);
+    if (category == FaultCategory::lasting_error) return loss_of_replicas(send, setting);
+    return {};
   }
 };
 

@@ -1,6 +1,7 @@
 #include "harness/programs/application/kafka/irregular_input.h"
 
 #include <algorithm>
+#include <deque>
 #include <set>
 
 #include "broker/client/admin/admin.h"
@@ -17,6 +18,9 @@ constexpr Duration aborted_transaction_timeout = 15s;
 constexpr Duration irregular_request_time = 2s;
 
 constexpr std::size_t gaps_max = 8;
+constexpr std::size_t wide_gap =
+    21;  // Half of the gaps have this many offsets, and the others one.
+constexpr std::size_t older_producers = 3;
 // This time covers two rounds of log.cleaner.backoff.ms, so that each replica has compacted. The
 // first round closes the segment, and the second round cleans it.
 constexpr Duration compaction_time = 35s;
@@ -112,16 +116,21 @@ Result<> write_with_gaps(Env& env, const Scenario& scenario,
   const std::size_t count = records_with_own_key(records);
   if (count == 0 || has_own_cleanup(scenario)) return {};
 
-  // After compaction, this producer's last batch remains in the log as an empty batch. Kafka keeps
-  // it to preserve the sequence number.
+  // Each producer's last batch in a partition remains as an empty batch, because Kafka keeps its
+  // sequence number. So a gap with several producers has several empty batches in a row.
   client::ProducerConfig config;
   config.cluster = harness_client(scenario, "older-input");
-  client::Producer older_versions_producer(env, config, "older");
+  std::deque<client::Producer> producers;
+  while (producers.size() < older_producers)
+    producers.emplace_back(env, config, "older-" + std::to_string(producers.size()));
   for (std::size_t i = 0; i < count; ++i) {
-    const auto sent = older_versions_producer.send_and_wait(records[i]);
-    if (!sent)
-      return Error(Errc::invalid_argument,
-                   "the input cannot be written: " + to_string(sent.error()));
+    const bool is_wide = i >= count / 2;
+    for (std::size_t copy = 0; copy < (is_wide ? wide_gap : 1); ++copy) {
+      const auto sent = producers[copy * older_producers / wide_gap].send_and_wait(records[i]);
+      if (!sent)
+        return Error(Errc::invalid_argument,
+                     "the input cannot be written: " + to_string(sent.error()));
+    }
     TRY(write(i + 1));
   }
 

@@ -39,10 +39,10 @@ class AbortedTransactions {
   bool is_open_ = false;
 };
 
-/// Creates gaps in the input's offsets. Writes the leading records twice, as long as their keys are
-/// distinct. Then waits until compaction has removed the first copies, and switches compaction off
-/// again. `write` writes the input up to an index. Suspends.
-/// Errors: timed_out, invalid_argument, cancelled.
+/// Creates gaps in the input's offsets. Writes the leading records repeatedly, as long as their
+/// keys are distinct. Then waits until compaction has removed the older copies, and switches
+/// compaction off again. `write` writes the input up to an index. Suspends. Errors: timed_out,
+/// invalid_argument, cancelled.
 Result<> write_with_gaps(Env& env, const Scenario& scenario,
                          std::span<const client::ProducerRecord> records,
                          const std::function<Result<>(std::size_t end)>& write);

@@ -116,7 +116,8 @@ class KafkaClient final : public BrokerClient {
     for (const OffsetSpan& span : commit.offsets) {
       if (commit.api == protocol::ApiKey::offset_commit) sent_offsets_[span.partition] = span.end;
     }
-    trace_.commits.push_back({commit.sent, commit.start, offsets_.records_before(sent_offsets_)});
+    trace_.commits.push_back(
+        {commit.sent, commit.start, offsets_.records_before(sent_offsets_), probes_of(commit.api)});
   }
 
   Cluster& cluster_;

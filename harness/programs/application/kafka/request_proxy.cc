@@ -1,6 +1,7 @@
 #include "harness/programs/application/kafka/request_proxy.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstring>
@@ -9,6 +10,7 @@
 #include "broker/protocol/frame.h"
 #include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/messages/fetch.h"
+#include "harness/programs/application/kafka/kafka_3.h"
 #include "harness/programs/application/kafka/login.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/records/applications.h"
@@ -62,11 +64,18 @@ bool targets_request(const Interceptor& interceptor, const FaultSpec& fault, Api
 /// fits.
 const InjectedError* error_for(const FaultSpec& fault, const Exchange& exchange,
                                bool is_carried_out) {
-  if (fault.kind != FaultKind::error_response) return nullptr;
+  if (!gives_error(fault.kind)) return nullptr;
   const InjectedError* error = find_injected_error(exchange.api, fault.error);
   return error != nullptr && error->fits(exchange.traits) && error->is_possible(is_carried_out)
              ? error
              : nullptr;
+}
+
+std::string topics_of(const Exchange& exchange) {
+  std::set<std::string> topics;
+  for (const ProducedBatch& batch : exchange.batches) topics.insert(topic_in(batch.partition));
+  for (const OffsetSpan& span : exchange.offsets) topics.insert(topic_in(span.partition));
+  return fmt::format("{}", fmt::join(topics, " "));
 }
 
 /// A refused request must not reach the broker. The proxy sends this substitute instead, so that
@@ -137,14 +146,16 @@ class RequestProxy::Connection final : public InterceptedStream {
     Exchange* kept = nullptr;  // The exchange in the wire log. If set, it replaces `own`.
     std::optional<protocol::ErrorCode> refusal{};
     Duration wait_taken_over{};  // The proxy waits for this time in place of the broker.
+    RequestContext context{};
 
     Exchange& exchange() { return kept != nullptr ? *kept : own; }
   };
 
-  Result<> reach(const Probe& probe, const Exchange& exchange) {
+  Result<> reach(const Probe& probe, Asked& asked) {
+    const Exchange& exchange = asked.exchange();
     if (!exchange.offsets.empty()) proxy_.last_partition_ = exchange.offsets.front().partition;
     if (!exchange.batches.empty()) proxy_.last_partition_ = exchange.batches.front().partition;
-    seen_.add_moment(probe, "", TRY(interceptor().reach(probe, broker_)));
+    seen_.add_moment(probe, "", TRY(interceptor().reach(probe, broker_, asked.context)));
     return {};
   }
 
@@ -179,6 +190,8 @@ class RequestProxy::Connection final : public InterceptedStream {
                       .sent = now(),
                       .traits = {header->api_version}};
     wire_.read_request(exchange, *request);
+    if (exchange.api == ApiKey::api_versions && spec_of(proxy_.run_.scenario).like == Like::kafka_3)
+      asked_for_versions_ = *header;
     if (probes_of(exchange.api) == nullptr) return std::nullopt;
     return Asked{*header, *std::move(request), std::move(exchange)};
   }
@@ -200,7 +213,9 @@ class RequestProxy::Connection final : public InterceptedStream {
     if (is_worth_keeping(api)) asked->kept = &wire_.exchanges.emplace_back(asked->own);
     if (asked->own.is_commit()) proxy_.on_commit_(asked->own);
     asked->exchange().occurrence = interceptor().next_occurrence(probes_of(api)->before);
-    TRY(reach(probes_of(api)->before, asked->own));
+    asked->context = interceptor().context_of(*probes_of(api), topics_of(asked->own));
+    set_last_request(*probes_of(api));
+    TRY(reach(probes_of(api)->before, *asked));
     asked->exchange().has_left = true;
 
     asked->refusal = refusal_of(asked->own);
@@ -272,7 +287,10 @@ class RequestProxy::Connection final : public InterceptedStream {
 
   // Returns the frame that the program receives.
   Result<Slice> pass_response(const Slice& frame) {
-    const auto entry = asked_.extract(load_be<std::int32_t>(frame.data() + frame_length_bytes));
+    const auto correlation_id = load_be<std::int32_t>(frame.data() + frame_length_bytes);
+    if (asked_for_versions_ && asked_for_versions_->correlation_id == correlation_id)
+      return with_versions_of_kafka_3(frame, *std::exchange(asked_for_versions_, std::nullopt));
+    const auto entry = asked_.extract(correlation_id);
     if (entry.empty()) return frame;
     Asked& asked = entry.mapped();
     const ApiKey api = asked.header.api_key;
@@ -306,6 +324,8 @@ class RequestProxy::Connection final : public InterceptedStream {
     }
 
     wire_.read_delivery(asked.exchange(), response, now());
+    if (asked.exchange().error != protocol::ErrorCode::none)
+      interceptor().note_failure(*probes_of(api), true);
     const bool is_membership_request = api == ApiKey::heartbeat ||
                                        api == ApiKey::consumer_group_heartbeat ||
                                        api == ApiKey::sync_group;
@@ -322,7 +342,9 @@ class RequestProxy::Connection final : public InterceptedStream {
   /// response. Returns whether a fault was applied.
   Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
     const Exchange& exchange = asked.exchange();
-    TRY(reach(probes_of(exchange.api)->after, exchange));
+    TRY(reach(probes_of(exchange.api)->after, asked));
+    if (probes_of(exchange.api)->purpose != Purpose::other)
+      interceptor().note_transfer(*probes_of(exchange.api), topics_of(exchange));
     const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
       const bool fits_any =
           one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
@@ -347,6 +369,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   std::vector<std::uint8_t> outgoing_;  // The bytes of an incomplete request.
   Slice incoming_;                      // The part of a response that the program has not read yet.
   std::map<std::int32_t, Asked> asked_;  // The pending requests, keyed by correlation id.
+  std::optional<protocol::RequestHeader> asked_for_versions_;
   std::size_t in_flight_ = 0;  // The requests of any kind to which the broker has not responded.
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "broker/client/admin/admin.h"
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "harness/programs/application/kafka/irregular_input.h"
@@ -62,6 +63,18 @@ class TopicWriter final : public InputWriter {
       on_fed(input, {to_string(sent->partition), sent->offset});
     }
     return {};
+  }
+
+  // Another fault may keep the request from succeeding for a while, or hide that it has.
+  Result<std::int32_t> add_partition(const std::string& topic) override {
+    const auto index = static_cast<std::int32_t>(partitions_in(scenario_, {topic}).size());
+    client::Admin admin(env_, harness_client(scenario_, "partitions"));
+    for (;;) {
+      static_cast<void>(admin.create_partitions(topic, index + 1, env_.clock.now() + 2s));
+      const auto described = admin.describe_topic(topic, env_.clock.now() + 2s);
+      if (described && std::cmp_greater(described->partitions.size(), index)) return index;
+      TRY(sleep_until(env_.clock.now() + 100ms));
+    }
   }
 
   void finish() override { aborted_.abort(); }

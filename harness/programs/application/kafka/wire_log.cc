@@ -19,6 +19,8 @@ constexpr std::size_t sessions_max = 1'000;
 using protocol::ApiKey;
 using protocol::ErrorCode;
 
+// Only a bad record is that large, and a program may send it thousands of times.
+constexpr std::size_t id_bytes_max = 512 << 10;
 constexpr std::size_t libraries_max = 3;
 constexpr std::size_t library_bytes_max = 100;
 
@@ -110,7 +112,8 @@ void WireLog::read_produce(Exchange& exchange, const Message& request) {
         }
 
         records_sent += noted.records.size();
-        for (const checkers::OutputRecord& record : noted.records) {
+        for (checkers::OutputRecord& record : noted.records) {
+          if (record.id.size() > id_bytes_max) std::string(record.value).swap(record.id);
           if (produce.acks != 0) unacknowledged[exchange.start].emplace(record.topic, record.id);
         }
       }

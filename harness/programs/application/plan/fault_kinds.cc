@@ -5,28 +5,39 @@
 #include "harness/faults/topology.h"
 #include "harness/programs/application/plan/broker_faults.h"
 #include "harness/programs/application/records/applications.h"
+#include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {
 namespace {
 
 constexpr CategoryInfo all_fault_categories[] = {
-    {FaultCategory::kill, "kill", "the program is killed"},
-    {FaultCategory::lost_response, "lost-response", "a connection breaks before a response"},
-    {FaultCategory::server_down, "server-down", "a database or mock server is down"},
-    {FaultCategory::cut_off, "cut-off", "a leader or coordinator is isolated"},
-    {FaultCategory::sigterm, "sigterm", "the program gets SIGTERM"},
-    {FaultCategory::error_response, "error-response", "a response has an error code"},
-    {FaultCategory::move, "move", "a leader or coordinator moves"},
-    {FaultCategory::late_response, "late-response", "a response arrives after the timeout"},
-    {FaultCategory::pause, "pause", "the program pauses past session timeout"},
-    {FaultCategory::metadata, "metadata", "a leader, partition or topic is missing"},
-    {FaultCategory::network, "network", "partial request, throttling, DNS failure"},
-    {FaultCategory::disk_full, "disk-full", "a broker's disk is full"},
-    {FaultCategory::outage, "outage", "brokers are down past client timeouts"},
-    {FaultCategory::broker_down, "broker-down", "a broker crashes, and may stay down"},
-    {FaultCategory::pairs, "pairs", "two of these, one after the other"},
+    {FaultCategory::kill, "kill", "the program is killed", "process"},
+    {FaultCategory::lost_response, "lost-response", "a connection breaks before a response",
+     "requests"},
+    {FaultCategory::server_down, "server-down", "a database or mock server is down", "servers"},
+    {FaultCategory::cut_off, "cut-off", "a leader or coordinator is isolated", "brokers"},
+    {FaultCategory::sigterm, "sigterm", "the program gets SIGTERM", "process"},
+    {FaultCategory::error_response, "error-response", "a response has an error code", "requests"},
+    {FaultCategory::bad_record, "bad-record", "one input record is damaged"},
+    {FaultCategory::move, "move", "a leader or coordinator moves", "brokers"},
+    {FaultCategory::lasting_error, "lasting-error", "each retry gets the same error", "requests"},
+    {FaultCategory::refusal, "refusal", "a server refuses one record for ever", "servers"},
+    {FaultCategory::change, "change", "more instances or partitions, rebalances"},
+    {FaultCategory::late_response, "late-response", "a response arrives after the timeout",
+     "requests"},
+    {FaultCategory::pause, "pause", "the program pauses past session timeout", "process"},
+    {FaultCategory::metadata, "metadata", "a leader, partition or topic is missing", "brokers"},
+    {FaultCategory::network, "network", "partial request, throttling, DNS failure", "requests"},
+    {FaultCategory::disk_full, "disk-full", "a broker's disk is full", "brokers"},
+    {FaultCategory::outage, "outage", "brokers are down past client timeouts", "brokers"},
+    {FaultCategory::broker_down, "broker-down", "a broker crashes, and may stay down", "brokers"},
+    {FaultCategory::repeat, "repeat", "one input record arrives twice"},
+    {FaultCategory::pairs, "pairs", "a further fault hits the reaction to one"},
     {FaultCategory::random, "random", "several of these, at random moments"},
 };
+
+// A new instance has joined its group after this time, and an old one has left.
+constexpr Duration deployment_step = 10s;
 
 // A fault after an acknowledgement can reveal a lost write. A fault before a request can reveal a
 // program that gives up when its server is down.
@@ -55,17 +66,68 @@ std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
   return forms;
 }
 
-// Returns the HTTP errors to inject. Before a request, the mock server refuses it (503, 429). After
-// a request, the error comes although the request was carried out (504, 500).
-std::vector<FaultForm> http_errors(const Moment& moment) {
-  if (!is_http(*moment.request)) return {};
+// Before a request, a server refuses it. After a request over HTTP, the error comes although the
+// request was carried out. An expired credential (401) and a read-only database last for a while.
+std::vector<std::string_view> errors_of_server(const Moment& moment, bool lasts) {
+  const RequestKind& kind = *moment.request;
+  if (is_http(kind) && moment.is_after && !lasts) return {"504", "500"};
+  if (moment.is_after) return {};
+  if (is_http(kind)) return {"503", lasts ? "401" : "429"};
+  if (&kind == &request_kinds::sql_commit && !lasts) return {"serialization_failure"};
+  if (&kind != &request_kinds::sql_write) return {};
+  if (lasts) return {"read_only", "deadlock"};
+  return {"deadlock", "serialization_failure"};
+}
 
+std::vector<FaultForm> refusals_of_server(FaultCategory category, const Moment& moment,
+                                          const FaultSetting& setting) {
+  const FaultMaker make(moment);
+  const bool lasts = category == FaultCategory::lasting_error;
   std::vector<FaultForm> forms;
-  for (const char* status : moment.is_after ? std::array{"504", "500"} : std::array{"503", "429"}) {
-    forms.push_back({FaultMaker(moment).fault(FaultKind::error_response, actor)});
-    forms.back().front().error = status;
+  if (lasts || category == FaultCategory::error_response) {
+    for (const std::string_view error : errors_of_server(moment, lasts))
+      forms.push_back({make.error(error, lasts ? std::optional(short_fault_time) : std::nullopt)});
   }
+
+  const auto names_input = [&](const ServerCall& call) {
+    return call.kind == moment.request && call.server == moment.server && !call.inputs.empty();
+  };
+  const bool can_refuse =
+      moment.request == &request_kinds::sql_write || moment.request == &request_kinds::http_write;
+  if (category == FaultCategory::refusal && can_refuse && !moment.is_after &&
+      has_changeable_input(setting) && std::ranges::any_of(setting.baseline.calls, names_input))
+    forms.push_back({make.fault(FaultKind::refuse_record, actor)});
   return forms;
+}
+
+/// A second instance would rightly fence the first if both had the same transactional id, and a
+/// command reads the files of only one.
+bool can_add_instance(const FaultSetting& setting) {
+  const Program& program = setting.program;
+  const ClientTimeouts& timeouts = setting.baseline.client.timeouts;
+  const auto is_command = [](const std::string& output) {
+    return IoChannel(output).kind == IoChannel::Kind::command;
+  };
+  return takes_irregular_input(setting.fault_free) && program.confirms.empty() &&
+         !program.real_time && timeouts.rebalance > Duration{} &&
+         std::ranges::none_of(outputs_of(program), is_command) &&
+         (program.count > 1 || timeouts.transaction == Duration{});
+}
+
+/// Returns: an instance joins; a rolling deployment; an instance leaves for a while.
+std::vector<FaultForm> changes_of_instances(const FaultMaker& make, const FaultSetting& setting) {
+  if (!can_add_instance(setting)) return {};
+
+  const FaultSpec join = make.fault(FaultKind::add_instance, actor);
+  FaultForm rolling{join};
+  for (const std::string& node : setting.program.nodes())
+    rolling.push_back(FaultMaker::delayed(make.fault(FaultKind::stop, node),
+                                          deployment_step * std::ssize(rolling)));
+  if (setting.program.count == 1) return {{join}, rolling};
+
+  FaultSpec leave = make.fault(FaultKind::stop, actor);
+  leave.restart_after = {{beyond_session(setting.baseline), beyond_session(setting.baseline)}};
+  return {{join}, rolling, {leave}};
 }
 
 std::vector<FaultForm> faults_of_process(FaultCategory category, const FaultMaker& make,
@@ -97,12 +159,22 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
   if (category == FaultCategory::late_response && moment.is_after)
     return {{FaultMaker::with_latency(make.fault(FaultKind::late_response, actor), late_by)}};
 
+  if (category == FaultCategory::change)
+    return moment.is_after ? changes_of_instances(make, setting) : std::vector<FaultForm>();
+
   if (moment.server.empty())
     return category == FaultCategory::server_down
                ? restarts_of_silent_servers(moment, setting)
                : setting.broker.forms_of(category, moment, setting);
   if (category == FaultCategory::server_down) return restarts_of(moment.server, moment);
-  return category == FaultCategory::error_response ? http_errors(moment) : std::vector<FaultForm>();
+  return refusals_of_server(category, moment, setting);
+}
+
+bool has_changeable_input(const FaultSetting& setting) {
+  const Program& program = setting.program;
+  return applications_of(setting.fault_free).front()->name == program.name &&
+         !program.reads.empty() && std::ranges::all_of(program.reads, is_topic) &&
+         program.confirms.empty() && program.input_time != Duration{};
 }
 
 FaultSpec FaultMaker::fault(FaultKind kind, std::string_view node) const {
@@ -123,6 +195,18 @@ FaultSpec FaultMaker::lasting(FaultKind kind, std::string_view node, Duration le
 FaultSpec FaultMaker::away(std::string_view node, Duration length) const {
   FaultSpec made = fault(FaultKind::kill, node);
   made.restart_after = {{length, length}};
+  return made;
+}
+
+FaultSpec FaultMaker::error(std::string_view error, std::optional<Duration> length) const {
+  FaultSpec made = length ? lasting(FaultKind::lasting_error, actor, *length)
+                          : fault(FaultKind::error_response, actor);
+  made.error = error;
+  return made;
+}
+
+FaultSpec FaultMaker::delayed(FaultSpec made, Duration delay) {
+  made.delay = {{delay, delay}};
   return made;
 }
 

@@ -23,7 +23,11 @@ enum class FaultCategory : std::uint8_t {
   cut_off,
   sigterm,
   error_response,
+  bad_record,
   move,
+  lasting_error,
+  refusal,
+  change,
   late_response,
   pause,
   metadata,
@@ -31,6 +35,7 @@ enum class FaultCategory : std::uint8_t {
   disk_full,
   outage,
   broker_down,
+  repeat,
   pairs,
   random,
 };
@@ -39,12 +44,16 @@ struct CategoryInfo {
   FaultCategory category;
   std::string_view name;
   std::string_view what;
+  std::string_view group{};  // The kinds of one group share a row of the result while they agree.
 
   bool is_combination() const { return category >= FaultCategory::pairs; }
 };
 
 /// Returns the kinds in the order of the FaultCategory enum.
 std::span<const CategoryInfo> fault_categories();
+inline const CategoryInfo& info_of(FaultCategory category) {
+  return fault_categories()[static_cast<std::size_t>(category)];
+}
 
 /// The moment before or after one kind of request.
 struct Moment {
@@ -78,6 +87,8 @@ struct FaultSetting {
 // message.timeout.ms, respectively.
 inline constexpr Duration late_by = 65s;
 inline constexpr Duration outage_time = 320s;
+/// A program that still retries after `outage_time` gets one fault of this length.
+inline constexpr Duration longest_fault_time = 1h;
 /// Most clients tolerate a fault of this length.
 inline constexpr Duration short_fault_time = 20s;
 
@@ -95,7 +106,10 @@ class FaultMaker {
   FaultSpec lasting(FaultKind kind, std::string_view node, Duration length) const;
   /// Returns a fault that kills the node and keeps it down for `length`.
   FaultSpec away(std::string_view node, Duration length) const;
+  /// Returns one error response, or with a length the same error for each such request.
+  FaultSpec error(std::string_view error, std::optional<Duration> length = {}) const;
   static FaultSpec with_latency(FaultSpec made, Duration latency);
+  static FaultSpec delayed(FaultSpec made, Duration delay);
 
  private:
   std::string_view when_;
@@ -105,6 +119,9 @@ class FaultMaker {
 /// start times are not set yet.
 std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
                                 const FaultSetting& setting);
+
+/// Returns whether the harness itself writes the program's input to topics, while the program runs.
+bool has_changeable_input(const FaultSetting& setting);
 
 /// Returns how long a fault prevents the program from working.
 Duration length_of(const FaultSpec& fault);

@@ -5,6 +5,7 @@
 
 #include "harness/faults/topology.h"
 #include "harness/programs/application/plan/broker_faults.h"
+#include "harness/programs/application/plan/input_runs.h"
 #include "harness/programs/application/plan/occurrences.h"
 #include "harness/programs/application/records/applications.h"
 
@@ -12,11 +13,12 @@ namespace faultline::harness {
 namespace {
 
 constexpr std::int64_t random_faults_per_run = 6;  // Swarm testing disables half of these faults.
-// After the required runs, the plan has one random run for this many targeted runs.
-constexpr std::size_t targeted_runs_per_random = 10;
 constexpr Duration random_fault_length_max = 60s;
 // This is twice as long as a failover and the clients' usual backoff.
 constexpr Duration broker_away_at_first = 60s;
+// A second fault comes this long after the beginning of one that holds the program up.
+constexpr Duration within_hold = 5s;
+constexpr std::size_t required_paths_max = 6;  // Each is a kill on one side of a request.
 
 using Queues = std::map<std::optional<FaultCategory>, std::vector<PlannedRun>>;
 
@@ -40,23 +42,29 @@ bool rotates_forms(FaultCategory category) {
   return category == FaultCategory::metadata || category == FaultCategory::network;
 }
 
-/// Returns false for faults that are unsafe to combine with others. In combination they could make
-/// even a correct program lose records, or leave a group without partitions.
-bool suits_random_runs(const FaultSpec& fault) {
-  using enum FaultKind;
-  return fault.kind != power_loss && fault.kind != missing_topic && fault.kind != missing_partition;
+/// The brokers' reactions depend on where the leaders and coordinators are, and the seed decides
+/// that. A fault of the process needs the baseline's exact timing instead.
+bool depends_on_placement(FaultCategory category) {
+  return category == FaultCategory::move || category == FaultCategory::cut_off ||
+         category == FaultCategory::broker_down;
 }
 
-void set_length(FaultSpec& fault, Duration length) {
-  (fault.lasts ? fault.lasts : fault.restart_after) = {{length, length}};
+/// Returns whether such a fault keeps a write from succeeding for some time.
+bool holds_write(FaultCategory category, const Moment& moment) {
+  return moment.request->purpose == Purpose::write && !moment.is_after &&
+         (category == FaultCategory::server_down || category == FaultCategory::outage ||
+          category == FaultCategory::lasting_error);
 }
 
-/// Keeps the broker away for the whole time only if the program waits for it.
-void shorten_absence(PlannedRun& run) {
-  const Duration length = length_of(run.faults.front());
-  if (length <= broker_away_at_first) return;
-  run.extension = {.after_hold = broker_away_at_first / 2, .length = length};
-  set_length(run.faults.front(), broker_away_at_first);
+const Moment* fetch_among(std::span<const Moment> moments) {
+  const auto fetch = std::ranges::find(moments, Purpose::fetch,
+                                       [](const Moment& one) { return one.request->purpose; });
+  return fetch == moments.end() ? nullptr : &*fetch;
+}
+
+/// Lets the first fault last for `length` if the program is still retrying when it ends.
+void outlast_retries(PlannedRun& run, Duration length) {
+  run.extension = {length_of(run.faults.front()) * 3 / 4, length, /*needs_retries=*/true};
 }
 
 /// Merges the queues into `runs`, and spreads each queue evenly. With `in_rounds`, takes runs from
@@ -70,12 +78,12 @@ void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rou
   }
   for (const auto& entry : by_turn) {
     const PlannedRun* run = entry.second;
-    const auto has_same_faults = [run](PlannedRun other) {
-      other.settles = run->settles;
-      return other == *run;
+    const auto has_same_faults = [run](const PlannedRun& other) {
+      return other.faults == run->faults && other.has_irregular_input == run->has_irregular_input &&
+             other.input_waits == run->input_waits && other.topics == run->topics &&
+             (!run->extension || other.extension == run->extension);
     };
-    if (run->category == FaultCategory::random || std::ranges::none_of(runs, has_same_faults))
-      runs.push_back(*run);
+    if (std::ranges::none_of(runs, has_same_faults)) runs.push_back(*run);
   }
 }
 
@@ -99,40 +107,51 @@ class Planner {
   }
 
   FaultPlan make() && {
-    FaultPlan plan{.fault_free = setting_.fault_free, .random = random_scenario()};
-    const FaultPairs pairs = setting_.broker.pairs(setting_, data_moments_, categories_);
-
+    FaultPlan plan{.settings = {}, .categories = {}, .random = random_scenario()};
     add_findings_of_baselines();
     for (const FaultCategory category : categories_) add_required(category);
-    queues_[FaultCategory::pairs] = pairs.required;
+    add_stops_during_retries();
 
-    // Run the kills just after and just before a COMMIT or a server call first. They find most
-    // mistakes, and give the shortest explanations.
-    const std::vector<PlannedRun>& kills = queues_[FaultCategory::kill];
-    const bool writes_to_server = !data_moments_.empty() && !data_moments_.front().server.empty();
-    if (writes_to_server && kills.size() >= 2 && queues_[std::nullopt].empty())
-      plan.runs = {kills[0], kills[1]};
+    if (queues_[std::nullopt].empty()) plan.runs = most_telling_kills();
     take_turns(plan.runs, std::exchange(queues_, {}), true);
     plan.required = plan.runs.size();
     if (setting_.program.guarantee != checkers::Guarantee::at_least_once) await_late_surplus(plan);
 
+    take_turns(plan.runs, rare_, true);
+    plan.rare = plan.runs.size() - plan.required;
     for (const FaultCategory category : categories_) add_further(category);
-    queues_[FaultCategory::pairs] = pairs.further;
-    std::size_t targeted = 0;
-    for (const auto& [category, queue] : queues_) targeted += queue.size();
-    queues_[FaultCategory::random].resize(targeted / targeted_runs_per_random,
-                                          {FaultCategory::random});
     take_turns(plan.runs, queues_, false);
     return plan;
   }
 
  private:
+  bool has_kind(FaultCategory category) const {
+    return std::ranges::count(categories_, category) > 0;
+  }
+
+  /// Returns the kills that find most mistakes and give the shortest explanations: after a commit
+  /// that the baseline makes suspicious, and around a COMMIT or a call to a server.
+  std::vector<PlannedRun> most_telling_kills() {
+    const std::vector<PlannedRun>& kills = queues_[FaultCategory::kill];
+    std::vector<PlannedRun> first;
+    if (commits_ahead_of_output(baseline_)) {
+      const auto after_commit = std::ranges::find(
+          kills, baseline_.commits.front().kind->after.name,
+          [](const PlannedRun& run) -> std::string_view { return run.faults.front().when; });
+      if (after_commit != kills.end()) first.push_back(*after_commit);
+    }
+    const bool writes_to_server = !data_moments_.empty() && !data_moments_.front().server.empty();
+    if (writes_to_server && kills.size() >= 2) first.insert(first.end(), {kills[0], kills[1]});
+    return first;
+  }
+
   // A duplicate may come long after its fault, but the wait for it is too costly for each run. The
   // first run of a kind has its fault at the most important write.
   static void await_late_surplus(FaultPlan& plan) {
     std::set<FaultCategory> kinds;
     for (PlannedRun& run : plan.runs)
-      run.settles = run.category && kinds.insert(*run.category).second;
+      run.settles = run.category && run.category != FaultCategory::bad_record &&
+                    run.category != FaultCategory::refusal && kinds.insert(*run.category).second;
   }
 
   void add_moment(const Moment& moment) {
@@ -147,10 +166,9 @@ class Planner {
            bool has_irregular_input = false) {
     const AppTrace& baseline = has_irregular_input ? irregular_->trace : baseline_;
     if (moment.times_in(baseline) == nullptr) return;
-    const InjectionTime time = time_of(occurrence, moment, baseline);
-    for (FaultSpec& fault : form) fault.at = {time.armed, time.armed};
     queues_[category].push_back(
-        {category, std::move(form), time.reached - time.armed, has_irregular_input});
+        run_at(category, std::move(form), time_of(occurrence, moment, baseline)));
+    queues_[category].back().has_irregular_input = has_irregular_input;
   }
 
   /// Adds up to `count` forms at each of the moments.
@@ -215,28 +233,167 @@ class Planner {
   }
 
   void add_required(FaultCategory category) {
+    std::vector<PlannedRun>& queue = queues_[category];
     const std::vector<Moment> moments = required_moments(category);
-    if (moments.empty()) return;
-    for (std::size_t i = 0; i < moments.size(); ++i) {
-      const std::vector<FaultForm> forms = forms_of(category, moments[i], setting_);
-      add(category, forms[rotates_forms(category) ? i % forms.size() : 0], moments[i],
-          Occurrence::busiest);
+    if (category == FaultCategory::change && !moments.empty()) {
+      // A rebalance matters most while the program holds input.
+      const Moment* fetch = fetch_among(moments);
+      add_round(category, {fetch != nullptr ? fetch : moments.data(), 1}, Occurrence::busiest,
+                SIZE_MAX);
+      // The rolling deployment also begins with a new instance.
+      std::erase_if(queue, [](const PlannedRun& run) {
+        return run.faults.size() == 1 && run.faults.front().kind == FaultKind::add_instance;
+      });
+    } else {
+      add_at_each(category, moments);
     }
-    if (category == FaultCategory::broker_down && setting_.expectation.has_input)
-      std::ranges::for_each(queues_[category], shorten_absence);
+
     if (category == FaultCategory::cut_off)
       add_round(category, moments, Occurrence::busiest, SIZE_MAX);
-    if (category != FaultCategory::kill) return;
+    if (category == FaultCategory::kill && !moments.empty()) add_more_kills(moments);
+    if (category == FaultCategory::bad_record) {
+      BadRecordRuns runs = bad_record_runs(setting_);
+      queue = std::move(runs.usual);
+      rare_[category] = std::move(runs.rare);
+    }
+    if (category == FaultCategory::repeat && has_changeable_input(setting_)) {
+      for (const std::string& topic : setting_.program.reads)
+        queue.push_back(input_run(category, FaultKind::repeat_record, topic, setting_));
+    }
+    std::ranges::move(setting_.broker.own_runs(category, setting_), std::back_inserter(queue));
+  }
 
+  void add_at_each(FaultCategory category, std::span<const Moment> moments) {
+    std::vector<PlannedRun>& queue = queues_[category];
+    for (std::size_t i = 0; i < moments.size(); ++i) {
+      const Moment& moment = moments[i];
+      const std::vector<FaultForm> forms = forms_of(category, moment, setting_);
+      add(category, forms[rotates_forms(category) ? i % forms.size() : 0], moment,
+          Occurrence::busiest);
+      PlannedRun& run = queue.back();
+      if (depends_on_placement(category)) run = run.with_seed(baseline_seed + i);
+      if (!setting_.expectation.has_input) continue;
+
+      if (category == FaultCategory::broker_down) run.shorten_to(broker_away_at_first);
+      if (holds_write(category, moment)) add_longer_holds(run, moment);
+      // Programs treat a status of 4xx unlike one of 5xx.
+      if (category == FaultCategory::lasting_error && is_http(*moment.request))
+        add(category, forms.back(), moment, Occurrence::busiest);
+    }
+  }
+
+  /// The most important write is held up for as long as the program retries it. The others get
+  /// that only among the rare runs.
+  void add_longer_holds(PlannedRun& run, const Moment& moment) {
+    const bool is_commit =
+        !baseline_.commits.empty() && baseline_.commits.front().kind == moment.request;
+    run.follows_up = !is_commit && has_kind(FaultCategory::kill);
+
+    if (run.category == FaultCategory::lasting_error && !held_write_) held_write_ = moment;
+    if (setting_.program.real_time) return;
+
+    PlannedRun longest = run;
+    if (run.category == FaultCategory::lasting_error) {
+      if (held_write_->request == moment.request) outlast_retries(run, outage_time);
+      longest.faults.front().lasts = {{outage_time, outage_time}};
+    } else if (!is_commit && !std::exchange(has_longest_fault_, true)) {
+      return outlast_retries(run, longest_fault_time);
+    }
+    outlast_retries(longest, longest_fault_time);
+    rare_[run.category].push_back(std::move(longest));
+  }
+
+  /// A program that is stopped or loses partitions while it retries may commit what it has not
+  /// written.
+  void add_stops_during_retries() {
+    if (!held_write_) return;
+    const FaultSpec hold =
+        forms_of(FaultCategory::lasting_error, *held_write_, setting_).front().front();
+    for (const FaultCategory category : {FaultCategory::sigterm, FaultCategory::change}) {
+      const std::vector<FaultForm> forms =
+          forms_of(category, {held_write_->request, true, held_write_->server}, setting_);
+      if (!has_kind(category) || forms.empty()) continue;
+      FaultSpec second = FaultMaker::delayed(forms.front().front(), within_hold);
+      second.when = hold.when;
+      add(FaultCategory::pairs, {hold, second}, *held_write_, Occurrence::busiest);
+    }
+  }
+
+  std::vector<PlannedRun> runs_on_other_paths(FaultCategory category,
+                                              std::span<const Moment> moments) const {
+    // A suspicious path comes first, then another statement, and then the rarest path.
+    std::multimap<std::tuple<bool, bool, std::size_t>, PlannedRun> by_rank;
+    for (const Moment& moment : moments) {
+      const std::vector<FaultForm> forms = forms_of(category, moment, setting_);
+      if (forms.empty()) continue;
+      for (const PathTime& path : other_paths_of(moment, baseline_)) {
+        PlannedRun run = run_at(category, forms.front(), path.time);
+        if (path.is_late) run.input_waits = false;
+        by_rank.emplace(std::tuple(!path.is_suspicious, !path.has_other_subject, path.occurrences),
+                        std::move(run));
+      }
+    }
+
+    std::vector<PlannedRun> runs;
+    for (auto& [rank, run] : by_rank) runs.push_back(std::move(run));
+    return runs;
+  }
+
+  /// The baseline's input is too dense for most timers to flush a batch. So in this run it thins
+  /// out, and the kill follows a commit in that time.
+  void add_kill_in_trickle() {
+    constexpr Duration trickle_time = 2min;
+    constexpr Duration after_burst = 8s;
+    if (baseline_.commits.empty() || !baseline_.first_part_ended || !has_changeable_input(setting_))
+      return;
+    const Moment commit{baseline_.commits.front().kind, true};
+    if (setting_.expectation.late_probes.contains(commit.probe().name)) return;
+
+    const Duration armed =
+        std::chrono::ceil<std::chrono::seconds>(*baseline_.first_part_ended - baseline_.began) +
+        after_burst;
+    queues_[FaultCategory::kill].push_back(
+        run_at(FaultCategory::kill, forms_of(FaultCategory::kill, commit, setting_).front(),
+               {armed, armed + trickle_time}));
+  }
+
+  void add_more_kills(const std::vector<Moment>& moments) {
+    constexpr FaultCategory category = FaultCategory::kill;
     // Add a kill at the first fetch, because a program that has not committed yet restarts from its
     // auto.offset.reset.
-    const auto fetch = std::ranges::find(moments, Purpose::fetch,
-                                         [](const Moment& one) { return one.request->purpose; });
-    if (fetch != moments.end()) add_round(category, {fetch, 1}, Occurrence::first, 1);
+    if (const Moment* fetch = fetch_among(moments))
+      add_round(category, {fetch, 1}, Occurrence::first, 1);
     add_round(category, std::span(moments).first(1), Occurrence::last, SIZE_MAX);
     if (can_compare_irregular())
       add_round(category, std::span(moments).first(1), Occurrence::busiest, /*count=*/1,
                 /*has_irregular_input=*/true);
+
+    // A kill before a commit of input can only make the program repeat work, on whichever path.
+    std::vector<Moment> telling = moments;
+    std::erase_if(telling, [&](const Moment& one) {
+      return !one.is_after && !baseline_.commits.empty() &&
+             one.request == baseline_.commits.front().kind;
+    });
+    std::size_t paths = 0;
+    for (PlannedRun& run : runs_on_other_paths(category, telling))
+      (paths++ < required_paths_max ? queues_ : rare_)[category].push_back(std::move(run));
+
+    add_kill_in_trickle();
+
+    // If a request comes only after all input, as a rare commit does, the state that a kill
+    // destroys is missed only by the input that arrives later.
+    for (const Moment& moment : moments) {
+      if (!moment.is_after || !setting_.expectation.late_probes.contains(moment.probe().name))
+        continue;
+      // No time is skipped while input is still to come.
+      const Time at = moment.times_in(baseline_)->front().at;
+      PlannedRun run = run_at(category, forms_of(category, moment, setting_).front(),
+                              time_of(Occurrence::first, moment, baseline_));
+      run.wait += baseline_.skipped.between(baseline_.began, at) - (at - baseline_.began);
+      run.input_waits = true;
+      run.input_until = Duration{};
+      (run.duration() <= outage_time ? queues_ : rare_)[category].push_back(std::move(run));
+    }
   }
 
   // A client handles the errors of each request type separately. So every request type is tested
@@ -270,6 +427,8 @@ class Planner {
     if (can_compare_irregular())
       add_round(category, data_moments_, Occurrence::middle, /*count=*/1,
                 /*has_irregular_input=*/true);
+    std::ranges::move(runs_on_other_paths(category, data_moments_),
+                      std::back_inserter(queues_[category]));
     add_round(category, data_moments_, Occurrence::last, 1);
     add_round(category, data_moments_, Occurrence::middle, 1);
     add_round(category, others_, Occurrence::middle, 1);
@@ -291,8 +450,7 @@ class Planner {
       if (family.node == subject) family.node = "brokers";
     }
 
-    std::string name = std::string(fault_categories()[static_cast<std::size_t>(category)].name) +
-                       (waits ? " " + family.when : "");
+    std::string name = std::string(info_of(category).name) + (waits ? " " + family.when : "");
     std::ranges::replace(name, ' ', '-');
     chaos.families.emplace(name, family);
   }
@@ -310,7 +468,8 @@ class Planner {
     for (const FaultCategory category : categories_) {
       const auto add_first_form = [&](const Moment& moment, bool waits) {
         const std::vector<FaultForm> forms = forms_of(category, moment, setting_);
-        if (!forms.empty() && suits_random_runs(forms.front().front()))
+        if (!forms.empty() && category != FaultCategory::change &&
+            suits_combinations(forms.front().front()))
           add_family(scenario.chaos, category, forms.front().front(), waits);
       };
       for (const Moment& moment : data_moments_) add_first_form(moment, true);
@@ -330,59 +489,59 @@ class Planner {
   std::vector<Moment> data_moments_;
   std::vector<Moment> others_;
   Queues queues_;
+  Queues rare_;
+  std::optional<Moment> held_write_;  // The most important write that a lasting error can hold up.
+  bool has_longest_fault_ = false;
 };
 
 }  // namespace
 
-PlannedRun PlannedRun::prolonged() const {
-  PlannedRun longer = *this;
-  set_length(longer.faults.front(), extension->length);
-  longer.extension.reset();
-  return longer;
+bool suits_combinations(const FaultSpec& fault) {
+  using enum FaultKind;
+  return fault.kind != power_loss && fault.kind != missing_topic &&
+         fault.kind != missing_partition && fault.kind != refuse_record &&
+         !changes_input(fault.kind);
 }
 
-PlannedRun FaultPlan::run(std::uint64_t number) const {
-  return number < runs.size() ? runs[number] : PlannedRun{FaultCategory::random};
+Scenario FaultPlan::scenario(const PlannedRun& run) const {
+  return run.category == FaultCategory::random ? random
+                                               : scenario_of(run, settings.front().fault_free);
 }
 
-Scenario FaultPlan::scenario(const PlannedRun& planned) const {
-  if (planned.category == FaultCategory::random) return random;
-
-  Scenario scenario = planned.has_irregular_input ? with_irregular_input(fault_free) : fault_free;
-  scenario.faults = planned.faults;
-  for (Program& program : spec_of(scenario).programs)
-    program.settle_always = planned.settles && program.role() == Role::client;
-  Duration end{};
-  for (const FaultSpec& fault : planned.faults)
-    end = std::max(end, fault.at.high + length_of(fault));
-  scenario.duration = std::chrono::ceil<std::chrono::seconds>(end + planned.wait) + 2s;
-  return scenario;
+bool FaultPlan::has_kind(FaultCategory category) const {
+  return std::ranges::count(categories, category) > 0;
 }
 
-std::uint64_t FaultPlan::seed(std::uint64_t number) const {
-  return baseline_seed + (run(number).category == FaultCategory::random ? number + 1 : 0);
+void FaultPlan::keep_only(Shard own) {
+  shard = own;
+  const auto own_among = [own](std::size_t first_runs) {
+    return (first_runs + own.count - 1 - own.index) / own.count;
+  };
+  std::vector<PlannedRun> kept;
+  for (std::size_t index = own.index; index < runs.size(); index += own.count)
+    kept.push_back(std::move(runs[index]));
+  runs = std::move(kept);
+  rare = own_among(required + rare) - own_among(required);
+  required = own_among(required);
 }
 
-Scenario with_irregular_input(Scenario scenario) {
-  for (Program& program : spec_of(scenario).programs)
-    program.input_transactions = program.input_gaps = program.role() == Role::client;
-  return scenario;
-}
-
-FaultPlan plan_faults(std::span<const FaultSetting> settings, const Baseline* irregular,
-                      std::span<const FaultCategory> categories) {
+FaultPlan plan_faults(std::vector<FaultSetting> settings, const Baseline* irregular,
+                      std::vector<FaultCategory> categories) {
   std::vector<FaultPlan> plans;
   for (const FaultSetting& setting : settings)
     plans.push_back(Planner(setting, irregular, categories).make());
 
-  // The runs alternate between the applications, and all required runs come first.
-  FaultPlan all{plans.front().fault_free, plans.front().random};
-  std::multimap<std::pair<bool, std::size_t>, PlannedRun> by_turn;
+  // The runs alternate between the applications within each of the three groups.
+  FaultPlan all{std::move(settings), std::move(categories), plans.front().random};
+  std::multimap<std::pair<int, std::size_t>, PlannedRun> by_turn;
   for (FaultPlan& plan : plans) {
     all.required += plan.required;
+    all.rare += plan.rare;
     all.random.chaos.families.merge(plan.random.chaos.families);
-    for (std::size_t turn = 0; turn < plan.runs.size(); ++turn)
-      by_turn.insert({{turn >= plan.required, turn}, plan.runs[turn]});
+    for (std::size_t turn = 0; turn < plan.runs.size(); ++turn) {
+      const int group = int{turn >= plan.required} + int{turn >= plan.required + plan.rare};
+      by_turn.insert({{group, turn}, plan.runs[turn]});
+    }
   }
 
   for (const auto& [turn, run] : by_turn) all.runs.push_back(run);

@@ -1,69 +1,50 @@
-// Plans the runs of `faultline app` and their order.
+// Plans the runs of `faultline app` that follow from the baseline, the run without faults.
 //
 // Most bugs appear only if a fault hits the few milliseconds between two requests, which a random
-// kill rarely does. So most runs inject one or two faults at requests seen in the baseline, the run
-// without faults. The *required* runs come first. They inject each kind of fault at each request
-// that transfers records or offsets. Runs with other fault variants, other moments and pairs of
-// faults follow. Both groups alternate between the kinds of fault. All remaining runs use random
-// faults.
+// kill rarely does. So these runs inject a fault at a request that the baseline shows. The
+// *required* runs come first. They inject each kind of fault at each request that transfers records
+// or offsets, and a kill on the other paths to such a request. The *rare* runs follow, and then
+// those with other variants and moments. Each group alternates between the kinds of fault.
+// explorer.h adds the runs that follow from other runs.
 #pragma once
 
-#include <cstdint>
-#include <optional>
 #include <span>
-#include <vector>
 
-#include "harness/programs/application/plan/fault_kinds.h"
+#include "harness/programs/application/plan/planned_run.h"
 
 namespace faultline::harness {
 
-/// The seed of the baseline. With this seed, a run with faults is identical to the baseline until
-/// the first fault is injected.
-inline constexpr std::uint64_t baseline_seed = 1;
-
-/// A long fault is costly, and shows nothing new if the program has caught up meanwhile. So it is
-/// first tried for a short time.
-struct Extension {
-  /// If the fault has held some record up for this long (check/holds.h), the run is repeated.
-  Duration after_hold;
-  Duration length;  // How long the run's first fault lasts then.
-
-  bool operator==(const Extension&) const = default;
-};
-
-struct PlannedRun {
-  std::optional<FaultCategory>
-      category;  // If unset, the run has no fault and reports a baseline's finding.
-  std::vector<FaultSpec> faults{};
-  Duration wait{};  // The longest time for which a fault may have to wait for its probe.
-  bool has_irregular_input = false;  // The input has transactions and gaps.
-  bool settles = false;  // Even if no output is missing, the program gets the settle time.
-  std::optional<Extension> extension{};
-
-  /// Returns the run with the long fault. Requires: there is an extension.
-  PlannedRun prolonged() const;
-  bool operator==(const PlannedRun&) const = default;
+/// One of the `count` parts of a search. `index` counts from 0.
+struct Shard {
+  std::uint64_t index = 0;
+  std::uint64_t count = 1;
 };
 
 struct FaultPlan {
-  Scenario fault_free;
+  std::vector<FaultSetting> settings;  // One for each application.
+  std::vector<FaultCategory> categories;
   Scenario random;  // The scenario with random faults, usable with any seed.
   std::vector<PlannedRun> runs{};
   std::size_t required = 0;  // The number of required runs at the start of `runs`.
+  std::size_t rare = 0;      // The number of rare runs after those.
+  Shard shard{};
 
-  /// These two functions accept any run number. All runs after the planned ones are random.
-  PlannedRun run(std::uint64_t number) const;
-  std::uint64_t seed(std::uint64_t number) const;
-  Scenario scenario(const PlannedRun& planned) const;
+  Scenario scenario(const PlannedRun& run) const;
+  bool has_kind(FaultCategory category) const;
+  /// Makes the rare runs required.
+  void make_thorough() { required += std::exchange(rare, 0); }
+  /// Removes the runs of the other shards.
+  void keep_only(Shard own);
 };
 
-/// Returns the scenario with transactions and gaps added to its input.
-Scenario with_irregular_input(Scenario scenario);
+/// `irregular` is the baseline of with_irregular_input(), or nullptr if there is none.
+/// Requires: none of `categories` is a combination, and what the settings refer to outlives the
+/// plan.
+FaultPlan plan_faults(std::vector<FaultSetting> settings, const Baseline* irregular,
+                      std::vector<FaultCategory> categories);
 
-/// `settings` has one entry for each application. `irregular` is the baseline of
-/// with_irregular_input(), or nullptr if there is none.
-/// Requires: none of `categories` is a combination.
-FaultPlan plan_faults(std::span<const FaultSetting> settings, const Baseline* irregular,
-                      std::span<const FaultCategory> categories);
+/// Returns false for a fault that is unsafe to combine with others. In combination it could make
+/// even a correct program lose records, leave a group without partitions, or never end.
+bool suits_combinations(const FaultSpec& fault);
 
 }  // namespace faultline::harness

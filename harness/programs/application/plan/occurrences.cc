@@ -6,6 +6,9 @@
 namespace faultline::harness {
 namespace {
 
+// The harness may read a record this long after the program has received its acknowledgement.
+constexpr Duration reading_time = 3ms;
+
 /// Returns the occurrences that a fault can target. These are the early ones, because a run with
 /// faults later gets different input from the baseline.
 std::span<const Reached> eligible_times(const std::vector<Reached>& times,
@@ -26,7 +29,7 @@ class WorkUnderWay {
   /// Returns the lead of the commits over the output, whether anything has been committed, and the
   /// lead of the input over the output. Input and output counts are scaled by their totals to make
   /// them comparable. Requires: `at` never decreases between calls.
-  std::tuple<std::int64_t, bool, std::int64_t> at(Time at) {
+  std::tuple<std::int64_t, bool, std::int64_t> at(Time at, Duration output_lag = {}) {
     while (next_ != baseline_.commits.end() && next_->sent <= at) ++next_;
     const bool has_committed = next_ != baseline_.commits.begin();
     const auto committed = static_cast<std::int64_t>(has_committed ? std::prev(next_)->records : 0);
@@ -34,8 +37,8 @@ class WorkUnderWay {
     const std::int64_t fed =
         std::ranges::upper_bound(baseline_.input, at, {}, &FedRecord::written) -
         baseline_.input.begin();
-    const std::int64_t written =
-        std::ranges::upper_bound(baseline_.output_times, at) - baseline_.output_times.begin();
+    const std::int64_t written = std::ranges::upper_bound(baseline_.output_times, at + output_lag) -
+                                 baseline_.output_times.begin();
     const auto ahead_of_output = [&](std::int64_t inputs) {
       return inputs * std::ssize(baseline_.output) - written * std::ssize(baseline_.input);
     };
@@ -57,6 +60,17 @@ std::size_t busiest_of(std::span<const Reached> times, const AppTrace& baseline)
   return static_cast<std::size_t>(std::ranges::max_element(amounts) - amounts.begin());
 }
 
+// The fault is armed halfway between the previous occurrence and the target occurrence, so that a
+// small shift in timing does not make it miss the target.
+InjectionTime time_for(const Reached& target, const AppTrace& baseline) {
+  const auto since_begin = [&](Time time) {
+    return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
+  };
+  return {since_begin(target.previous + (target.at - target.previous) / 2), since_begin(target.at)};
+}
+
+std::string_view subject_in(std::string_view path) { return path.substr(0, path.find(" | ")); }
+
 }  // namespace
 
 InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrace& baseline) {
@@ -65,15 +79,35 @@ InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrac
   if (occurrence == Occurrence::busiest) index = busiest_of(times, baseline);
   if (occurrence == Occurrence::middle) index = times.size() / 2;
   if (occurrence == Occurrence::last) index = times.size() - 1;
+  return time_for(times[index], baseline);
+}
 
-  // The fault is armed halfway between the previous occurrence and the target occurrence, so that a
-  // small shift in timing does not make it miss the target.
-  const Time at = times[index].at;
-  const Time previous = times[index].previous;
-  const auto since_begin = [&](Time time) {
-    return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
-  };
-  return {since_begin(previous + (at - previous) / 2), since_begin(at)};
+std::vector<PathTime> other_paths_of(const Moment& moment, const AppTrace& baseline) {
+  const std::vector<Reached>& all = *moment.times_in(baseline);
+  const std::span<const Reached> early = eligible_times(all, baseline);
+  const std::string& usual = early[busiest_of(early, baseline)].context.path;
+  std::map<std::string_view, std::vector<Reached>> by_path;
+  for (const Reached& one : all) {
+    if (one.context.path != usual) by_path[one.context.path].push_back(one);
+  }
+
+  std::vector<PathTime> paths;
+  for (const auto& [path, times] : by_path) {
+    const std::span<const Reached> eligible = eligible_times(times, baseline);
+    const Reached& busiest = eligible[busiest_of(eligible, baseline)];
+    paths.push_back({time_for(busiest, baseline), times.size(),
+                     subject_in(path) != subject_in(usual),
+                     std::get<0>(WorkUnderWay(baseline).at(busiest.at, reading_time)) > 0,
+                     busiest.at >= baseline.first_part_ended.value_or(no_deadline)});
+  }
+  return paths;
+}
+
+bool commits_ahead_of_output(const AppTrace& baseline) {
+  WorkUnderWay work(baseline);
+  return std::ranges::any_of(baseline.commits, [&](const InputCommit& commit) {
+    return std::get<0>(work.at(commit.sent, reading_time)) > 0;
+  });
 }
 
 }  // namespace faultline::harness

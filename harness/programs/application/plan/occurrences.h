@@ -28,4 +28,20 @@ struct InjectionTime {
 /// Requires: the baseline has reached the probe.
 InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrace& baseline);
 
+/// A path on which the program sends a request (RequestContext), with its busiest occurrence.
+struct PathTime {
+  InjectionTime time;
+  std::size_t occurrences = 0;
+  bool has_other_subject = false;  // Its statement or topics differ from the busiest request's.
+  bool is_suspicious = false;      // More input was committed than written then.
+  bool is_late = false;            // It occurs only after the first part of the input.
+};
+
+/// Returns the paths other than that of the busiest occurrence. Requires: the baseline has reached
+/// the probe.
+std::vector<PathTime> other_paths_of(const Moment& moment, const AppTrace& baseline);
+
+/// Returns whether the baseline has ever committed more of its input than it had written.
+bool commits_ahead_of_output(const AppTrace& baseline);
+
 }  // namespace faultline::harness

@@ -5,7 +5,35 @@
 
 namespace faultline::harness {
 
-Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id) {
+Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run)
+    : env(its_env), run(its_run), seen(trace), shared(of_run), start(seen.starts.size() - 1) {
+  situation_.is_restarted =
+      std::ranges::count(seen.starts, seen.starts[start].node, &ProgramStart::node) > 1;
+}
+
+RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& subject) const {
+  // The steps of one piece of work follow each other more closely than this.
+  constexpr Duration pause_min = 200ms;
+  RequestContext context = situation_;
+  context.is_terminating = seen.starts[start].terminated.has_value();
+  context.path = subject + " | " + situation_.path +
+                 (run.world.now() - last_transfer_ >= pause_min ? " | pause" : "");
+  if (kind.purpose != Purpose::write && kind.purpose != Purpose::lookup) context.path.clear();
+  return context;
+}
+
+void Interceptor::note_transfer(const RequestKind& kind, const std::string& subject) {
+  situation_.path = std::string(kind.after.name) + " " + subject;
+  last_transfer_ = run.world.now();
+}
+
+void Interceptor::note_failure(const RequestKind& kind, bool was_refused) {
+  situation_.last_failed = &kind;
+  situation_.was_refused = was_refused;
+}
+
+Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
+                                   RequestContext context) {
   if (shared.is_over) {
     TRY(sleep_until(env.clock.now() + 1s));
     return Error(Errc::connection_reset);
@@ -14,7 +42,7 @@ Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id) {
   const Time now = run.world.now();
   const std::uint64_t occurrence = next_occurrence(probe);
   Reached& last = shared.last_reached[&probe];
-  const Reached reached{now, std::max(seen.began, last.at), occurrence};
+  Reached reached{now, std::max(seen.began, last.at), occurrence, std::move(context)};
   last = reached;
 
   if (const std::optional<Time> until = shared.hold_until
@@ -33,10 +61,24 @@ std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
   return last == shared.last_reached.end() ? 0 : last->second.occurrence + 1;
 }
 
+void Interceptor::inject(const FaultSpec& fault) {
+  // Not each request to a database can be made to fail.
+  const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
+  const bool is_sql_error = gives_error(fault.kind) && target != nullptr && is_sql(*target);
+  if (fault.kind == FaultKind::refuse_record || is_sql_error) seen.idle_faults.insert(fault.id);
+  if (!fault.lasts) return waiting_faults_.push_back(&fault);
+  shared.lasting_errors.emplace_back(&fault, after(run.world.now(), fault.lasts->low));
+}
+
 const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpec&)>& fits) {
   const auto found =
       std::ranges::find_if(waiting_faults_, [&](const FaultSpec* fault) { return fits(*fault); });
-  if (found == waiting_faults_.end()) return nullptr;
+  if (found == waiting_faults_.end()) {
+    for (const auto& [fault, until] : shared.lasting_errors) {
+      if (run.world.now() < until && !run.is_over() && fits(*fault)) return fault;
+    }
+    return nullptr;
+  }
 
   const FaultSpec* fault = *found;
   waiting_faults_.erase(found);
@@ -77,8 +119,9 @@ Result<> InterceptedStream::shutdown_write() {
 }
 
 void InterceptedStream::note_close() {
-  if (std::exchange(awaits_response_, false) && interceptor_.shared.is_skipping)
-    interceptor_.has_abandoned_request = true;
+  if (!std::exchange(awaits_response_, false)) return;
+  if (interceptor_.shared.is_skipping) interceptor_.has_abandoned_request = true;
+  if (last_request_ != nullptr) interceptor_.note_failure(*last_request_, false);
 }
 
 }  // namespace faultline::harness

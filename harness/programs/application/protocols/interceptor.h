@@ -16,6 +16,12 @@ namespace faultline::harness {
 
 inline constexpr Duration time_at_probe = 5us;
 
+/// A server refuses this input in one statement, and still takes it as a dead letter.
+struct RefusedInput {
+  std::string statement;  // See statement_of().
+  std::size_t input = 0;
+};
+
 /// What the interceptors of all applications of a run share.
 struct Interception {
   std::vector<const RequestKind*> kinds;
@@ -29,6 +35,10 @@ struct Interception {
   bool is_skipping = false;
   bool is_over = false;  // The programs may still exit, but each message breaks its connection.
   Condition skipped{};   // Notified after each jump, and when skipping ends.
+  /// Each `lasting_error` fault with its end. They hit all instances, also across their restarts.
+  std::vector<std::pair<const FaultSpec*, Time>> lasting_errors{};
+  std::optional<RefusedInput> refused{};
+  Disturbance disturbance{};
 };
 
 class InterceptedStream;
@@ -37,21 +47,27 @@ class Interceptor {
  public:
   /// The interceptor belongs to the last entry of `seen.starts`. Requires: all arguments outlive
   /// it.
-  Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run)
-      : env(its_env), run(its_run), seen(trace), shared(of_run), start(seen.starts.size() - 1) {}
+  Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run);
 
   /// Fires `probe` and pauses briefly. Returns the times of this and the previous occurrence; a
   /// fault armed between them hits this one. `server_id` is the probe's subject. Suspends. Errors:
   /// cancelled.
-  Result<Reached> reach(const Probe& probe, std::int32_t server_id);
+  Result<Reached> reach(const Probe& probe, std::int32_t server_id, RequestContext context);
+
+  /// Returns the context of a request that is sent now. `subject` is its statement or its topics.
+  RequestContext context_of(const RequestKind& kind, const std::string& subject) const;
+  /// Notes the response to a request that has moved data.
+  void note_transfer(const RequestKind& kind, const std::string& subject);
+  void note_failure(const RequestKind& kind, bool was_refused);
 
   std::uint64_t next_occurrence(const Probe& probe) const;
 
   /// Queues a fault. It hits the message that is paused at its probe, or else the next matching
   /// message.
-  void inject(const FaultSpec& fault) { waiting_faults_.push_back(&fault); }
+  void inject(const FaultSpec& fault);
   void cancel_waiting_faults() { waiting_faults_.clear(); }
-  /// Removes and returns the first waiting fault that fits. Returns nullptr if there is none.
+  /// Removes and returns the first waiting fault that fits, or else a lasting error that fits.
+  /// Returns nullptr if there is none.
   const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
 
   /// Holds a message back. The delay ends early if the program closes the connection. Suspends.
@@ -81,6 +97,8 @@ class Interceptor {
   std::set<const InterceptedStream*> streams_;
   std::deque<const FaultSpec*> waiting_faults_;
   std::size_t delayed_ = 0;
+  RequestContext situation_;  // Its `path` is that of the last transfer.
+  Time last_transfer_{};
 };
 
 /// A stream that forwards every call to another stream. A subclass overrides the calls that it
@@ -128,12 +146,14 @@ class InterceptedStream : public ForwardingStream {
   Time now() const { return interceptor_.run.world.now(); }
   /// A subclass says here whether the program waits for a response, even one that is held back.
   void set_awaits_response(bool awaits) { awaits_response_ = awaits; }
+  void set_last_request(const RequestKind& kind) { last_request_ = &kind; }
 
  private:
   void note_close();
 
   Interceptor& interceptor_;
   bool awaits_response_ = false;
+  const RequestKind* last_request_ = nullptr;
 };
 
 }  // namespace faultline::harness

@@ -2,6 +2,8 @@
 //
 // Each command begins with packet number 0. Packet number 1 gives the result, so the rows after it
 // are not read.
+#include <fmt/format.h>
+
 #include <deque>
 #include <map>
 #include <optional>
@@ -23,6 +25,8 @@ class MysqlProtocol final : public WireProtocol {
       if (command == com_quit || command == com_stmt_send_long_data || command == com_stmt_close)
         continue;
       requests.push_back(read_command(command, packet->body.substr(1)));
+      requests.back().executing_bytes = header_bytes + packet->body.size();
+      requests.back().bytes_after = from_client_.unread().size();
       awaited_.push_back(command == com_stmt_prepare ? last_prepared_ : "");
     }
     return requests;
@@ -37,6 +41,18 @@ class MysqlProtocol final : public WireProtocol {
       awaited_.pop_front();
     }
     return responses;
+  }
+
+  // The compound statement needs MariaDB.
+  std::string failing_request(const SqlError& error, bool is_commit) const override {
+    std::string query =
+        fmt::format("SIGNAL SQLSTATE '{}' SET MYSQL_ERRNO = {}, MESSAGE_TEXT = '{}'",
+                    error.mysql_state, error.mysql_number, error.mysql_message);
+    if (error.ends_mysql_transaction || is_commit)
+      query = "BEGIN NOT ATOMIC ROLLBACK; " + query + "; END";
+    const std::size_t length = 1 + query.size();
+    return std::string{static_cast<char>(length), static_cast<char>(length >> 8), 0, 0, com_query} +
+           query;
   }
 
  private:

@@ -2,6 +2,8 @@
 // manual).
 //
 // A request is a Query, or all messages up to a Sync. Its response ends with ReadyForQuery.
+#include <fmt/format.h>
+
 #include <map>
 #include <optional>
 #include <utility>
@@ -18,6 +20,8 @@ class PostgresProtocol final : public WireProtocol {
     std::vector<WireRequest> requests;
     from_client_.add(bytes);
     while (const std::optional<Message> message = next_message(from_client_, has_started_)) {
+      count_executing_bytes(*message);
+      request_.bytes_after = from_client_.unread().size();
       const bool ends_request =
           has_started_ ? read_from_client(*message) : read_startup(message->body);
       if (!ends_request) continue;
@@ -41,6 +45,17 @@ class PostgresProtocol final : public WireProtocol {
       if (read_from_server(*message)) responses.push_back(std::exchange(response_, {}));
     }
     return responses;
+  }
+
+  // A Query may follow Parse and Bind in place of Execute and Sync, and ends in ReadyForQuery too.
+  std::string failing_request(const SqlError& error, bool is_commit) const override {
+    const std::string query =
+        fmt::format("{}DO $$BEGIN RAISE EXCEPTION USING ERRCODE = '{}', MESSAGE = '{}'; END$$",
+                    is_commit ? "ROLLBACK; " : "", error.postgres_state, error.postgres_message) +
+        '\0';
+    std::array<std::uint8_t, length_bytes> length{};
+    store_be(length.data(), static_cast<std::uint32_t>(length_bytes + query.size()));
+    return "Q" + std::string(as_text(length)) + query;
   }
 
  private:
@@ -84,6 +99,16 @@ class PostgresProtocol final : public WireProtocol {
     return has_started_;
   }
 
+  // After an error the server skips all messages up to a Sync, and a failing request has none. So
+  // no message that could fail may precede it: it replaces the first statement of a batch, and is
+  // not used in a transaction that has failed.
+  void count_executing_bytes(const Message& message) {
+    const bool counts = request_.executing_bytes > 0 || message.type == 'Q' ||
+                        (message.type == 'E' && kind_of_sql(request_.text) != nullptr);
+    if (!has_failed_transaction_ && counts)
+      request_.executing_bytes += 1 + length_bytes + message.body.size();
+  }
+
   // Handles Query, Parse, Bind, Sync and FunctionCall. Returns whether the message ends a request.
   bool read_from_client(Message message) {
     switch (message.type) {
@@ -123,6 +148,7 @@ class PostgresProtocol final : public WireProtocol {
   bool read_from_server(Message message) {
     if (message.type == 'E') return read_error(message.body);
     if (message.type == 'Z') response_.is_in_transaction = message.body != "I";
+    if (message.type == 'Z') has_failed_transaction_ = message.body == "E";
     if (message.type != 'C' || response_.is_error) return message.type == 'Z';
 
     response_.text = take_string(message.body);
@@ -150,6 +176,7 @@ class PostgresProtocol final : public WireProtocol {
   WireRequest request_;
   WireResponse response_;
   bool has_started_ = false;
+  bool has_failed_transaction_ = false;
   bool has_asked_for_encryption_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include "harness/programs/application/protocols/http_reader.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
 #include "harness/programs/application/records/applications.h"
+#include "harness/programs/application/trace/statement.h"
 
 namespace faultline::harness {
 namespace {
@@ -25,16 +26,20 @@ class ServerConnection final : public InterceptedStream {
 
     last_write_ = now();
     std::vector<ServerCall*> calls;
-    for (const WireRequest& request : protocol_->read_requests(bytes))
-      calls.push_back(TRY(hold_request(request)));
-    set_awaits_response(!awaited_.empty() && server_.protocol != Protocol::tcp);
-    if (injected_) return bytes.size();
+    const std::size_t taken = bytes.size();
+    for (const WireRequest& request : protocol_->read_requests(bytes)) {
+      ServerCall* call = calls.emplace_back(TRY(hold_request(request)));
+      if (call != nullptr && is_http(*call->kind)) refuse_http(*call);
+      if (call != nullptr && is_sql(*call->kind)) refuse_sql(*call, request, bytes);
+    }
+    set_awaits_response(!awaited_.empty() && !injected_ && server_.protocol != Protocol::tcp);
+    if (injected_) return taken;
 
     for (ServerCall* call : calls) {
       if (call != nullptr) call->has_left = true;
     }
     TRY(write_all(inner(), as_bytes(bytes), no_deadline));
-    return bytes.size();
+    return taken;
   }
 
   Result<std::size_t> read_some(MutableBytes buffer, Time) override {
@@ -68,10 +73,64 @@ class ServerConnection final : public InterceptedStream {
   };
 
   const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
-    if (kind == FaultKind::error_response && !is_http(*call.kind)) return nullptr;
     return interceptor().take_fault([&](const FaultSpec& fault) {
       return fault.kind == kind && interceptor().targets_request(fault, *call.kind);
     });
+  }
+
+  const FaultSpec* take_error(const ServerCall& call) {
+    const FaultSpec* once = take_fault(FaultKind::error_response, call);
+    const FaultSpec* fault = once != nullptr ? once : take_fault(FaultKind::lasting_error, call);
+    if (fault != nullptr) seen_.idle_faults.erase(fault->id);
+    return fault;
+  }
+
+  /// Returns whether the call writes the input that this server refuses.
+  bool has_refused_input(const ServerCall& call) {
+    Interception& shared = interceptor().shared;
+    if (call.inputs.empty() || call.kind->purpose != Purpose::write ||
+        call.kind == &request_kinds::sql_commit)
+      return false;
+
+    if (const FaultSpec* fault =
+            shared.disturbance.bad_input ? nullptr : take_fault(FaultKind::refuse_record, call)) {
+      seen_.idle_faults.erase(fault->id);
+      shared.refused = {statement_of(call), call.inputs.front()};
+      shared.disturbance.bad_input = call.inputs.front();
+      shared.disturbance.bad_text = seen_.identity.input_ids().id_of(call.inputs.front()) +
+                                    ", which " + call.server + " refuses";
+      shared.disturbance.affects_key = true;
+    }
+    return shared.refused && shared.refused->statement == statement_of(call) &&
+           std::ranges::count(call.inputs, shared.refused->input) > 0;
+  }
+
+  void refuse_http(ServerCall& call) {
+    constexpr unsigned unprocessable_content = 422;
+    if (has_refused_input(call)) return respond_with_error(call, unprocessable_content);
+    if (const FaultSpec* fault = take_error(call)) respond_with_error(call, status_of(*fault));
+  }
+
+  /// Changes `bytes`, which the server has not got yet, so that the request fails.
+  void refuse_sql(const ServerCall& call, const WireRequest& request, std::string& bytes) {
+    const std::size_t from_end = request.executing_bytes + request.bytes_after;
+    const auto may_fail_first = [&](const Awaited& one) {
+      return one.call != nullptr && one.call != &call;
+    };
+    if (request.executing_bytes == 0 || from_end > bytes.size() ||
+        std::ranges::any_of(awaited_, may_fail_first))
+      return;
+
+    const SqlError* error = has_refused_input(call) ? &sql_errors::check_violation : nullptr;
+    if (const FaultSpec* fault = error == nullptr ? take_error(call) : nullptr)
+      error = sql_errors::named(fault->error);
+    if (error == nullptr) return;
+    bytes.replace(bytes.size() - from_end, request.executing_bytes,
+                  protocol_->failing_request(*error, call.kind == &request_kinds::sql_commit));
+  }
+
+  static unsigned status_of(const FaultSpec& fault) {
+    return integer_value<unsigned>(fault.error).value_or(503);
   }
 
   // Records the request and pauses it at its "before" probe. Returns nullptr if the request is not
@@ -98,10 +157,10 @@ class ServerConnection final : public InterceptedStream {
     if (call.kind == &request_kinds::sql_commit)
       call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
 
-    const Reached before = TRY(interceptor().reach(call.kind->before, server_.id));
+    set_last_request(*call.kind);
+    const Reached before = TRY(interceptor().reach(
+        call.kind->before, server_.id, interceptor().context_of(*call.kind, statement_of(call))));
     awaited_.push_back({&call, before});
-    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call))
-      respond_with_error(call, *fault);
     return &call;
   }
 
@@ -158,7 +217,8 @@ class ServerConnection final : public InterceptedStream {
       uncommitted_.insert(call.inputs.begin(), call.inputs.end());
     }
 
-    const Reached after = TRY(interceptor().reach(call.kind->after, server_.id));
+    const Reached after = TRY(interceptor().reach(call.kind->after, server_.id, before.context));
+    if (!call.is_idle) interceptor().note_transfer(*call.kind, statement_of(call));
     // Startup requests and empty polls are not worth targeting with a fault.
     const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
     if (is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) {
@@ -166,13 +226,15 @@ class ServerConnection final : public InterceptedStream {
       seen_.add_moment(call.kind->after, call.server, after);
     }
 
-    if (take_fault(FaultKind::lost_response, call) != nullptr) return break_connection();
+    const bool is_lost = take_fault(FaultKind::lost_response, call) != nullptr;
+    if (is_lost || has_failed) interceptor().note_failure(*call.kind, !is_lost);
+    if (is_lost) return break_connection();
     if (const FaultSpec* fault = take_fault(FaultKind::late_response, call))
       TRY(interceptor().delay(fault->latency->low));
     call.responded = now();
     if (has_failed) call.error = shown(response);
-    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call))
-      respond_with_error(call, *fault);
+    if (const FaultSpec* fault = is_http(*call.kind) ? take_error(call) : nullptr)
+      respond_with_error(call, status_of(*fault));
     return {};
   }
 
@@ -183,8 +245,9 @@ class ServerConnection final : public InterceptedStream {
   }
 
   // Responds with an error and closes the connection, as a load balancer would.
-  void respond_with_error(ServerCall& call, const FaultSpec& fault) {
-    const unsigned status = integer_value<unsigned>(fault.error).value_or(503);
+  void respond_with_error(ServerCall& call, unsigned status) {
+    set_awaits_response(false);
+    interceptor().note_failure(*call.kind, true);
     injected_ = http_bytes(
         {.status = status, .body = R"({"error": "injected by Faultline"})", .keeps_alive = false});
     call.responded = now();

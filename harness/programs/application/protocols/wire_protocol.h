@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <vector>
+#include "harness/programs/application/protocols/sql_errors.h"
 #include "harness/programs/application/records/text.h"
 #include "harness/programs/application/trace/request_kind.h"
 #include "harness/programs/program.h"
@@ -22,6 +23,10 @@ struct WireRequest {
   const RequestKind* kind = nullptr;  // Null if faults cannot target the request, as for a login.
   std::string text{};  // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
   std::string data{};  // The request's body, or its parameters as text.
+  // For SQL: the request's last `executing_bytes` make the server execute it, and `bytes_after` of
+  // the bytes that were just read follow it.
+  std::size_t executing_bytes = 0;
+  std::size_t bytes_after = 0;
 };
 
 struct WireResponse {
@@ -38,6 +43,10 @@ class WireProtocol {
   virtual ~WireProtocol() = default;
   virtual std::vector<WireRequest> read_requests(std::string_view bytes) = 0;
   virtual std::vector<WireResponse> read_responses(std::string_view bytes) = 0;
+  /// Returns what to send in place of a request's executing bytes, so that it fails with `error`.
+  virtual std::string failing_request(const SqlError& /*error*/, bool /*is_commit*/) const {
+    return {};
+  }
 };
 
 std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol);

@@ -164,6 +164,7 @@ class InputMaker {
     if (text.empty()) text = client::text_of(record.value);
     input_.ids->keys[next_number_] = record.key ? std::string(client::text_of(record.key))
                                                 : std::to_string(record.partition.value_or(0));
+    if (!record.key) input_.ids->keyless.insert(next_number_);
     records.push_back({next_number_++, std::move(record), std::move(text)});
     return {};
   }

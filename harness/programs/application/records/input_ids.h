@@ -34,6 +34,7 @@ class InputIds {
 
   /// The key of each input, or its partition if it has no key.
   std::map<std::size_t, std::string> keys;
+  std::set<std::size_t> keyless;
 
  private:
   struct Id {

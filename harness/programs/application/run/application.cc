@@ -1,6 +1,7 @@
 #include "harness/programs/application/run/application.h"
 
 #include <algorithm>
+#include <functional>
 #include "harness/programs/application/io/requests.h"
 #include "harness/programs/application/run/feeder.h"
 
@@ -50,9 +51,9 @@ Application::Application(ApplicationContext& context,
       progress_(trace_, expectation) {
   // A fault may wait for a request that only the later input causes, such as one large batch.
   trace_.timing = expectation.timing;
-  trace_.timing.waits_for_faults = std::ranges::none_of(
+  trace_.timing.waits_for_faults = program_.input_waits.value_or(std::ranges::none_of(
       context.run.scenario.faults,
-      [&](const FaultSpec& fault) { return expectation.late_probes.contains(fault.when); });
+      [&](const FaultSpec& fault) { return expectation.late_probes.contains(fault.when); }));
   trace_.skipped.step_max = expectation.skip_step_max;
 
   const RequestTarget target{context.run,        context.dependencies,
@@ -80,12 +81,15 @@ void Application::feed(Env& env) {
   const FeederHooks hooks{
       .on_prepared = [this] { is_input_prepared_ = true; },
       .await_begin = [&] { return input_.empty() ? Result<>() : hooks_.await_begin(env); },
+      .alter = std::bind_front(&InputFaults::apply, &input_faults_),
       .on_fed =
           [this](const InputRecord& input, Receipt receipt) {
+            input_faults_.on_fed(input, receipt);
             FedRecord fed{std::move(receipt),
                           std::string(client::text_of(input.record.value)),
                           now(),
                           {input.number}};
+            if (input.is_damaged) fed.inputs.clear();
             if (fed.is_request()) fed.value += input.text;
             hooks_.offer(input.record.topic, fed, this);
           }};
@@ -119,10 +123,27 @@ void Application::update_trace() {
     sum = {sum.queued + one.queued, sum.delivered + one.delivered,
            sum.acknowledged + one.acknowledged, std::max(sum.longest_backlog, one.longest_backlog)};
   }
-  trace_.progress = sum;
+  if (std::exchange(trace_.progress, sum).acknowledged < sum.acknowledged) {
+    for (FedRecord& record : trace_.input) {
+      if (!record.first_acknowledged && is_acknowledged(record)) record.first_acknowledged = now();
+    }
+  }
+  trace_.disturbance = context_.interception.disturbance;
   trace_.has_finished = instances_.have_finished();
   for (const std::unique_ptr<BrokerClient>& broker : brokers_) broker->sum_up(false);
   output_.note_stream_ends();
+}
+
+bool Application::is_acknowledged(const FedRecord& record) const {
+  return std::ranges::any_of(
+      inputs_, [&](const Input* input) { return input->is_acknowledged(record.receipt); });
+}
+
+bool Application::on_fault(const FaultSpec& fault, const std::string& node) {
+  if (!changes_input(fault.kind)) return instances_.on_fault(fault, node);
+  const bool is_own = std::ranges::count(instances_.nodes(), node, &ProgramNode::name) > 0;
+  if (is_own) input_faults_.inject(fault);
+  return is_own;
 }
 
 void Application::tick(bool can_serve) {
@@ -193,10 +214,7 @@ void Application::settle() {
   trace_.ended = now();
   context_.dependencies.add_interference(trace_.interference);
   for (const std::unique_ptr<BrokerClient>& broker : brokers_) broker->sum_up(true);
-  for (FedRecord& record : trace_.input) {
-    record.is_acknowledged = std::ranges::any_of(
-        inputs_, [&](const Input* input) { return input->is_acknowledged(record.receipt); });
-  }
+  for (FedRecord& record : trace_.input) record.is_acknowledged = is_acknowledged(record);
 }
 
 // The rows are read before the instances are removed, because an output command may query the

@@ -4,6 +4,7 @@
 
 #include "harness/programs/application/check/pending.h"
 #include "harness/programs/application/check/progress.h"
+#include "harness/programs/application/run/input_faults.h"
 #include "harness/programs/application/run/output_reader.h"
 
 namespace faultline::harness {
@@ -50,6 +51,8 @@ class Application {
   /// Must be called ten times a second. `can_serve` says whether the brokers and the servers could
   /// serve the program.
   void tick(bool can_serve);
+  /// Returns false if `node` is not an instance of this application.
+  bool on_fault(const FaultSpec& fault, const std::string& node);
   Result<> await_reader(Env& env) const;
   /// Adds `record` to the input if this application receives it. See ApplicationHooks::offer.
   void take_input(const std::string& channel, FedRecord record, const Application* fed);
@@ -63,6 +66,7 @@ class Application {
   Time now() const { return context_.run.world.now(); }
   void feed(Env& env);
   void update_trace();
+  bool is_acknowledged(const FedRecord& record) const;
 
   ApplicationContext& context_;
   const Expectation& expectation_;
@@ -79,6 +83,7 @@ class Application {
   std::vector<std::unique_ptr<Input>> requests_;
   std::vector<Input*> inputs_;  // The brokers, and then the requests.
   ProgressMonitor progress_;
+  InputFaults input_faults_{trace_, context_.interception.disturbance};
 
   bool is_input_prepared_ = false;  // All input that must precede the program's start is written.
   bool is_fed_ = false;

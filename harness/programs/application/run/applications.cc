@@ -148,7 +148,7 @@ void Applications::remove_and_keep_files() {
 
 bool Applications::on_fault(const FaultSpec& fault, const std::string& node) {
   for (Application& application : applications_) {
-    if (application.instances().on_fault(fault, node)) return true;
+    if (application.on_fault(fault, node)) return true;
   }
 
   ProgramNode* server = dependencies_.server_on(node);

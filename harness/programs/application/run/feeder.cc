@@ -62,8 +62,9 @@ class Feeder {
  private:
   std::vector<InputStep> schedule() const {
     if (program_.input_time) return schedule_over(records_.size(), *program_.input_time);
-    return default_schedule(records_.size(), trace_.timing,
-                            run_.scenario.duration - (began_ - run_.began()));
+    return default_schedule(
+        records_.size(), trace_.timing,
+        program_.input_until.value_or(run_.scenario.duration) - (began_ - run_.began()));
   }
 
   Result<> await(const InputStep& step) {
@@ -89,8 +90,10 @@ class Feeder {
     while (written_ < step.end) {
       std::size_t end = written_ + 1;
       while (end < step.end && writer_at(end) == writer_at(written_)) ++end;
-      TRY(writer_at(written_)->feed(std::span(records_).first(end).subspan(written_), step.is_burst,
-                                    hooks_.on_fed));
+      const std::span<const InputRecord> next = std::span(records_).first(end).subspan(written_);
+      std::vector<InputRecord> records(next.begin(), next.end());
+      TRY(hooks_.alter(records, step.is_burst, *writer_at(written_)));
+      TRY(writer_at(written_)->feed(records, step.is_burst, hooks_.on_fed));
       written_ = end;
     }
     return {};

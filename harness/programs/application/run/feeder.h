@@ -14,6 +14,9 @@ struct FeederHooks {
   std::function<void()> on_prepared;
   /// Returns when the input may begin. Suspends.
   std::function<Result<>()> await_begin;
+  /// May change the records that are written next. Suspends.
+  std::function<Result<>(std::vector<InputRecord>& records, bool is_burst, InputWriter& writer)>
+      alter;
   OnFed on_fed;
 };
 

@@ -62,7 +62,8 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
       .has_work_left = has_work_left,
       .starts = &trace_.starts,
       .secrets = secrets_of(context_.run.scenario),
-      .subjects = {about_program()}};
+      .subjects = {about_program()},
+      .is_spare = std::ssize(nodes_) >= program_.count};
 
   Machine* machine = nodes_.emplace_back(context_.run, program_, *options, hooks).machine();
   if (machine != nullptr && program_.real_time)
@@ -123,12 +124,24 @@ bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {
     check(instance->machine()->erase_files());
   } else if (fault.kind == FaultKind::unresolved_names) {
     hide_names(*instance, fault.lasts->low);
+  } else if (fault.kind == FaultKind::add_instance) {
+    add_instance(fault);
   } else if (fault.kind == FaultKind::stop) {
     instance->stop(fault.restart_after->low);
   } else if (const std::shared_ptr<ApplicationNetwork> network = networks_[node].lock()) {
     network->inject(fault);
   }
   return true;
+}
+
+void Instances::add_instance(const FaultSpec& fault) {
+  const auto spare = std::ranges::find_if(nodes_, &ProgramNode::is_unused_spare);
+  if (spare == nodes_.end()) {
+    trace_.idle_faults.insert(fault.id);
+    return;
+  }
+  spare->start_spare();
+  if (program_.count == 1) context_.interception.disturbance.has_second_instance = true;
 }
 
 /// Makes host name resolution fail on `node` for at least `length`.

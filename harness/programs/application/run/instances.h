@@ -62,6 +62,7 @@ class Instances {
                                          const ProgramHooks::RunProcess& run);
   void on_line(const ProgramNode& node, sim::process::Output output, std::string_view line);
   void take_assertions(const ProgramNode& node);
+  void add_instance(const FaultSpec& fault);
   void hide_names(const ProgramNode& node, Duration length);
 
   ApplicationContext& context_;

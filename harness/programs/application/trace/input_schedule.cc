@@ -150,6 +150,10 @@ std::vector<InputStep> schedule_over(std::size_t records, Duration input_time) {
   return std::move(schedule).take();
 }
 
+std::size_t first_burst_after_backlog(std::size_t records) {
+  return records_in(backlog_shares + flow_shares, records);
+}
+
 std::size_t records_before_faults(std::size_t records) {
   return records_in(backlog_shares + periods * (flow_shares + burst_shares), records);
 }

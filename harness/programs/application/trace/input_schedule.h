@@ -52,6 +52,8 @@ std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& 
 /// Returns the schedule for an explicit `input_time`, which has eight bursts.
 std::vector<InputStep> schedule_over(std::size_t records, Duration input_time);
 
+/// Returns the index of the record with which the first burst of the default schedule begins.
+std::size_t first_burst_after_backlog(std::size_t records);
 /// Returns the number of records in the first part of the default schedule.
 std::size_t records_before_faults(std::size_t records);
 

@@ -57,5 +57,9 @@ const RequestKind* kind_with_probe(RequestKinds kinds, std::string_view name);
 inline bool is_http(const RequestKind& kind) {
   return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read;
 }
+inline bool is_sql(const RequestKind& kind) {
+  return &kind == &request_kinds::sql_commit || &kind == &request_kinds::sql_write ||
+         &kind == &request_kinds::sql_read;
+}
 
 }  // namespace faultline::harness

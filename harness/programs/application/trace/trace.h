@@ -43,6 +43,7 @@ struct FedRecord {
   Time written{};
   std::vector<std::size_t> inputs{};  // The scenario's inputs whose ids the record contains.
   bool is_acknowledged = false;  // At the end of the run, the broker will not deliver it again.
+  std::optional<Time> first_acknowledged{};  // Up to a tenth of a second after the commit.
 
   bool is_request() const { return receipt.queue.empty(); }
 };
@@ -65,6 +66,7 @@ struct InputCommit {
   std::size_t start = 0;  // An index into AppTrace::starts.
   /// The number of input records that the program has committed so far, outside of transactions.
   std::size_t records = 0;
+  const RequestKind* kind = nullptr;
 };
 
 /// The input that the harness sends as requests, statements or commands.
@@ -136,12 +138,40 @@ struct ServerCall {
   bool is_idle = false;           // The call changed nothing and contains no id.
 };
 
+/// What the traffic shows about the path on which a program has sent a request. The texts are only
+/// compared.
+struct RequestContext {
+  /// For a write or a lookup: its statement or topics, the last request that moved data, and
+  /// whether a pause lies between them, as before the flush of a timer.
+  std::string path{};
+  bool is_restarted = false;
+  bool is_terminating = false;
+  const RequestKind* last_failed = nullptr;  // The last request of the process that has failed.
+  bool was_refused = false;                  // That request got an error, and not silence.
+};
+
 /// One occurrence of a probe, at time `at`. It triggers the faults that were armed between
 /// `previous` and `at`.
 struct Reached {
   Time at{};
   Time previous{};
   std::uint64_t occurrence = 0;  // How often the applications had reached this probe before.
+  RequestContext context{};
+};
+
+/// The faults that may rightly change a program's output, or block it. check/disturbance.h says
+/// what is still compared.
+struct Disturbance {
+  /// The input that was copied into a bad record, or that a server refuses.
+  std::optional<std::size_t> bad_input{};
+  std::string bad_text{};    // For example "the bad record 7 of orders-0 (tombstone)".
+  bool affects_key = false;  // The other inputs with its key may depend on it.
+  std::string new_partition{};
+  /// An instance was added to a program that the user tests with one, and that may rely on it.
+  bool has_second_instance = false;
+
+  bool has_moved_input() const { return !new_partition.empty() || has_second_instance; }
+  bool is_any() const { return bad_input || has_moved_input(); }
 };
 
 /// A period in which the program had work but made no progress, although the cluster was available.
@@ -237,6 +267,9 @@ struct AppTrace {
   /// The periods in which a broker or a server was down or out of reach.
   std::vector<std::pair<Time, Time>> outages;
   Interference interference;
+  Disturbance disturbance;  // It is the same for all applications of a run.
+  /// The ids of the faults that have begun, and then found no record to which they apply.
+  std::set<std::string> idle_faults;
   ClientFacts client;
   std::vector<std::shared_ptr<BrokerLog>> broker_logs;
 };

@@ -25,6 +25,8 @@ inline Identity identity_of(const Program& program) {
   const auto ids = std::make_shared<InputIds>();
   for (std::size_t input = 0; input < input_count; ++input)
     ids->add_generated(input, id_of_input(input));
+  for (std::size_t input = 0; input < input_count; ++input)
+    ids->keys[input] = "key-" + std::to_string(input);
   return Identity::of(program, ids, WallTime(1'700'000'000s)).value();
 }
 

@@ -1,0 +1,137 @@
+#include "harness/programs/application/check/disturbance.h"
+#include "harness/programs/application/check/baselines.h"
+
+#include <algorithm>
+
+namespace faultline::harness {
+namespace {
+
+using checkers::OutputRecord;
+
+const FedRecord* bad_input_in(const AppTrace& trace) {
+  const std::optional<std::size_t> bad = trace.disturbance.bad_input;
+  const auto found = std::ranges::find_if(
+      trace.input, [&](const FedRecord& one) { return bad && one.inputs == std::vector{*bad}; });
+  return found == trace.input.end() ? nullptr : &*found;
+}
+
+class DisturbedRun {
+ public:
+  DisturbedRun(const AppTrace& trace, const Expectation& expectation, const Difference& difference)
+      : disturbance_(trace.disturbance) {
+    const InputIds& ids = trace.identity.input_ids();
+    std::set<std::string_view> input_keys;
+    for (const auto& [input, key] : ids.keys) {
+      if (!ids.keyless.contains(input)) input_keys.insert(key);
+    }
+    for (const OutputRecord& record : expectation.records) {
+      if (!input_keys.contains(record.key)) with_own_keys_.insert(record.topic);
+    }
+    if (disturbance_.bad_input) find_affected(trace, input_keys);
+
+    for (const std::size_t index : difference.records.unexpected) {
+      const OutputRecord& record = trace.output[index];
+      with_changes_.insert(record.topic);
+      changed_keys_.emplace(record.topic, record.key);
+      for (const std::size_t input : record.inputs) changed_inputs_.emplace(record.topic, input);
+    }
+  }
+
+  /// Returns whether the record is known to come from the bad record or to depend on it.
+  bool is_affected(const OutputRecord& record) const {
+    if (record.inputs.empty()) return affected_keys_.contains(record.key);
+    return std::ranges::any_of(record.inputs,
+                               [this](std::size_t one) { return affected_.contains(one); });
+  }
+
+  /// Returns whether the output has the keys of the input, and the record has another key than the
+  /// bad one.
+  bool has_other_key(const OutputRecord& record) const {
+    return !disturbance_.has_moved_input() && !with_own_keys_.contains(record.topic) &&
+           !affected_keys_.contains(record.key);
+  }
+
+  bool is_of_other_input(const OutputRecord& record) const {
+    return record.inputs.empty() ? has_other_key(record) : !is_affected(record);
+  }
+
+  /// Returns whether an unexpected record may be this missing one with other values.
+  bool may_have_changed(const OutputRecord& missing) const {
+    if (disturbance_.has_moved_input()) return with_changes_.contains(missing.topic);
+    if (missing.inputs.empty()) return changed_keys_.contains({missing.topic, missing.key});
+    return std::ranges::any_of(missing.inputs, [&](std::size_t input) {
+      return changed_inputs_.contains({missing.topic, input});
+    });
+  }
+
+ private:
+  // A record may also concern a key that its value names, as a transfer does.
+  void find_affected(const AppTrace& trace, const std::set<std::string_view>& input_keys) {
+    const InputIds& ids = trace.identity.input_ids();
+    const FedRecord* bad = bad_input_in(trace);
+    affected_.insert(*disturbance_.bad_input);
+    for (const std::string_view key : input_keys) {
+      const bool is_named = bad != nullptr && bad->value.find(key) != std::string::npos;
+      if (is_named || key == ids.keys.at(*disturbance_.bad_input)) affected_keys_.insert(key);
+    }
+    for (const auto& [input, key] : ids.keys) {
+      if (disturbance_.affects_key && affected_keys_.contains(key)) affected_.insert(input);
+    }
+  }
+
+  const Disturbance& disturbance_;
+  std::set<std::size_t> affected_;
+  std::set<std::string_view> affected_keys_;
+  std::set<std::string_view> with_own_keys_;  // This set and the next have outputs.
+  std::set<std::string_view> with_changes_;
+  std::set<std::pair<std::string_view, std::string_view>> changed_keys_;
+  std::set<std::pair<std::string_view, std::size_t>> changed_inputs_;
+};
+
+}  // namespace
+
+bool has_no_output_after_bad_input(const AppTrace& trace) {
+  const FedRecord* bad = bad_input_in(trace);
+  if (bad == nullptr) return false;
+
+  const std::set<std::size_t> with_output = inputs_with_output(trace);
+  return std::ranges::none_of(trace.input, [&](const FedRecord& one) {
+    return one.receipt.queue == bad->receipt.queue &&
+           one.receipt.position > bad->receipt.position && !one.inputs.empty() &&
+           with_output.contains(one.inputs.front());
+  });
+}
+
+void set_disturbed_records_aside(const AppTrace& trace, const Expectation& expectation,
+                                 Difference& difference) {
+  const DisturbedRun run(trace, expectation, difference);
+  const Disturbance& disturbance = trace.disturbance;
+  const auto keep_if = [&](std::vector<std::size_t>& indices, const std::vector<OutputRecord>& of,
+                           const auto& counts) {
+    std::erase_if(indices, [&](std::size_t index) {
+      if (counts(of[index])) return false;
+      difference.is_partial = difference.is_partial || !run.is_affected(of[index]);
+      return true;
+    });
+  };
+
+  checkers::OutputDifference& records = difference.records;
+  keep_if(records.lost, difference.required, [&](const OutputRecord& record) {
+    return run.is_of_other_input(record) && !run.may_have_changed(record);
+  });
+  keep_if(records.wrong_last, trace.output, [&](const OutputRecord& record) {
+    // A row whose key is the id of one input belongs to that input.
+    const bool has_id_as_key = !trace.identity.input_ids().all_in(record.key).empty();
+    return (run.has_other_key(record) || (has_id_as_key && !disturbance.has_moved_input())) &&
+           !run.is_affected(record);
+  });
+  keep_if(records.duplicated, trace.output, [&](const OutputRecord& record) {
+    return !disturbance.has_second_instance && run.is_of_other_input(record);
+  });
+  keep_if(records.reordered, trace.output, [&](const OutputRecord& record) {
+    return !disturbance.has_moved_input() && run.is_of_other_input(record);
+  });
+  records.unexpected.clear();
+}
+
+}  // namespace faultline::harness
