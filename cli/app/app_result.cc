@@ -177,6 +177,7 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
 
   std::string text = kind.required_made < kind.required ? "held so far" : "held";
   if (kind.inconclusive > 0) text += fmt::format(" ({} inconclusive)", kind.inconclusive);
+  if (kind.partial > 0) text += fmt::format(" ({} compared only in part)", kind.partial);
   if (kind.most.duplicated > 0)
     text += fmt::format(" (up to {} duplicated, which is allowed)", kind.most.duplicated);
   if (kind.most.dead_letters > 0)

@@ -2,12 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/faults/words.h"
 #include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/records/channel.h"
 
 namespace faultline::cli {
 namespace {
+
+constexpr std::size_t records_for_batches = 20;
 
 std::string runs_text(std::uint64_t runs, std::string_view noun = "run") {
   return harness::counted(static_cast<std::int64_t>(runs), noun);
@@ -56,10 +60,13 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
   for (const auto& [doubt, runs] : search.doubts)
     rows.push_back({"inconclusive", fmt::format("in {}, {}", runs_text(runs), doubt)});
 
-  if (search.partial_runs > 0)
-    rows.push_back({"compared", fmt::format("in {} with a bad record or a change, only the output "
-                                            "whose ids or keys show its input",
-                                            runs_text(search.partial_runs))});
+  for (const harness::KindResult& kind : search.kinds) {
+    if (kind.partial > 0)
+      rows.push_back(
+          {"not compared", fmt::format("in {} of {}, output differed whose ids and keys do not "
+                                       "show its input, so a loss there would be missed",
+                                       runs_text(kind.partial), kind.name)});
+  }
 
   std::uint64_t missed = 0;
   std::vector<std::string> kinds;
@@ -102,6 +109,16 @@ std::vector<reports::Row> unchecked_in(const AppResult& result) {
     rows.push_back({"not tested",
                     "input with transactions or gaps, because the program crashes on it. Pass "
                     "--fail-on crash to see its error"});
+  const std::size_t records = result.prepared->baselines.front().trace.input.size();
+  const auto bad_records =
+      std::ranges::find(result.search.kinds, "bad-record", &harness::KindResult::name);
+  if (records < records_for_batches && bad_records != result.search.kinds.end() &&
+      bad_records->runs > 0)
+    rows.push_back(
+        {"not tested",
+         fmt::format(
+             "a bad record among others of its batch, because the input has fewer than {} records",
+             records_for_batches)});
   add_of_search(result.search, rows);
   for (const std::string& message : unmet_assertions(result))
     rows.push_back({"not reached",

@@ -241,7 +241,7 @@ class AppSearcher {
 
     for (const std::string& doubt : run.doubts) ++search.doubts[doubt];
     search.needs_option = search.needs_option || run.needs_option;
-    if (run.is_partial) ++search.partial_runs;
+    if (run.is_partial) ++kind.partial;
     if (planned.duration() > longest_fault_time && run.injected.size() == 1 &&
         was_held_up(planned, run, {longest_fault_time * 3 / 4, {}, /*needs_retries=*/true}))
       search.has_outlasting_retries = true;
@@ -414,7 +414,7 @@ void add_lessons(AppRunResult& result, const TracedApp& application) {
 
 void KindResult::add(const KindResult& other) {
   for (const auto count : {&KindResult::required, &KindResult::required_made, &KindResult::runs,
-                           &KindResult::inconclusive, &KindResult::missed})
+                           &KindResult::inconclusive, &KindResult::partial, &KindResult::missed})
     this->*count += other.*count;
   raise(most, other.most);
 }

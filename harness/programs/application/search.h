@@ -43,6 +43,7 @@ struct KindResult {
   std::uint64_t runs = 0;  // The runs in which all faults were injected, and the failed ones.
   std::uint64_t failures = 0;
   std::uint64_t inconclusive = 0;
+  std::uint64_t partial = 0;  // See Difference::is_partial.
   /// The required runs in which the program never sent the request that a fault waited for.
   std::uint64_t missed = 0;
   bool has_missed_settling = false;  // That happened in the run that waits for late duplicates.
@@ -75,7 +76,6 @@ struct AppSearch {
   std::uint64_t behaviours = 0;    // See trace/behaviour.h.
   std::uint64_t last_new_run = 0;  // The count of runs when the last new behaviour appeared.
   std::uint64_t first_failed_run = 0;
-  std::uint64_t partial_runs = 0;       // See Difference::is_partial.
   bool has_outlasting_retries = false;  // The program still retried after the longest fault.
   bool is_out_of_budget = false;        // The budget has ended before the required runs.
   bool interrupted = false;

@@ -191,6 +191,13 @@ class Planner {
            !irregular_->expectation.depends_on_positions;
   }
 
+  /// An extra record moves the later ones, and with them each last value that shows an offset.
+  bool can_insert_record() const {
+    return has_changeable_input(setting_) &&
+           !(irregular_ != nullptr && irregular_->expectation.depends_on_positions &&
+             setting_.program.guarantee == checkers::Guarantee::last_value);
+  }
+
   // A baseline run has no verdict and no report, so a baseline that showed a problem is
   // repeated as an ordinary run.
   void add_findings_of_baselines() {
@@ -251,12 +258,12 @@ class Planner {
     if (category == FaultCategory::cut_off)
       add_round(category, moments, Occurrence::busiest, SIZE_MAX);
     if (category == FaultCategory::kill && !moments.empty()) add_more_kills(moments);
-    if (category == FaultCategory::bad_record) {
+    if (category == FaultCategory::bad_record && can_insert_record()) {
       BadRecordRuns runs = bad_record_runs(setting_);
       queue = std::move(runs.usual);
       rare_[category] = std::move(runs.rare);
     }
-    if (category == FaultCategory::repeat && has_changeable_input(setting_)) {
+    if (category == FaultCategory::repeat && can_insert_record()) {
       for (const std::string& topic : setting_.program.reads)
         queue.push_back(input_run(category, FaultKind::repeat_record, topic, setting_));
     }

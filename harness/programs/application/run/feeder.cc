@@ -10,6 +10,8 @@ namespace {
 constexpr std::size_t timestamp_groups = 8;
 constexpr Duration timestamp_gap = 250ms;
 constexpr Duration cue_poll_time = 50ms;
+// A shorter input may have no burst after its backlog, so a fault takes any record.
+constexpr std::size_t records_for_bursts = 12;
 
 class Feeder {
  public:
@@ -92,7 +94,8 @@ class Feeder {
       while (end < step.end && writer_at(end) == writer_at(written_)) ++end;
       const std::span<const InputRecord> next = std::span(records_).first(end).subspan(written_);
       std::vector<InputRecord> records(next.begin(), next.end());
-      TRY(hooks_.alter(records, step.is_burst, *writer_at(written_)));
+      TRY(hooks_.alter(records, step.is_burst || records_.size() < records_for_bursts,
+                       *writer_at(written_)));
       TRY(writer_at(written_)->feed(records, step.is_burst, hooks_.on_fed));
       written_ = end;
     }
