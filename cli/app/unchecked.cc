@@ -63,8 +63,8 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
   for (const harness::KindResult& kind : search.kinds) {
     if (kind.partial > 0)
       rows.push_back(
-          {"not compared", fmt::format("in {} of {}, output differed whose ids and keys do not "
-                                       "show its input, so a loss there would be missed",
+          {"not compared", fmt::format("in {} of {}, some output was missing or different, and "
+                                       "nothing shows whether that is a loss",
                                        runs_text(kind.partial), kind.name)});
   }
 
