@@ -10,7 +10,7 @@ import time
 import unittest
 
 from cluster import FAULTLINE, Cluster
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from history import History
 
@@ -27,6 +27,29 @@ SETTINGS = (
     "leader.imbalance.check.interval.seconds=5",
 )
 
+# librdkafka logs each broken connection, which would bury the traceback of a failure.
+QUIET = {"log_level": 2}
+
+
+def end_offset(consumer, partition):
+    """Leaders still move after the last fault, back to their preferred replicas. librdkafka does
+    not retry this query at the new leader."""
+    moved = (
+        KafkaError.NOT_LEADER_FOR_PARTITION,
+        KafkaError.LEADER_NOT_AVAILABLE,
+        KafkaError.OFFSET_NOT_AVAILABLE,
+        KafkaError.FENCED_LEADER_EPOCH,
+        KafkaError.UNKNOWN_LEADER_EPOCH,
+    )
+    deadline = time.monotonic() + 60
+    while True:
+        try:
+            return consumer.get_watermark_offsets(TopicPartition(TOPIC, partition), timeout=60)[1]
+        except KafkaException as error:
+            if error.args[0].code() not in moved or time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
+
 
 class ConfluentProducer(threading.Thread):
     """librdkafka, idempotent, to partition 0: each message is an operation of the history."""
@@ -42,6 +65,7 @@ class ConfluentProducer(threading.Thread):
                 "message.timeout.ms": 120_000,
                 "reconnect.backoff.max.ms": 200,
                 "retry.backoff.ms": 50,
+                **QUIET,
             }
         )
         self.history, self.lock, self.stop = history, lock, stop
@@ -145,7 +169,7 @@ class ClusterUnderFire(unittest.TestCase):
         told.
         Returns what `inject` did, and the times of the first producer."""
         address = cluster.address
-        admin = AdminClient({"bootstrap.servers": address})
+        admin = AdminClient({"bootstrap.servers": address, **QUIET})
         topic = NewTopic(
             TOPIC,
             num_partitions=PARTITIONS,
@@ -229,13 +253,12 @@ class ClusterUnderFire(unittest.TestCase):
 
     def read_back(self, address, partition, history):
         """The whole partition, as one final poll of the history."""
-        consumer = Consumer(
-            {"bootstrap.servers": address, "group.id": "unused", "enable.auto.commit": False}
-        )
+        settings = {"bootstrap.servers": address, "group.id": "unused", "enable.auto.commit": False}
+        consumer = Consumer(settings | QUIET)
         name = f"{TOPIC}-{partition}"
         process = 10 + partition
         operation = history.invoke(process, "poll", final=True)
-        _, end = consumer.get_watermark_offsets(TopicPartition(TOPIC, partition), timeout=60)
+        end = end_offset(consumer, partition)
         consumer.assign([TopicPartition(TOPIC, partition, 0)])
         records = []
         deadline = time.monotonic() + 60
