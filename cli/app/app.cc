@@ -31,6 +31,7 @@ namespace faultline::cli {
 namespace {
 
 constexpr Duration app_shrinking_time = 10s;
+constexpr double slow_search_seconds = 30;
 
 /// Returns the fault kinds that the options select. Combinations are left out.
 Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& options) {
@@ -256,6 +257,9 @@ class AppTest {
     result_.finding = failed.result.findings.front();
     if (options_.tested.real_time) return;
 
+    // The replay takes as long as the failed run did, and shows no progress of its own.
+    if (seconds() > slow_search_seconds)
+      fmt::print(stderr, "progress: found a failure; replaying it for the report\n");
     const auto deadline = std::chrono::steady_clock::now() + app_shrinking_time;
     harness::Failure found{
         .scenario = harness::as_saved_failure(

@@ -27,6 +27,7 @@ using harness::AppSearch;
 using harness::KindResult;
 
 constexpr std::size_t what_columns = 42;
+constexpr std::size_t kind_rows_max = 14;
 
 /// Lists as many names as fit into `columns`, as in "cut-off, move and 4 more".
 std::string abridged(std::span<const std::string> names, std::size_t columns) {
@@ -168,6 +169,8 @@ std::string warnings_text(const KindResult& kind, const AppResult& result) {
 }
 
 std::string result_of_kind(const KindResult& kind, const AppResult& result) {
+  if (!kind.is_planned && (kind.name == "bad-record" || kind.name == "repeat"))
+    return "skipped: it needs input that arrives in a topic while the application runs";
   if (!kind.is_planned)
     return "skipped: the application sent no request that this fault applies to";
   if (kind.runs == 0 && kind.missed > 0) return "not reached";
@@ -205,18 +208,20 @@ std::string baseline_result(const AppResult& result) {
   return fmt::format("{}{}", fmt::join(parts, "; "), warnings_text(repeated, result));
 }
 
-/// Merges the kinds of each group that have the same result, so that the table fits on a screen.
-std::vector<KindResult> grouped(const std::vector<KindResult>& kinds, const AppResult& result) {
+/// Merges the kinds of each group that have the same result, so that the table fits on a screen. If
+/// it is still too long, their warnings may differ, and they may fail with the same rule.
+std::vector<KindResult> grouped(const std::vector<KindResult>& kinds, const AppResult& result,
+                                bool is_coarse = false) {
   const auto state_of = [&](const KindResult& kind) {
     return std::tuple(kind.group, kind.is_planned, kind.runs == 0, kind.runs == kind.inconclusive,
-                      warnings_text(kind, result));
+                      is_coarse ? "" : warnings_text(kind, result),
+                      kind.example ? kind.example->findings.front().rule : "");
   };
   std::vector<KindResult> rows;
   std::vector<std::vector<std::string>> names;
   for (const KindResult& kind : kinds) {
     const auto same = std::ranges::find_if(rows, [&](const KindResult& row) {
-      return !kind.group.empty() && !kind.example && !row.example &&
-             state_of(row) == state_of(kind);
+      return !kind.group.empty() && (is_coarse || !kind.example) && state_of(row) == state_of(kind);
     });
     if (same == rows.end()) {
       rows.push_back(kind);
@@ -226,6 +231,7 @@ std::vector<KindResult> grouped(const std::vector<KindResult>& kinds, const AppR
       names[static_cast<std::size_t>(same - rows.begin())].push_back(kind.name);
     }
   }
+  if (rows.size() > kind_rows_max && !is_coarse) return grouped(kinds, result, true);
 
   for (std::size_t index = 0; index < rows.size(); ++index) {
     if (names[index].size() == 1) continue;
@@ -357,6 +363,10 @@ void print_warnings(std::FILE* to, const AppResult& result) {
     if (info.warning == harness::Warning::aborted_input &&
         result.prepared->baselines.front().trace.client.reads_aborted)
       fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
+    const std::set<std::string>& blocking = result.search.blocking_records;
+    if (info.warning == harness::Warning::blocked && !blocking.empty())
+      fmt::print(to, "  {:<16}bad records that blocked it: {}\n", "",
+                 abridged(std::vector(blocking.begin(), blocking.end()), 70));
   }
 
   if (result.search.preempted_runs > 0) {
@@ -407,6 +417,8 @@ nlohmann::ordered_json row_json(const KindResult& kind) {
 
   const harness::RecordCounts& counts = kind.example->counts;
   row.update({{"rule", kind.example->findings.front().rule},
+              {"cause", kind.example->findings.front().cause},
+              {"mistake", kind.example->findings.front().mistake},
               {"records_expected", counts.expected},
               {"records_lost", counts.lost},
               {"records_duplicated", counts.duplicated},

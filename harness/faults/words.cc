@@ -78,7 +78,7 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::lasting_error:
       return "was given " +
              (fault.error.empty() ? "a retriable error" : spoken_error(fault.error)) +
-             " again and again";
+             " again and again" + (fault.form.empty() ? "" : " for one record");
     case FaultKind::refuse_record: return "had one record refused from now on";
     case FaultKind::bad_record:
       return "got a bad record" + (fault.form.empty() ? "" : " (" + fault.form + ")") +

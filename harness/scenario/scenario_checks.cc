@@ -133,7 +133,8 @@ class ScenarioChecker {
     check("release_when", !fault.release_when.empty(), holds_message(kind));
     check("error", !fault.error.empty(), gives_error(kind));
     check("topic", !fault.topic.empty(), kind == FaultKind::no_leader || changes_input(kind));
-    check("form", !fault.form.empty(), kind == FaultKind::bad_record);
+    check("form", !fault.form.empty(),
+          kind == FaultKind::bad_record || kind == FaultKind::lasting_error);
     check("share", fault.share.has_value(), info.share.has_value());
 
     for (const std::string_view key : refused)

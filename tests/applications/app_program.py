@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import signal
 import socket
 import subprocess
@@ -385,6 +386,7 @@ class Production(InFolder):
         options = (*self.TO_TOPIC, "--faults", "bad-record", "--runs", 1)
         held = self.app(0, *options, "--", PYTHON, PRODUCTION, "poison-record")
         self.assertEqual(held["faults"]["bad-record"]["warnings"], {"blocked": 1})
+        self.assertIn("bad records that blocked it: malformed", held["text"])
 
         for mistake, faults, runs, named in (
             ("poison-record", "bad-record", 1, "poison-record"),
@@ -396,17 +398,37 @@ class Production(InFolder):
     def test_an_error_lasts_until_the_program_gives_up(self):
         for mistake, faults, runs in (
             ("gives-up-late", "server-down", 2),
-            ("drops-unauthorized", "lasting-error", 2),
+            ("drops-unauthorized", "lasting-error", 3),
             ("commits-at-sigterm", "lasting-error,sigterm", 3),
         ):
             with self.subTest(mistake):
                 failure = self.check(1, mistake, faults, runs, *self.TO_SERVER)
                 self.assertEqual(failure["rule"], "output-lost")
 
+    def test_one_record_is_held_up_while_later_ones_pass(self):
+        failure = self.check(1, "commits-past-retry", "lasting-error,kill", 10, *self.TO_SERVER)
+        self.assertEqual(failure["rule"], "output-lost")
+        self.assertIn("for one record", self.call(1, *shlex.split(failure["command"])[1:]))
+
     def test_an_input_can_arrive_twice(self):
         options = (*self.TO_TOPIC, "--guarantee", "exactly-once")
         failure = self.check(1, "not-idempotent", "repeat", 1, *options)
         self.assertEqual(failure["mistake"], "duplicate-input")
+
+    def test_the_options_decide_which_runs_are_required(self):
+        def plan(*options):
+            command = ("--runs", 1, "--", PYTHON, PRODUCTION, "fixed")
+            result = self.app(6, *self.TO_TOPIC, *options, *command)
+            required = {kind: row["required"] for kind, row in result["faults"].items()}
+            return required, result["rare_runs_left"]
+
+        usual, rare = plan()
+        self.assertNotIn("repeat", usual)
+        chosen, _ = plan("--idempotent", "--skip-faults", "outage,pause")
+        self.assertEqual(set(chosen) ^ set(usual), {"repeat", "outage", "pause"})
+        thorough, left = plan("--thorough")
+        self.assertEqual((sum(thorough.values()), left), (sum(usual.values()) + rare, 0))
+        self.assertGreater(thorough["bad-record"], usual["bad-record"])
 
     def test_like_kafka_3_offers_the_versions_of_that_release(self):
         program = (PRODUCER % "pass").replace('9092"', '9092", "debug": "feature"')

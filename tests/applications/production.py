@@ -4,6 +4,7 @@ production.py MISTAKE [fixed]"""
 import json
 import signal
 import sys
+import threading
 import time
 import urllib.request
 
@@ -15,7 +16,7 @@ CLUSTER = {"bootstrap.servers": "localhost:9092"}
 GROUP = {"group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False}
 consumer = Consumer(CLUSTER | GROUP | {"session.timeout.ms": 6000, "max.poll.interval.ms": 400_000})
 producer = Producer(CLUSTER | {"on_delivery": lambda error, _: error and sys.exit(str(error))})
-stops, seen = [], set()
+stops, seen, calls = [], set(), []
 signal.signal(signal.SIGTERM, lambda *_: stops.append(True))
 
 
@@ -45,7 +46,12 @@ def handle(record):
     if MISTAKE != "not-idempotent" and order["id"] in seen:
         return
     seen.add(order["id"])
-    if "http" in sys.argv:
+    if MISTAKE == "commits-past-retry":
+        # It takes the success of a later call as a sign that the earlier ones are done.
+        calls.append(threading.Thread(target=call, args=[record]))
+        calls[-1].start()
+        calls[-1].join(1)
+    elif "http" in sys.argv:
         call(record)
     else:
         producer.produce("out", json.dumps({"id": order["id"], "cents": order["euros"] * 100}))
@@ -70,4 +76,5 @@ while not stops:
     if batch := [record for record in consumer.consume(BATCH_SIZE, 0.3) if not record.error()]:
         handle_batch(batch)
         producer.flush()
-        consumer.commit(asynchronous=False)
+        if not (calls and calls[-1].is_alive()):
+            consumer.commit(asynchronous=False)

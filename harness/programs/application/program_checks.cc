@@ -64,7 +64,10 @@ void check_topic(const std::string& path, const FaultParameters& fault, const Sc
 void check_change(const std::string& path, const FaultParameters& fault, FaultKind kind,
                   const Scenario& scenario, Problems& problems) {
   const std::vector<const Program*> all = applications_of(scenario);
-  if (!fault.form.empty() && !is_bad_form(fault.form))
+  const bool has_form = !fault.form.empty();
+  if (has_form && kind == FaultKind::lasting_error && fault.form != one_record_form)
+    problems.add(path + ".form", "expected one-record");
+  if (has_form && kind == FaultKind::bad_record && !is_bad_form(fault.form))
     problems.add(
         path + ".form",
         "expected malformed, tombstone, empty, unknown-schema, too-large, 'missing /MEMBER' "
@@ -74,7 +77,9 @@ void check_change(const std::string& path, const FaultParameters& fault, FaultKi
   if (kind == FaultKind::add_instance &&
       std::ranges::none_of(all, [](const Program* one) { return one->spare > 0; }))
     problems.add(path + ".kind", "no program has an instance to add; set spare = 1");
-  if (kind == FaultKind::refuse_record && fault.when != request_kinds::sql_write.before.name &&
+  const bool hits_one_record =
+      kind == FaultKind::refuse_record || (has_form && kind == FaultKind::lasting_error);
+  if (hits_one_record && fault.when != request_kinds::sql_write.before.name &&
       fault.when != request_kinds::http_write.before.name)
     problems.add(path + ".when", "expected 'before SQL write' or 'before HTTP write'");
 }

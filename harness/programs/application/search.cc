@@ -9,6 +9,7 @@
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/plan/explorer.h"
 #include "harness/programs/application/prepare.h"
+#include "harness/programs/application/sequels.h"
 #include "sim/process/copies.h"
 
 namespace faultline::harness {
@@ -24,14 +25,6 @@ constexpr double share_after_failure = 0.25;
 // The sizes do not depend on the number of workers, so the runs do not either.
 constexpr std::uint64_t first_wave = 32;
 constexpr std::uint64_t largest_wave = 128;
-
-/// Returns whether the run passed without injecting all its faults. This happens if the program
-/// never sends the request that triggers a fault.
-bool has_missed(const PlannedRun& planned, const AppRunResult& run) {
-  const bool has_all_faults =
-      run.injected.size() >= planned.faults.size() && (!run.injected.empty() || !planned.category);
-  return !has_all_faults && !run.has_failed() && run.outcome != AppOutcome::inconclusive;
-}
 
 void raise(RecordCounts& most, const RecordCounts& counts) {
   for (const auto count :
@@ -86,31 +79,6 @@ Scenario with_later_healing(Scenario scenario) {
   return scenario;
 }
 
-/// Requires: the run has injected its only fault.
-bool was_held_up(const PlannedRun& planned, const AppRunResult& run, const Extension& extension) {
-  const Duration end = Duration(run.injected.begin()->second) + length_of(planned.faults.front());
-  const bool has_given_up = Duration(run.first_exit) < end || run.counts.dead_letters > 0;
-  return Duration(run.longest_hold) >= extension.after_hold &&
-         !(extension.needs_retries && has_given_up);
-}
-
-/// Returns the runs that the result of `planned` calls for. The same worker makes them at once, and
-/// they count as a part of that run.
-std::vector<PlannedRun> sequels_of(const PlannedRun& planned, const AppRunResult& result,
-                                   const FaultPlan& plan) {
-  std::vector<PlannedRun> sequels;
-  if (result.has_failed() || result.diverges || has_missed(planned, result)) return sequels;
-  for (const Behaviour& commit : result.premature_commits) {
-    const std::optional<PlannedRun> with_kill = with_kill_after(commit, planned);
-    if (with_kill && planned.follows_up && plan.has_kind(FaultCategory::kill))
-      sequels.push_back(*with_kill);
-  }
-  if (planned.extension && !result.injected.empty() &&
-      was_held_up(planned, result, *planned.extension))
-    sequels.push_back(planned.prolonged());
-  return sequels;
-}
-
 class AppSearcher {
  public:
   AppSearcher(const FaultPlan& plan, const AppSearchOptions& options)
@@ -119,7 +87,7 @@ class AppSearcher {
         budget_seconds_(
             std::chrono::duration<double>(options.budget.value_or(default_budget)).count()),
         runs_(plan.runs.begin(), plan.runs.begin() + static_cast<std::ptrdiff_t>(plan.required)),
-        wanted_(runs_needed_for(options.runs, plan)) {}
+        wanted_(plan.is_empty() ? 0 : runs_needed_for(options.runs, plan)) {}
 
   void run() {
     std::uint64_t first = 0;
@@ -204,17 +172,18 @@ class AppSearcher {
           explorer_.learn(runs_[entry->first],
                           {run.behaviours, run.premature_commits, Duration(last_fault)}))
         with_news_.insert(entry->first);
-      for (AppRunResult& one : entry->second) one.behaviours = {};
+      for (AppRunResult& one : entry->second)
+        std::erase_if(one.behaviours, std::not_fn(&Behaviour::is_restore));
     }
   }
 
   /// A run with a longer fault replaces the first result, and one with a further fault is a pair.
   void add_results(AppSearch& search, std::map<FaultCategory, KindResult>& rows,
                    const PlannedRun& planned, std::span<const AppRunResult> results) const {
-    const std::vector<PlannedRun> sequels = sequels_of(planned, results.front(), plan_);
+    const std::vector<PlannedRun> runs = with_sequels(planned, results, plan_);
     bool is_replaced = false;
     for (std::size_t index = results.size(); index-- > 0;) {
-      const PlannedRun& made = index == 0 ? planned : sequels.at(index - 1);
+      const PlannedRun& made = runs[index];
       const AppRunResult& run = results[index];
       search.starts.add(run.starts);
       if (made.category != planned.category) ++search.runs;
@@ -242,7 +211,10 @@ class AppSearcher {
     for (const std::string& doubt : run.doubts) ++search.doubts[doubt];
     search.needs_option = search.needs_option || run.needs_option;
     if (run.is_partial) ++kind.partial;
-    if (planned.duration() > longest_fault_time && run.injected.size() == 1 &&
+    if (std::ranges::count(run.warnings, Warning::blocked) > 0 && !planned.faults.empty() &&
+        planned.faults.front().kind == FaultKind::bad_record)
+      search.blocking_records.insert(planned.faults.front().form);
+    if (planned.duration() > longest_fault_time &&
         was_held_up(planned, run, {longest_fault_time * 3 / 4, {}, /*needs_retries=*/true}))
       search.has_outlasting_retries = true;
   }
@@ -272,9 +244,10 @@ class AppSearcher {
   std::string work(std::uint64_t number) const {
     std::vector<AppRunResult> results{
         make(runs_[number], number, /*checks_repetition=*/number == 0)};
-    for (const PlannedRun& sequel : sequels_of(runs_[number], results.front(), plan_)) {
-      if (results.back().has_failed() || results.back().diverges_from_copy) break;
-      results.push_back(make(sequel, number, false));
+    while (!results.back().has_failed() && !results.back().diverges_from_copy) {
+      const std::vector<PlannedRun> runs = with_sequels(runs_[number], results, plan_);
+      if (runs.size() == results.size()) break;
+      results.push_back(make(runs[results.size()], number, false));
     }
     return encode(results);
   }
@@ -413,10 +386,12 @@ void add_lessons(AppRunResult& result, const TracedApp& application) {
 }  // namespace
 
 void KindResult::add(const KindResult& other) {
-  for (const auto count : {&KindResult::required, &KindResult::required_made, &KindResult::runs,
-                           &KindResult::inconclusive, &KindResult::partial, &KindResult::missed})
+  for (const auto count :
+       {&KindResult::required, &KindResult::required_made, &KindResult::runs, &KindResult::failures,
+        &KindResult::inconclusive, &KindResult::partial, &KindResult::missed})
     this->*count += other.*count;
   raise(most, other.most);
+  for (const auto& [warning, count] : other.warnings) warnings[warning] += count;
 }
 
 AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const KeptFiles& kept) {

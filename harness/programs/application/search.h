@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -51,7 +52,7 @@ struct KindResult {
   std::map<Warning, std::uint64_t> warnings{};  // The number of runs with each warning.
   std::optional<AppRunResult> example{};        // The first failed run.
 
-  /// Adds the runs of a kind that has not failed.
+  /// Adds the runs of another kind, and keeps its own example.
   void add(const KindResult& other);
   bool lacks_verdict() const { return is_chosen && is_planned && runs == inconclusive; }
 };
@@ -86,7 +87,8 @@ struct AppSearch {
   bool has_bad_copy = false;  // A copy has changed a run, so the search was made without copies.
   /// Why runs were inconclusive, each with the number of runs.
   std::map<std::string, std::uint64_t> doubts{};
-  bool needs_option = false;  // See Doubt::needs_option().
+  bool needs_option = false;                 // See Doubt::needs_option().
+  std::set<std::string> blocking_records{};  // The forms of the bad records that blocked its input.
   /// Maps the message of each assertion to whether some run has met the assertion.
   std::map<std::string, bool> assertions{};
 };

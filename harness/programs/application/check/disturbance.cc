@@ -125,8 +125,10 @@ void set_disturbed_records_aside(const AppTrace& trace, const Expectation& expec
     return (run.has_other_key(record) || (has_id_as_key && !disturbance.has_moved_input())) &&
            !run.is_affected(record);
   });
+  const bool allows_duplicates =
+      expectation.program.guarantee == checkers::Guarantee::at_least_once;
   keep_if(records.duplicated, trace.output, [&](const OutputRecord& record) {
-    return !disturbance.has_second_instance && run.is_of_other_input(record);
+    return allows_duplicates || (!disturbance.has_second_instance && run.is_of_other_input(record));
   });
   keep_if(records.reordered, trace.output, [&](const OutputRecord& record) {
     return !disturbance.has_moved_input() && run.is_of_other_input(record);

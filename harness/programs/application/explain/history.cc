@@ -20,7 +20,7 @@ bool contains(const std::vector<std::size_t>& inputs, std::optional<std::size_t>
 
 /// Returns what a step's text says about a request without a success.
 std::string without_success(bool has_left, bool has_response, std::string_view error) {
-  if (!has_left) return " (not sent)";
+  if (!has_left && !has_response) return " (not sent)";
   return has_response ? fmt::format(", and received {}", error) : ", without a response";
 }
 

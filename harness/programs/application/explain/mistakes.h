@@ -174,7 +174,7 @@ inline constexpr Mistake no_recovery{"no-recovery",
 inline constexpr Mistake poison_record{
     "poison-record",
     "No retry and no restart gets past this record. Send a record that cannot be processed to a "
-    "dead-letter topic, or log it, and then commit it. A tombstone has no value at all."};
+    "dead-letter topic, or log it, and then commit it."};
 inline constexpr Mistake unread_partition{
     "new-partition-unread",
     "Let the consumer notice new partitions: subscribe to the topic instead of assigning its "

@@ -101,7 +101,7 @@ reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& rele
     return {fmt::format("This code of yours ran last while {} was held back.", request),
             *std::ranges::find_if(held.threads, has_own_frame)};
   if (released.threads.empty())
-    return {"There is none, because the program ended in the replay that tells its threads apart."};
+    return {"There is none, because the program exited before its threads could be dumped."};
 
   std::map<std::string, std::size_t> there_anyway;
   for (const Frames& frames : released.threads) ++there_anyway[own_place_of(frames)];

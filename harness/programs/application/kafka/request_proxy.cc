@@ -342,6 +342,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   /// response. Returns whether a fault was applied.
   Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
     const Exchange& exchange = asked.exchange();
+    asked.context.is_restore = exchange.api == ApiKey::fetch && wire_.is_restore(exchange);
     TRY(reach(probes_of(exchange.api)->after, asked));
     if (probes_of(exchange.api)->purpose != Purpose::other)
       interceptor().note_transfer(*probes_of(exchange.api), topics_of(exchange));

@@ -51,9 +51,20 @@ PlannedRun with_further_fault(FaultSpec fault, const Behaviour& target, const Pl
   run.input_until = parent.input_until.value_or(parent.duration());
   run.wait = std::max(parent.wait, at - armed + (is_exact ? Duration{} : recovery_margin));
   run.faults.push_back(std::move(fault));
-  run.settles = run.follows_up = false;
+  run.settles = run.follows_up = run.disturbs_restore = false;
   run.extension.reset();
   return run;
+}
+
+const FaultSetting& setting_of(const Behaviour& target, const FaultPlan& plan) {
+  return *std::ranges::find(plan.settings, target.application,
+                            [](const FaultSetting& one) { return one.program.name; });
+}
+
+Moment moment_of(const Behaviour& target, const FaultSetting& setting) {
+  const RequestKind* kind =
+      kind_with_probe(with_server_requests(setting.broker.request_kinds()), target.probe);
+  return {kind, kind->after.name == target.probe, target.server};
 }
 
 }  // namespace
@@ -66,6 +77,21 @@ std::optional<PlannedRun> with_kill_after(const Behaviour& commit, const Planned
   kill.when = commit.probe;
   kill.restart_after = {{1s, 1s}};
   return with_further_fault(std::move(kill), commit, parent, {});
+}
+
+std::optional<PlannedRun> with_fault_at(const Behaviour& target, FaultCategory category,
+                                        const PlannedRun& parent, Duration not_before,
+                                        const FaultPlan& plan) {
+  if (!plan.has_kind(category)) return std::nullopt;
+  const FaultSetting& setting = setting_of(target, plan);
+  const std::vector<FaultForm> forms = forms_of(category, moment_of(target, setting), setting);
+  if (forms.empty()) return std::nullopt;
+
+  // A crash, unlike a clean stop, leaves the request in flight without a response.
+  FaultSpec fault = forms.front().front();
+  if (category == FaultCategory::broker_down)
+    fault.restart_after = {{broker_away_time, broker_away_time}};
+  return with_further_fault(std::move(fault), target, parent, not_before);
 }
 
 Explorer::Explorer(const FaultPlan& plan) : plan_(plan), next_planned_(plan.required + plan.rare) {
@@ -100,32 +126,22 @@ bool Explorer::learn(const PlannedRun& run, const RunLesson& lesson) {
 }
 
 void Explorer::add_runs_at(const Behaviour& target, const PlannedRun& parent, Duration last_fault) {
-  const FaultSetting& setting = *std::ranges::find(
-      plan_.settings, target.application, [](const FaultSetting& one) { return one.program.name; });
-  const RequestKind* kind =
-      kind_with_probe(with_server_requests(setting.broker.request_kinds()), target.probe);
-  const Moment moment{kind, kind->after.name == target.probe, target.server};
-
-  for (const auto& [category, is_after] : further_faults) {
-    const std::vector<FaultForm> forms = forms_of(category, moment, setting);
-    const bool is_on_its_side = is_after.value_or(moment.is_after) == moment.is_after;
-    if (forms.empty() || !plan_.has_kind(category) || !is_on_its_side) continue;
-
-    // A crash, unlike a clean stop, leaves the request in flight without a response.
-    FaultSpec fault = forms.front().front();
-    if (category == FaultCategory::broker_down)
-      fault.restart_after = {{broker_away_time, broker_away_time}};
-    learned_.emplace(Priority(rank_of(target, parent, setting), turn_,
-                              hash_text(target.name, static_cast<std::uint64_t>(category))),
-                     with_further_fault(std::move(fault), target, parent, last_fault));
+  const bool is_after = moment_of(target, setting_of(target, plan_)).is_after;
+  for (const auto& [category, side] : further_faults) {
+    if (side.value_or(is_after) != is_after) continue;
+    if (auto run = with_fault_at(target, category, parent, last_fault, plan_))
+      learned_.emplace(Priority(rank_of(target, parent), turn_,
+                                hash_text(target.name, static_cast<std::uint64_t>(category))),
+                       *std::move(run));
   }
 }
 
 // A request that the baseline never sends runs the least tested code.
-int Explorer::rank_of(const Behaviour& target, const PlannedRun& parent,
-                      const FaultSetting& setting) const {
+int Explorer::rank_of(const Behaviour& target, const PlannedRun& parent) const {
   int rank = target.is_recovery ? 1 : 2;
-  if (!setting.baseline.moments.contains({target.probe, target.server})) rank = 0;
+  if (target.is_restore ||
+      !setting_of(target, plan_).baseline.moments.contains({target.probe, target.server}))
+    rank = 0;
   if (parent.duration() > costly_duration) ++rank;
   if (parent.category == FaultCategory::pairs) rank += 2;
   return rank;
@@ -153,7 +169,7 @@ PlannedRun Explorer::next_planned() {
   if (!run.category) return {.category = FaultCategory::random, .seed = new_seed()};
 
   if (index >= plan_.runs.size()) run.extension.reset();
-  run.settles = false;
+  run.settles = run.disturbs_restore = false;
   return run.with_seed(new_seed());
 }
 

@@ -25,6 +25,13 @@ struct RunLesson {
 /// Returns `parent` with a kill after that commit, or nothing if the faults were over by then.
 std::optional<PlannedRun> with_kill_after(const Behaviour& commit, const PlannedRun& parent);
 
+/// Returns `parent` with a further fault of this kind at the target, which comes after
+/// `not_before`. Returns nothing if the plan lacks that kind, or the kind does not apply to the
+/// request.
+std::optional<PlannedRun> with_fault_at(const Behaviour& target, FaultCategory category,
+                                        const PlannedRun& parent, Duration not_before,
+                                        const FaultPlan& plan);
+
 class Explorer {
  public:
   /// Requires: `plan` outlives this object.
@@ -43,7 +50,7 @@ class Explorer {
   using Priority = std::tuple<int, std::uint64_t, std::uint64_t>;
 
   void add_runs_at(const Behaviour& target, const PlannedRun& parent, Duration last_fault);
-  int rank_of(const Behaviour& target, const PlannedRun& parent, const FaultSetting& setting) const;
+  int rank_of(const Behaviour& target, const PlannedRun& parent) const;
   PlannedRun next_planned();
   std::uint64_t new_seed();
 

@@ -94,9 +94,16 @@ std::vector<FaultForm> refusals_of_server(FaultCategory category, const Moment& 
   };
   const bool can_refuse =
       moment.request == &request_kinds::sql_write || moment.request == &request_kinds::http_write;
-  if (category == FaultCategory::refusal && can_refuse && !moment.is_after &&
-      has_changeable_input(setting) && std::ranges::any_of(setting.baseline.calls, names_input))
+  if (!can_refuse || moment.is_after || std::ranges::none_of(setting.baseline.calls, names_input))
+    return forms;
+
+  if (category == FaultCategory::refusal && has_changeable_input(setting))
     forms.push_back({make.fault(FaultKind::refuse_record, actor)});
+  // A locked row, or one shard that is down, holds one record up and lets the later ones pass.
+  if (lasts) {
+    forms.push_back({make.error(is_http(*moment.request) ? "503" : "deadlock", short_fault_time)});
+    forms.back().front().form = one_record_form;
+  }
   return forms;
 }
 

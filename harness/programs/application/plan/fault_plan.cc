@@ -62,11 +62,6 @@ const Moment* fetch_among(std::span<const Moment> moments) {
   return fetch == moments.end() ? nullptr : &*fetch;
 }
 
-/// Lets the first fault last for `length` if the program is still retrying when it ends.
-void outlast_retries(PlannedRun& run, Duration length) {
-  run.extension = {length_of(run.faults.front()) * 3 / 4, length, /*needs_retries=*/true};
-}
-
 /// Merges the queues into `runs`, and spreads each queue evenly. With `in_rounds`, takes runs from
 /// the queues in round-robin order instead.
 void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rounds) {
@@ -81,6 +76,7 @@ void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rou
     const auto has_same_faults = [run](const PlannedRun& other) {
       return other.faults == run->faults && other.has_irregular_input == run->has_irregular_input &&
              other.input_waits == run->input_waits && other.topics == run->topics &&
+             (run->category != FaultCategory::pairs || other.seed == run->seed) &&
              (!run->extension || other.extension == run->extension);
     };
     if (std::ranges::none_of(runs, has_same_faults)) runs.push_back(*run);
@@ -255,6 +251,11 @@ class Planner {
       add_at_each(category, moments);
     }
 
+    // A process loads its state when it takes partitions over, and often when it is started again.
+    const bool starts_process =
+        category == FaultCategory::change || category == FaultCategory::kill;
+    if (starts_process && !queue.empty()) queue.front().disturbs_restore = true;
+
     if (category == FaultCategory::cut_off)
       add_round(category, moments, Occurrence::busiest, SIZE_MAX);
     if (category == FaultCategory::kill && !moments.empty()) add_more_kills(moments);
@@ -283,46 +284,65 @@ class Planner {
 
       if (category == FaultCategory::broker_down) run.shorten_to(broker_away_at_first);
       if (holds_write(category, moment)) add_longer_holds(run, moment);
-      // Programs treat a status of 4xx unlike one of 5xx.
-      if (category == FaultCategory::lasting_error && is_http(*moment.request))
-        add(category, forms.back(), moment, Occurrence::busiest);
+      if (category == FaultCategory::lasting_error) add_other_errors(forms, moment);
+    }
+  }
+
+  /// Programs treat a status of 4xx unlike one of 5xx. And only while the later records pass can a
+  /// program commit past the one that it retries.
+  void add_other_errors(std::span<const FaultForm> forms, const Moment& moment) {
+    for (const FaultForm& form : forms.subspan(1)) {
+      const bool hits_one = form.front().form == one_record_form;
+      if (!hits_one && !is_http(*moment.request)) continue;
+      add(FaultCategory::lasting_error, form, moment, Occurrence::busiest);
+      queues_[FaultCategory::lasting_error].back().follows_up = hits_one;
+      if (hits_one && !held_record_) held_record_ = {moment, form.front()};
     }
   }
 
   /// The most important write is held up for as long as the program retries it. The others get
-  /// that only among the rare runs.
+  /// that only among the rare runs. For a broker, errors come before an outage, in which a client
+  /// may wait for one response all the time, so that the program's own retries never begin.
   void add_longer_holds(PlannedRun& run, const Moment& moment) {
     const bool is_commit =
         !baseline_.commits.empty() && baseline_.commits.front().kind == moment.request;
+    const bool has_errors = run.category == FaultCategory::lasting_error;
     run.follows_up = !is_commit && has_kind(FaultCategory::kill);
 
-    if (run.category == FaultCategory::lasting_error && !held_write_) held_write_ = moment;
+    if (has_errors && !held_write_) held_write_ = moment;
     if (setting_.program.real_time) return;
 
     PlannedRun longest = run;
-    if (run.category == FaultCategory::lasting_error) {
-      if (held_write_->request == moment.request) outlast_retries(run, outage_time);
-      longest.faults.front().lasts = {{outage_time, outage_time}};
-    } else if (!is_commit && !std::exchange(has_longest_fault_, true)) {
-      return outlast_retries(run, longest_fault_time);
-    }
-    outlast_retries(longest, longest_fault_time);
+    if (has_errors && held_write_->request == moment.request) run.outlast_retries(outage_time);
+    if (!is_commit && !std::exchange(has_longest_fault_, true))
+      return run.outlast_retries(longest_fault_time);
+
+    if (has_errors) longest.faults.front().lasts = {{outage_time, outage_time}};
+    longest.outlast_retries(longest_fault_time);
     rare_[run.category].push_back(std::move(longest));
   }
 
   /// A program that is stopped or loses partitions while it retries may commit what it has not
   /// written.
   void add_stops_during_retries() {
-    if (!held_write_) return;
-    const FaultSpec hold =
-        forms_of(FaultCategory::lasting_error, *held_write_, setting_).front().front();
+    if (held_write_)
+      add_stops_during(
+          *held_write_,
+          forms_of(FaultCategory::lasting_error, *held_write_, setting_).front().front());
+    if (held_record_) add_stops_during(held_record_->first, held_record_->second);
+  }
+
+  // The threads of a program race when it stops, so the rare runs repeat this under another seed.
+  void add_stops_during(const Moment& write, const FaultSpec& hold) {
     for (const FaultCategory category : {FaultCategory::sigterm, FaultCategory::change}) {
       const std::vector<FaultForm> forms =
-          forms_of(category, {held_write_->request, true, held_write_->server}, setting_);
+          forms_of(category, {write.request, true, write.server}, setting_);
       if (!has_kind(category) || forms.empty()) continue;
       FaultSpec second = FaultMaker::delayed(forms.front().front(), within_hold);
       second.when = hold.when;
-      add(FaultCategory::pairs, {hold, second}, *held_write_, Occurrence::busiest);
+      add(FaultCategory::pairs, {hold, second}, write, Occurrence::busiest);
+      rare_[FaultCategory::pairs].push_back(
+          queues_[FaultCategory::pairs].back().with_seed(baseline_seed + 1));
     }
   }
 
@@ -498,6 +518,7 @@ class Planner {
   Queues queues_;
   Queues rare_;
   std::optional<Moment> held_write_;  // The most important write that a lasting error can hold up.
+  std::optional<std::pair<Moment, FaultSpec>> held_record_;  // The same for one record.
   bool has_longest_fault_ = false;
 };
 

@@ -5,7 +5,7 @@
 // *required* runs come first. They inject each kind of fault at each request that transfers records
 // or offsets, and a kill on the other paths to such a request. The *rare* runs follow, and then
 // those with other variants and moments. Each group alternates between the kinds of fault.
-// explorer.h adds the runs that follow from other runs.
+// explorer.h and ../sequels.h add the runs that follow from other runs.
 #pragma once
 
 #include <span>
@@ -31,6 +31,8 @@ struct FaultPlan {
 
   Scenario scenario(const PlannedRun& run) const;
   bool has_kind(FaultCategory category) const;
+  /// Returns whether none of its kinds applies to the program.
+  bool is_empty() const { return runs.empty() && random.chaos.families.empty(); }
   /// Makes the rare runs required.
   void make_thorough() { required += std::exchange(rare, 0); }
   /// Removes the runs of the other shards.

@@ -11,13 +11,21 @@ constexpr Duration reading_time = 3ms;
 
 /// Returns the occurrences that a fault can target. These are the early ones, because a run with
 /// faults later gets different input from the baseline.
-std::span<const Reached> eligible_times(const std::vector<Reached>& times,
-                                        const AppTrace& baseline) {
+std::span<const Reached> eligible_times(std::span<const Reached> times, const AppTrace& baseline) {
   const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
   const auto count = static_cast<std::size_t>(
       std::ranges::find_if(times, [&](const Reached& one) { return one.at >= end; }) -
       times.begin());
-  return std::span(times).first(std::max<std::size_t>(count, 1));
+  return times.first(std::max<std::size_t>(count, 1));
+}
+
+/// A write that comes before any input belongs to the program's start, like a CREATE DATABASE.
+std::span<const Reached> times_at_work(const Moment& moment, const AppTrace& baseline) {
+  const std::vector<Reached>& all = *moment.times_in(baseline);
+  const auto first = std::ranges::lower_bound(all, baseline.client.first_delivery.value_or(Time{}),
+                                              {}, &Reached::at);
+  if (moment.request->purpose != Purpose::write || first == all.end()) return all;
+  return {first, all.end()};
 }
 
 /// Steps through the baseline in time order, and measures the program's unfinished work.
@@ -74,7 +82,10 @@ std::string_view subject_in(std::string_view path) { return path.substr(0, path.
 }  // namespace
 
 InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrace& baseline) {
-  const std::span<const Reached> times = eligible_times(*moment.times_in(baseline), baseline);
+  if (occurrence == Occurrence::first)
+    return time_for(moment.times_in(baseline)->front(), baseline);
+
+  const std::span<const Reached> times = eligible_times(times_at_work(moment, baseline), baseline);
   std::size_t index = 0;
   if (occurrence == Occurrence::busiest) index = busiest_of(times, baseline);
   if (occurrence == Occurrence::middle) index = times.size() / 2;
@@ -84,7 +95,7 @@ InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrac
 
 std::vector<PathTime> other_paths_of(const Moment& moment, const AppTrace& baseline) {
   const std::vector<Reached>& all = *moment.times_in(baseline);
-  const std::span<const Reached> early = eligible_times(all, baseline);
+  const std::span<const Reached> early = eligible_times(times_at_work(moment, baseline), baseline);
   const std::string& usual = early[busiest_of(early, baseline)].context.path;
   std::map<std::string_view, std::vector<Reached>> by_path;
   for (const Reached& one : all) {

@@ -29,7 +29,17 @@ PlannedRun PlannedRun::prolonged() const {
   PlannedRun longer = *this;
   set_length(longer.faults.front(), extension->length);
   longer.extension.reset();
+  longer.follows_up = false;
+  if (extension->further_length) longer.outlast_retries(*extension->further_length);
   return longer;
+}
+
+void PlannedRun::outlast_retries(Duration length) {
+  if (extension) {
+    extension->further_length = length;
+  } else {
+    extension = {length_of(faults.front()) * 3 / 4, length, /*needs_retries=*/true};
+  }
 }
 
 void PlannedRun::shorten_to(Duration length) {

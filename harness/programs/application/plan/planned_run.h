@@ -24,6 +24,8 @@ struct Extension {
   /// If set, the run is repeated only if no process has ended during the fault, and no record was
   /// a dead letter.
   bool needs_retries = false;
+  /// If the program still retries in the repeated run, a third one has a fault of this length.
+  std::optional<Duration> further_length{};
 
   bool operator==(const Extension&) const = default;
 };
@@ -43,11 +45,15 @@ struct PlannedRun {
   std::optional<Extension> extension{};
   /// If the program commits prematurely in this run, it is repeated with a kill after that commit.
   bool follows_up = false;
+  /// If the program restores its state in this run, it is repeated with changes during the restore.
+  bool disturbs_restore = false;
 
   /// Returns the time in which faults may begin and last.
   Duration duration() const;
   /// Returns the run with the long fault. Requires: there is an extension.
   PlannedRun prolonged() const;
+  /// Lets the first fault last for `length` if the program is still retrying when it ends.
+  void outlast_retries(Duration length);
   /// Lets the first fault end after `length`, and last as long as now only in the extension.
   void shorten_to(Duration length);
   /// Returns the run under another seed, where requests come at other times.

@@ -65,7 +65,8 @@ void Interceptor::inject(const FaultSpec& fault) {
   // Not each request to a database can be made to fail.
   const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
   const bool is_sql_error = gives_error(fault.kind) && target != nullptr && is_sql(*target);
-  if (fault.kind == FaultKind::refuse_record || is_sql_error) seen.idle_faults.insert(fault.id);
+  if (fault.kind == FaultKind::refuse_record || fault.form == one_record_form || is_sql_error)
+    seen.idle_faults.insert(fault.id);
   if (!fault.lasts) return waiting_faults_.push_back(&fault);
   shared.lasting_errors.emplace_back(&fault, after(run.world.now(), fault.lasts->low));
 }

@@ -37,6 +37,7 @@ struct Interception {
   Condition skipped{};   // Notified after each jump, and when skipping ends.
   /// Each `lasting_error` fault with its end. They hit all instances, also across their restarts.
   std::vector<std::pair<const FaultSpec*, Time>> lasting_errors{};
+  std::map<const FaultSpec*, std::size_t> held_inputs{};  // See one_record_form.
   std::optional<RefusedInput> refused{};
   Disturbance disturbance{};
 };

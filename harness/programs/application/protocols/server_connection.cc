@@ -74,8 +74,16 @@ class ServerConnection final : public InterceptedStream {
 
   const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
     return interceptor().take_fault([&](const FaultSpec& fault) {
-      return fault.kind == kind && interceptor().targets_request(fault, *call.kind);
+      return fault.kind == kind && interceptor().targets_request(fault, *call.kind) &&
+             (fault.form != one_record_form || has_held_input(fault, call));
     });
+  }
+
+  /// The first call that names an input decides which one the fault holds up.
+  bool has_held_input(const FaultSpec& fault, const ServerCall& call) {
+    if (call.inputs.empty()) return false;
+    const auto held = interceptor().shared.held_inputs.try_emplace(&fault, call.inputs.front());
+    return std::ranges::count(call.inputs, held.first->second) > 0;
   }
 
   const FaultSpec* take_error(const ServerCall& call) {

@@ -47,6 +47,9 @@ inline constexpr RequestKind http_read{Purpose::lookup, "before HTTP read", "aft
 inline constexpr RequestKind tcp{Purpose::write, "before TCP request", "after TCP request"};
 }  // namespace request_kinds
 
+/// With this `form`, a lasting error hits only the writes to a server that name one input.
+inline constexpr std::string_view one_record_form = "one-record";
+
 using RequestKinds = std::span<const RequestKind* const>;
 
 /// Returns the kinds above and those of the brokers, in order of importance.

@@ -148,6 +148,7 @@ struct RequestContext {
   bool is_terminating = false;
   const RequestKind* last_failed = nullptr;  // The last request of the process that has failed.
   bool was_refused = false;                  // That request got an error, and not silence.
+  bool is_restore = false;  // The response has the program's own state, such as a changelog.
 };
 
 /// One occurrence of a probe, at time `at`. It triggers the faults that were armed between

@@ -1,0 +1,25 @@
+// The runs that the result of one run calls for at once: a kill after a premature commit, a longer
+// fault for a program that still retries, and changes during a restore. The same worker makes them,
+// and --runs counts them as a part of the first run. Pure.
+#pragma once
+
+#include <span>
+
+#include "harness/programs/application/explain/run_result.h"
+#include "harness/programs/application/plan/fault_plan.h"
+
+namespace faultline::harness {
+
+/// Returns whether the run passed without injecting all its faults. This happens if the program
+/// never sends the request that triggers a fault.
+bool has_missed(const PlannedRun& planned, const AppRunResult& run);
+
+/// Returns whether the run's only fault has held the program up as the extension requires.
+bool was_held_up(const PlannedRun& planned, const AppRunResult& run, const Extension& extension);
+
+/// Returns `planned` and its sequels. `results` has the results of the first of them, and a further
+/// result can only add runs at the end.
+std::vector<PlannedRun> with_sequels(const PlannedRun& planned,
+                                     std::span<const AppRunResult> results, const FaultPlan& plan);
+
+}  // namespace faultline::harness
