@@ -170,7 +170,7 @@ std::string warnings_text(const KindResult& kind, const AppResult& result) {
 
 std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (!kind.is_planned && (kind.name == "bad-record" || kind.name == "repeat"))
-    return "skipped: it needs input that arrives in a topic while the application runs";
+    return "skipped: no record can be added to this input (reference.md, Bad records)";
   if (!kind.is_planned)
     return "skipped: the application sent no request that this fault applies to";
   if (kind.runs == 0 && kind.missed > 0) return "not reached";
@@ -209,7 +209,7 @@ std::string baseline_result(const AppResult& result) {
 }
 
 /// Merges the kinds of each group that have the same result, so that the table fits on a screen. If
-/// it is still too long, their warnings may differ, and they may fail with the same rule.
+/// it is still too long, also merges kinds with different warnings, and kinds that fail one rule.
 std::vector<KindResult> grouped(const std::vector<KindResult>& kinds, const AppResult& result,
                                 bool is_coarse = false) {
   const auto state_of = [&](const KindResult& kind) {

@@ -5,7 +5,6 @@ import json
 import os
 import pathlib
 import re
-import shlex
 import signal
 import socket
 import subprocess
@@ -399,16 +398,22 @@ class Production(InFolder):
         for mistake, faults, runs in (
             ("gives-up-late", "server-down", 2),
             ("drops-unauthorized", "lasting-error", 3),
+            ("blames-the-record", "lasting-error", 5),
             ("commits-at-sigterm", "lasting-error,sigterm", 3),
         ):
             with self.subTest(mistake):
                 failure = self.check(1, mistake, faults, runs, *self.TO_SERVER)
                 self.assertEqual(failure["rule"], "output-lost")
 
-    def test_one_record_is_held_up_while_later_ones_pass(self):
+    def test_a_commit_must_not_pass_a_record_that_is_still_retried(self):
         failure = self.check(1, "commits-past-retry", "lasting-error,kill", 10, *self.TO_SERVER)
         self.assertEqual(failure["rule"], "output-lost")
-        self.assertIn("for one record", self.call(1, *shlex.split(failure["command"])[1:]))
+
+    def test_an_instance_joins_and_leaves_during_a_restore(self):
+        options = (*self.TO_TOPIC, "--topic", "starts", "--faults", "kill,change,sigterm")
+        for word, runs in ("restores", 2), ("plain", 0):
+            result = self.app(6, *options, "--runs", 1, "--", PYTHON, PRODUCTION, word, "fixed")
+            self.assertEqual(result["faults"]["pairs"]["runs"], runs)
 
     def test_an_input_can_arrive_twice(self):
         options = (*self.TO_TOPIC, "--guarantee", "exactly-once")

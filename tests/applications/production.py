@@ -20,6 +20,13 @@ stops, seen, calls = [], set(), []
 signal.signal(signal.SIGTERM, lambda *_: stops.append(True))
 
 
+def takes_other_calls():
+    try:
+        return urllib.request.urlopen("http://payments:8080/ping", b"", timeout=5)
+    except OSError:
+        return False
+
+
 def call(record):
     began = time.monotonic()
     while True:
@@ -32,6 +39,8 @@ def call(record):
                 "drops-unauthorized": status == 401,
                 "commits-at-sigterm": stops,
             }
+            if MISTAKE == "blames-the-record" and takes_other_calls():
+                return None
             if status == 422 and MISTAKE == "drops-after-refusal":
                 raise ValueError from error
             if status == 422 or gives_up.get(MISTAKE):
@@ -46,8 +55,7 @@ def handle(record):
     if MISTAKE != "not-idempotent" and order["id"] in seen:
         return
     seen.add(order["id"])
-    if MISTAKE == "commits-past-retry":
-        # It takes the success of a later call as a sign that the earlier ones are done.
+    if "commits-past-retry" in sys.argv:
         calls.append(threading.Thread(target=call, args=[record]))
         calls[-1].start()
         calls[-1].join(1)
@@ -55,6 +63,17 @@ def handle(record):
         call(record)
     else:
         producer.produce("out", json.dumps({"id": order["id"], "cents": order["euros"] * 100}))
+
+
+def restore():
+    """Counts its starts in a topic, and reads that topic back."""
+    producer.produce("starts", "one more", partition=0)
+    producer.flush()
+    reader = Consumer(CLUSTER | GROUP | {"group.id": "unused"})
+    reader.assign([TopicPartition("starts", 0, 0)])
+    while not reader.poll(1):
+        pass
+    reader.close()
 
 
 def handle_batch(records):
@@ -68,6 +87,8 @@ def handle_batch(records):
                 return
 
 
+if "restores" in sys.argv:
+    restore()
 if MISTAKE == "fixed-partitions":
     consumer.assign([TopicPartition("in", index) for index in range(3)])
 else:
@@ -76,5 +97,6 @@ while not stops:
     if batch := [record for record in consumer.consume(BATCH_SIZE, 0.3) if not record.error()]:
         handle_batch(batch)
         producer.flush()
-        if not (calls and calls[-1].is_alive()):
+        # The mistake is to take the end of the last call for the end of the earlier ones.
+        if not any(one.is_alive() for one in (calls[-1:] if MISTAKE else calls)):
             consumer.commit(asynchronous=False)

@@ -172,12 +172,12 @@ class AppSearcher {
           explorer_.learn(runs_[entry->first],
                           {run.behaviours, run.premature_commits, Duration(last_fault)}))
         with_news_.insert(entry->first);
-      for (AppRunResult& one : entry->second)
-        std::erase_if(one.behaviours, std::not_fn(&Behaviour::is_restore));
+      for (AppRunResult& one : entry->second) one.behaviours = {};
     }
   }
 
-  /// A run with a longer fault replaces the first result, and one with a further fault is a pair.
+  /// A run with a longer fault replaces the earlier result, except for its warnings. One with a
+  /// further fault is a pair.
   void add_results(AppSearch& search, std::map<FaultCategory, KindResult>& rows,
                    const PlannedRun& planned, std::span<const AppRunResult> results) const {
     const std::vector<PlannedRun> runs = with_sequels(planned, results, plan_);
@@ -187,8 +187,12 @@ class AppSearcher {
       const AppRunResult& run = results[index];
       search.starts.add(run.starts);
       if (made.category != planned.category) ++search.runs;
-      if (made.category == planned.category && std::exchange(is_replaced, true)) continue;
-      add_result(search, made.category ? rows.at(*made.category) : search.baseline, made, run);
+      KindResult& kind = made.category ? rows.at(*made.category) : search.baseline;
+      if (made.category != planned.category || !std::exchange(is_replaced, true)) {
+        add_result(search, kind, made, run);
+      } else {
+        for (const Warning warning : run.warnings) kind.warnings.try_emplace(warning, 1);
+      }
     }
   }
 
@@ -380,6 +384,7 @@ void add_lessons(AppRunResult& result, const TracedApp& application) {
     if (start.ended)
       result.first_exit = std::min(result.first_exit, (*start.ended - trace.began).count());
   }
+  if (trace.last_restore) result.last_restores[name] = (*trace.last_restore - trace.began).count();
   result.was_preempted = result.was_preempted || trace.was_preempted;
 }
 

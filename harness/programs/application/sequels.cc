@@ -7,23 +7,28 @@
 namespace faultline::harness {
 namespace {
 
-/// Adds a run in which an instance joins during the first restore after a fault, and one in which
-/// the restoring instance leaves.
+/// Adds a run in which an instance joins during the first restore after the parent's first fault,
+/// and one in which the restoring instance leaves.
 void add_changes_in_restore(std::vector<PlannedRun>& runs, const PlannedRun& parent,
                             const AppRunResult& result, const FaultPlan& plan) {
-  std::int64_t first_fault = INT64_MAX;
-  for (const auto& [id, at] : result.injected) first_fault = std::min(first_fault, at);
+  const FaultSpec& first = parent.faults.front();
+  std::int64_t injected = INT64_MAX;
+  for (const auto& [id, at] : result.injected) injected = std::min(injected, at);
 
-  const Behaviour* restore = nullptr;
-  for (const Behaviour& one : result.behaviours) {
-    if (one.is_restore && one.at > first_fault && (restore == nullptr || one.at < restore->at))
-      restore = &one;
-  }
-  if (restore == nullptr) return;
-
-  for (const FaultCategory category : {FaultCategory::change, FaultCategory::sigterm}) {
-    if (auto run = with_fault_at(*restore, category, parent, Duration(first_fault), plan))
+  for (const auto& [application, at] : result.last_restores) {
+    // The request of the first fault decides only which forms there are.
+    const Behaviour restore{.probe = first.when, .application = application, .at = at};
+    for (const FaultCategory category : {FaultCategory::change, FaultCategory::sigterm}) {
+      std::optional<PlannedRun> run =
+          with_fault_at(restore, category, parent, Duration(injected), plan);
+      if (!run || at <= injected) continue;
+      FaultSpec& further = run->faults.back();
+      const Duration armed = std::chrono::ceil<std::chrono::microseconds>(Duration(injected));
+      run->wait += further.at.low - armed;
+      further.at = {armed, armed};
+      further.when = restore_probe.name;
       runs.push_back(*std::move(run));
+    }
   }
 }
 
@@ -37,8 +42,10 @@ std::vector<PlannedRun> sequels_of(const PlannedRun& planned, const AppRunResult
       sequels.push_back(*with_kill);
   }
   if (planned.disturbs_restore) add_changes_in_restore(sequels, planned, result, plan);
-  if (planned.extension && was_held_up(planned, result, *planned.extension))
+  if (planned.extension && was_held_up(planned, result, *planned.extension)) {
     sequels.push_back(planned.prolonged());
+    sequels.back().follows_up = planned.follows_up && result.premature_commits.empty();
+  }
   return sequels;
 }
 

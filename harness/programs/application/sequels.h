@@ -17,8 +17,8 @@ bool has_missed(const PlannedRun& planned, const AppRunResult& run);
 /// Returns whether the run's only fault has held the program up as the extension requires.
 bool was_held_up(const PlannedRun& planned, const AppRunResult& run, const Extension& extension);
 
-/// Returns `planned` and its sequels. `results` has the results of the first of them, and a further
-/// result can only add runs at the end.
+/// Returns `planned` and its sequels. `results[i]` belongs to the run with index i, and a
+/// further result can only add runs at the end.
 std::vector<PlannedRun> with_sequels(const PlannedRun& planned,
                                      std::span<const AppRunResult> results, const FaultPlan& plan);
 

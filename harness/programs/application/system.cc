@@ -17,6 +17,7 @@ namespace {
 Catalog with_applications(Catalog catalog) {
   for (const RequestKind* kind : with_server_requests(kafka_request_kinds()))
     catalog.probes.insert(catalog.probes.end(), {&kind->before, &kind->after});
+  catalog.probes.push_back(&restore_probe);
   catalog.rules.assign(program_rules::all().begin(), program_rules::all().end());
   catalog.scenarios.assign(built_in_scenarios().begin(), built_in_scenarios().end());
   return catalog;
@@ -61,6 +62,7 @@ std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
 
 bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
   const bool is_request_probe =
+      probe.name == restore_probe.name ||
       kind_with_probe(with_server_requests(kafka_request_kinds()), probe.name) != nullptr;
   return probe.on_client ? is_request_probe == has_programs(scenario)
                          : KafkaSystem::can_reach(probe, scenario);

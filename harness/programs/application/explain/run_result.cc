@@ -9,15 +9,15 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartCounts, copied, cold)
 namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, at, previous,
-                                   is_recovery, is_restore)
+                                   is_recovery)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
                                    is_partial, behaviours, premature_commits, longest_hold,
-                                   first_exit, assertions, injected, starts, hash, was_preempted,
-                                   diverges, difference, diverges_from_copy)
+                                   first_exit, last_restores, assertions, injected, starts, hash,
+                                   was_preempted, diverges, difference, diverges_from_copy)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.
 std::string encode(const std::vector<AppRunResult>& results) {

@@ -51,6 +51,7 @@ struct AppRunResult {
   std::vector<Behaviour> premature_commits{};  // For each application at most one.
   std::int64_t longest_hold = 0;               // In nanoseconds. See check/holds.h.
   std::int64_t first_exit = INT64_MAX;  // When a process first ended. It counts like `injected`.
+  std::map<std::string, std::int64_t> last_restores{};  // Likewise, for each application with one.
 
   /// For each assertion that some run must meet, whether this run has met it.
   std::map<std::string, bool> assertions{};

@@ -27,11 +27,6 @@ constexpr std::size_t frame_length_bytes = 4;
 constexpr std::size_t request_bytes_max = 100 << 20;  // socket.request.max.bytes
 constexpr std::uint8_t tls_handshake = 0x16;
 constexpr std::int16_t sasl_handshake_key = 17;
-// Some clients retry without a pause, as aiokafka does while a partition has no leader. One
-// simulated minute of such retries would take several real minutes. So after a burst of retries,
-// the responses slow down as if the broker were busy.
-constexpr Duration retry_interval = 50ms;
-constexpr std::int64_t retries_in_burst = 300;
 
 /// Returns whether the wire log keeps every exchange of this kind.
 bool is_worth_keeping(ApiKey api) {
@@ -319,8 +314,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     // client that pipelines its requests.
     const bool is_lookup = api == ApiKey::metadata || api == ApiKey::find_coordinator;
     if (asked_.empty() && (is_lookup || first_error(api, response) != protocol::ErrorCode::none)) {
-      const Duration delay = proxy_.delay_of_retry();
-      if (delay > Duration{}) TRY(sleep_until(interceptor().env.clock.now() + delay));
+      TRY(interceptor().slow_down_retry());
     }
 
     wire_.read_delivery(asked.exchange(), response, now());
@@ -338,11 +332,26 @@ class RequestProxy::Connection final : public InterceptedStream {
                                  protocol::response_of(api).type, response.get(), no_pause));
   }
 
+  bool has_only_state(const Exchange& fetch) const {
+    return std::ranges::none_of(fetch.offsets, [this](const OffsetSpan& span) {
+      const std::string topic = topic_in(span.partition);
+      const auto reads_it = [&](const Program& one) {
+        return std::ranges::count(one.reads, topic) > 0;
+      };
+      const auto is_of_it = [&](const auto& commit) { return topic_in(commit.first) == topic; };
+      return std::ranges::any_of(spec_of(proxy_.run_.scenario).programs, reads_it) ||
+             std::ranges::any_of(wire_.committed, is_of_it);
+    });
+  }
+
   /// Reaches the request's "after" probe, and applies any fault that loses, delays or changes the
   /// response. Returns whether a fault was applied.
   Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
     const Exchange& exchange = asked.exchange();
-    asked.context.is_restore = exchange.api == ApiKey::fetch && wire_.is_restore(exchange);
+    if (exchange.api == ApiKey::fetch && has_only_state(exchange)) {
+      seen_.last_restore = now();
+      TRY(interceptor().reach(restore_probe, broker_, {}));
+    }
     TRY(reach(probes_of(exchange.api)->after, asked));
     if (probes_of(exchange.api)->purpose != Purpose::other)
       interceptor().note_transfer(*probes_of(exchange.api), topics_of(exchange));
@@ -378,13 +387,6 @@ void RequestProxy::inject(const FaultSpec& fault) {
   LastingFault& lasting =
       lasting_.emplace_back(LastingFault{&fault, after(run_.world.now(), fault.lasts->low)});
   if (fault.kind != FaultKind::throttle) lasting.unavailable = unavailable_by(fault);
-}
-
-Duration RequestProxy::delay_of_retry() {
-  const Time now = run_.world.now();
-  const Time full_at = now + retry_interval * retries_in_burst;
-  retries_drained_at_ = std::clamp(retries_drained_at_, now, full_at) + retry_interval;
-  return retries_drained_at_ > full_at ? retries_drained_at_ - full_at : Duration{};
 }
 
 /// Chooses the partition that `fault` makes unavailable. It is based on the partition that the

@@ -42,9 +42,6 @@ class RequestProxy final : public BrokerProxy {
  private:
   class Connection;
 
-  /// Returns: how long to delay the response to a request that achieved nothing. A leaky bucket
-  /// limits the rate of such requests.
-  Duration delay_of_retry();
   UnavailablePartition unavailable_by(const FaultSpec& fault) const;
   /// Returns the lasting faults that are currently active.
   std::vector<LastingFault> lasting_faults() const;
@@ -58,7 +55,6 @@ class RequestProxy final : public BrokerProxy {
   // These members change, and exist only in memory.
   /// The partition in the last request or response that had records or offsets.
   std::string last_partition_;
-  Time retries_drained_at_{};  // The time at which the leaky bucket of retries will be empty.
 };
 
 }  // namespace faultline::harness

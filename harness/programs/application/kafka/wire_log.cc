@@ -60,13 +60,6 @@ bool WireLog::has_fetched_from(const std::string& partition) const {
                              [&](const auto& entry) { return entry.first.second == partition; });
 }
 
-bool WireLog::is_restore(const Exchange& fetch) const {
-  return !known_commits_.empty() &&
-         std::ranges::none_of(fetch.offsets, [&](const OffsetSpan& span) {
-           return known_commits_.contains({fetch.start, span.partition});
-         });
-}
-
 // confluent-kafka for Python, Go and .NET replace the name of the library with their own.
 bool WireLog::uses_librdkafka() const {
   return std::ranges::any_of(libraries_, [](const auto& library) {

@@ -129,9 +129,6 @@ class WireLog final : public BrokerLog {
   /// Returns 0 if no response has shown a committed offset.
   std::int64_t committed_offset(const std::string& partition) const;
   bool has_fetched_from(const std::string& partition) const;
-  /// Returns whether a Fetch has brought only records for which no offsets are stored, although the
-  /// program stores others. A changelog and a table of settings are read like that.
-  bool is_restore(const Exchange& fetch) const;
   /// Returns whether a client has named itself as librdkafka or as one of its wrappers.
   bool uses_librdkafka() const;
   /// Returns text such as "the client library (librdkafka 2.16.0)".

@@ -139,9 +139,7 @@ void Explorer::add_runs_at(const Behaviour& target, const PlannedRun& parent, Du
 // A request that the baseline never sends runs the least tested code.
 int Explorer::rank_of(const Behaviour& target, const PlannedRun& parent) const {
   int rank = target.is_recovery ? 1 : 2;
-  if (target.is_restore ||
-      !setting_of(target, plan_).baseline.moments.contains({target.probe, target.server}))
-    rank = 0;
+  if (!setting_of(target, plan_).baseline.moments.contains({target.probe, target.server})) rank = 0;
   if (parent.duration() > costly_duration) ++rank;
   if (parent.category == FaultCategory::pairs) rank += 2;
   return rank;

@@ -301,8 +301,9 @@ class Planner {
   }
 
   /// The most important write is held up for as long as the program retries it. The others get
-  /// that only among the rare runs. For a broker, errors come before an outage, in which a client
-  /// may wait for one response all the time, so that the program's own retries never begin.
+  /// that only among the rare runs. The hour goes to the first kind in FaultCategory's order. So a
+  /// broker has errors for that time, and no outage, in which a client may wait for one response
+  /// all the time, so that the program's own retries never begin.
   void add_longer_holds(PlannedRun& run, const Moment& moment) {
     const bool is_commit =
         !baseline_.commits.empty() && baseline_.commits.front().kind == moment.request;

@@ -29,7 +29,6 @@ PlannedRun PlannedRun::prolonged() const {
   PlannedRun longer = *this;
   set_length(longer.faults.front(), extension->length);
   longer.extension.reset();
-  longer.follows_up = false;
   if (extension->further_length) longer.outlast_retries(*extension->further_length);
   return longer;
 }

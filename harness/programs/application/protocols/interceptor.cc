@@ -93,6 +93,19 @@ Result<> Interceptor::delay(Duration latency) {
   return waited;
 }
 
+// The interval grows, so that an hour of such retries has fewer than ten thousand.
+Result<> Interceptor::slow_down_retry() {
+  constexpr Duration first_interval = 50ms;
+  constexpr Duration burst = 300 * first_interval;
+  const Duration interval = std::min<Duration>(first_interval * (1 + retries_++ / 500), 1s);
+
+  const Time now = run.world.now();
+  retries_drained_at_ = std::clamp(retries_drained_at_, now, now + burst) + interval;
+  const Duration excess = retries_drained_at_ - (now + burst);
+  if (excess <= Duration{}) return {};
+  return sleep_until(env.clock.now() + excess);
+}
+
 bool Interceptor::targets_request(const FaultSpec& fault, const RequestKind& kind) const {
   const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
   return target == nullptr || target == &kind;

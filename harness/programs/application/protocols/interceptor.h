@@ -37,7 +37,7 @@ struct Interception {
   Condition skipped{};   // Notified after each jump, and when skipping ends.
   /// Each `lasting_error` fault with its end. They hit all instances, also across their restarts.
   std::vector<std::pair<const FaultSpec*, Time>> lasting_errors{};
-  std::map<const FaultSpec*, std::size_t> held_inputs{};  // See one_record_form.
+  std::map<std::string, std::size_t> held_inputs{};  // By the fault's id. See one_record_form.
   std::optional<RefusedInput> refused{};
   Disturbance disturbance{};
 };
@@ -74,6 +74,10 @@ class Interceptor {
   /// Holds a message back. The delay ends early if the program closes the connection. Suspends.
   /// Errors: cancelled.
   Result<> delay(Duration latency);
+  /// Call this before the response to a request that has achieved nothing. A client that retries
+  /// without a pause would make a simulated minute take several real ones. So after a burst of
+  /// retries, the responses slow down as if the server were busy. Suspends. Errors: cancelled.
+  Result<> slow_down_retry();
   bool delays_message() const { return delayed_ > 0; }
 
   /// Returns whether the fault targets this kind of request or has no specific target.
@@ -100,6 +104,8 @@ class Interceptor {
   std::size_t delayed_ = 0;
   RequestContext situation_;  // Its `path` is that of the last transfer.
   Time last_transfer_{};
+  Time retries_drained_at_{};  // The time at which the leaky bucket of retries will be empty.
+  std::int64_t retries_ = 0;
 };
 
 /// A stream that forwards every call to another stream. A subclass overrides the calls that it

@@ -46,6 +46,7 @@ class ServerConnection final : public InterceptedStream {
     Result<std::size_t> count = injected_ ? std::size_t{0} : read_from_server(buffer);
     has_ended_ = !count || *count == 0;
     if (!injected_) return count;
+    if (!std::exchange(is_injecting_, true)) TRY(interceptor().slow_down_retry());
 
     const std::size_t length = std::min(buffer.size(), injected_->size());
     std::memcpy(buffer.data(), injected_->data(), length);
@@ -81,8 +82,8 @@ class ServerConnection final : public InterceptedStream {
 
   /// The first call that names an input decides which one the fault holds up.
   bool has_held_input(const FaultSpec& fault, const ServerCall& call) {
-    if (call.inputs.empty()) return false;
-    const auto held = interceptor().shared.held_inputs.try_emplace(&fault, call.inputs.front());
+    if (call.inputs.empty() || call.responded) return false;
+    const auto held = interceptor().shared.held_inputs.try_emplace(fault.id, call.inputs.front());
     return std::ranges::count(call.inputs, held.first->second) > 0;
   }
 
@@ -239,6 +240,7 @@ class ServerConnection final : public InterceptedStream {
     if (is_lost) return break_connection();
     if (const FaultSpec* fault = take_fault(FaultKind::late_response, call))
       TRY(interceptor().delay(fault->latency->low));
+    if (has_failed && awaited_.empty()) TRY(interceptor().slow_down_retry());
     call.responded = now();
     if (has_failed) call.error = shown(response);
     if (const FaultSpec* fault = is_http(*call.kind) ? take_error(call) : nullptr)
@@ -279,6 +281,7 @@ class ServerConnection final : public InterceptedStream {
   std::optional<std::size_t> transaction_;  // See ServerCall::transaction.
   // If this is set, the program reads only these bytes and then the end of the stream.
   std::optional<std::string> injected_;
+  bool is_injecting_ = false;
 };
 
 }  // namespace

@@ -12,15 +12,13 @@ std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& a
     for (const Reached& reached : times) {
       const RequestContext& context = reached.context;
       const RequestKind* failed = context.last_failed;
-      const bool is_unusual =
-          context.is_restarted || context.is_terminating || context.is_restore || failed != nullptr;
+      const bool is_unusual = context.is_restarted || context.is_terminating || failed != nullptr;
 
       // The paths and the situations are counted separately, because their product is large.
       const std::string situation =
           is_unusual
-              ? fmt::format("{:d}{:d}{:d} {}{}", context.is_restarted, context.is_terminating,
-                            context.was_refused, failed != nullptr ? failed->before.name : "",
-                            context.is_restore ? " restore" : "")
+              ? fmt::format("{:d}{:d}{:d} {}", context.is_restarted, context.is_terminating,
+                            context.was_refused, failed != nullptr ? failed->before.name : "")
               : "";
       const bool is_recovery = context.path.empty() || context.is_terminating ||
                                (failed != nullptr && failed->has_probe(probe));
@@ -29,7 +27,7 @@ std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& a
         all.push_back({fmt::format("{} {} {} {}", application, probe, server, *variant),
                        std::string(probe), server, application, (reached.at - trace.began).count(),
                        (reached.previous - trace.began).count(),
-                       variant == &situation && is_unusual && is_recovery, context.is_restore});
+                       variant == &situation && is_unusual && is_recovery});
       }
     }
   }

@@ -17,7 +17,6 @@ struct Behaviour {
   std::int64_t previous = 0;  // See Reached.
   /// The process has had a failure or a restart, and the request does not belong to its usual work.
   bool is_recovery = false;
-  bool is_restore = false;  // See RequestContext.
 };
 
 std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& application);

@@ -47,6 +47,12 @@ inline constexpr RequestKind http_read{Purpose::lookup, "before HTTP read", "aft
 inline constexpr RequestKind tcp{Purpose::write, "before TCP request", "after TCP request"};
 }  // namespace request_kinds
 
+/// A process gets records of the program's own state, such as a changelog or a table of settings.
+inline constexpr Probe restore_probe{"during restore",
+                                     "a program is about to get records of a topic that is no "
+                                     "input, and whose offsets it has never committed",
+                                     true, true};
+
 /// With this `form`, a lasting error hits only the writes to a server that name one input.
 inline constexpr std::string_view one_record_form = "one-record";
 

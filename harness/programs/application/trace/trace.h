@@ -148,7 +148,6 @@ struct RequestContext {
   bool is_terminating = false;
   const RequestKind* last_failed = nullptr;  // The last request of the process that has failed.
   bool was_refused = false;                  // That request got an error, and not silence.
-  bool is_restore = false;  // The response has the program's own state, such as a changelog.
 };
 
 /// One occurrence of a probe, at time `at`. It triggers the faults that were armed between
@@ -261,6 +260,7 @@ struct AppTrace {
   // --- requests ---
   /// The occurrences of each probe, keyed by probe name and server.
   std::map<std::pair<std::string_view, std::string>, std::vector<Reached>> moments;
+  std::optional<Time> last_restore;  // See restore_probe.
   std::deque<ServerCall> calls;
   std::string last_server_error;
   /// Each HOST or HOST:PORT that the program tried and failed to reach.

@@ -33,8 +33,8 @@ struct Example {
   }
 
   Behaviour behaviour(const Probe& probe, Duration at) const {
-    return {std::string(probe.name) + " anew", std::string(probe.name),
-            receive.has_probe(probe.name) ? "" : "pay-0", program.name, at.count()};
+    return {std::string(probe.name) + " anew", std::string(probe.name), "pay-0", program.name,
+            at.count()};
   }
 
   Program program = program_with();
@@ -86,24 +86,20 @@ TEST_CASE("sequels: a fault gets longer only while the program still retries") {
 
 TEST_CASE("sequels: the process is stopped during the first restore after the fault") {
   const Example example;
-  PlannedRun planned = run_with_errors();
+  const FaultMaker make({&receive, true});
+  PlannedRun planned =
+      run_at(FaultCategory::kill, {make.fault(FaultKind::kill, "app-0")}, {1s, 1s});
   planned.disturbs_restore = true;
   AppRunResult result = result_of(0s);
-  for (const Duration at : {Duration(500ms), Duration(8s), Duration(6s)}) {
-    result.behaviours.push_back(example.behaviour(receive.after, at));
-    result.behaviours.back().is_restore = true;
-  }
-  result.behaviours.push_back(example.behaviour(receive.after, 2s));
+  result.last_restores[example.program.name] = Duration(500ms).count();
+  CHECK(with_sequels(planned, {&result, 1}, example.plan).size() == 1);
 
-  FaultPlan plan = example.plan;
-  const std::vector<PlannedRun> runs = with_sequels(planned, {&result, 1}, plan);
+  result.last_restores[example.program.name] = Duration(50s).count();
+  const std::vector<PlannedRun> runs = with_sequels(planned, {&result, 1}, example.plan);
   REQUIRE(runs.size() == 2);
   const FaultSpec& stop = runs.back().faults.back();
-  CHECK((stop.kind == FaultKind::stop && stop.when == "after receive"));
-  CHECK((stop.at.low > 2s && stop.at.low < 6s));
-
-  plan.categories = {FaultCategory::lasting_error};
-  CHECK(with_sequels(planned, {&result, 1}, plan).size() == 1);
+  CHECK((stop.kind == FaultKind::stop && stop.when == "during restore" && stop.at.low == 1s));
+  CHECK(runs.back().duration() > 50s);
 }
 
 TEST_CASE("explorer: a new behaviour after a fault becomes the target of one further fault") {
