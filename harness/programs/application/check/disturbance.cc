@@ -20,14 +20,13 @@ class DisturbedRun {
   DisturbedRun(const AppTrace& trace, const Expectation& expectation, const Difference& difference)
       : disturbance_(trace.disturbance) {
     const InputIds& ids = trace.identity.input_ids();
-    std::set<std::string_view> input_keys;
     for (const auto& [input, key] : ids.keys) {
-      if (!ids.keyless.contains(input)) input_keys.insert(key);
+      if (!ids.keyless.contains(input)) input_keys_.insert(key);
     }
     for (const OutputRecord& record : expectation.records) {
-      if (!input_keys.contains(record.key)) with_own_keys_.insert(record.topic);
+      if (keys_of(record).empty()) with_own_keys_.insert(record.topic);
     }
-    if (disturbance_.bad_input) find_affected(trace, input_keys);
+    if (disturbance_.bad_input) find_affected(trace);
 
     for (const std::size_t index : difference.records.unexpected) {
       const OutputRecord& record = trace.output[index];
@@ -39,7 +38,7 @@ class DisturbedRun {
 
   /// Returns whether the record is known to come from the bad record or to depend on it.
   bool is_affected(const OutputRecord& record) const {
-    if (record.inputs.empty()) return affected_keys_.contains(record.key);
+    if (record.inputs.empty()) return has_affected_key(record);
     return std::ranges::any_of(record.inputs,
                                [this](std::size_t one) { return affected_.contains(one); });
   }
@@ -48,7 +47,7 @@ class DisturbedRun {
   /// bad one.
   bool has_other_key(const OutputRecord& record) const {
     return !disturbance_.has_moved_input() && !with_own_keys_.contains(record.topic) &&
-           !affected_keys_.contains(record.key);
+           !keys_of(record).empty() && !has_affected_key(record);
   }
 
   bool is_of_other_input(const OutputRecord& record) const {
@@ -65,12 +64,33 @@ class DisturbedRun {
   }
 
  private:
+  /// Returns the keys of the input that the record belongs to. A row has such a key in a column.
+  /// That counts only if the bad record cannot be read, and so cannot rightly change other rows.
+  std::vector<std::string_view> keys_of(const OutputRecord& record) const {
+    if (input_keys_.contains(record.key)) return {record.key};
+    std::vector<std::string_view> keys;
+    if (disturbance_.affects_key) return keys;
+    for (std::string_view rest : {std::string_view(record.key), std::string_view(record.id)}) {
+      for (std::size_t quote = rest.find('"'); quote != std::string_view::npos;) {
+        rest.remove_prefix(quote + 1);
+        quote = rest.find('"');
+        if (input_keys_.contains(rest.substr(0, quote))) keys.push_back(rest.substr(0, quote));
+      }
+    }
+    return keys;
+  }
+
+  bool has_affected_key(const OutputRecord& record) const {
+    return std::ranges::any_of(
+        keys_of(record), [this](std::string_view key) { return affected_keys_.contains(key); });
+  }
+
   // A record may also concern a key that its value names, as a transfer does.
-  void find_affected(const AppTrace& trace, const std::set<std::string_view>& input_keys) {
+  void find_affected(const AppTrace& trace) {
     const InputIds& ids = trace.identity.input_ids();
     const FedRecord* bad = bad_input_in(trace);
     affected_.insert(*disturbance_.bad_input);
-    for (const std::string_view key : input_keys) {
+    for (const std::string_view key : input_keys_) {
       const bool is_named = bad != nullptr && bad->value.find(key) != std::string::npos;
       if (is_named || key == ids.keys.at(*disturbance_.bad_input)) affected_keys_.insert(key);
     }
@@ -80,6 +100,7 @@ class DisturbedRun {
   }
 
   const Disturbance& disturbance_;
+  std::set<std::string_view> input_keys_;
   std::set<std::size_t> affected_;
   std::set<std::string_view> affected_keys_;
   std::set<std::string_view> with_own_keys_;  // This set and the next have outputs.
@@ -133,7 +154,14 @@ void set_disturbed_records_aside(const AppTrace& trace, const Expectation& expec
   keep_if(records.reordered, trace.output, [&](const OutputRecord& record) {
     return !disturbance.has_moved_input() && run.is_of_other_input(record);
   });
-  records.unexpected.clear();
+
+  // A row of another key that should be gone shows that the input which deletes it was lost.
+  const bool counts_rows =
+      expectation.program.guarantee == checkers::Guarantee::last_value && !disturbance.affects_key;
+  std::erase_if(records.unexpected, [&](std::size_t index) {
+    const OutputRecord& record = trace.output[index];
+    return !counts_rows || !run.has_other_key(record) || run.is_affected(record);
+  });
 }
 
 }  // namespace faultline::harness

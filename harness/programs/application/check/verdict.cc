@@ -105,7 +105,8 @@ AppVerdict check(std::span<const TracedApp> applications, std::size_t index) {
   if (trace.disturbance.is_any()) {
     const auto waits = [&](std::size_t upstream) { return has_input_left(applications[upstream]); };
     const checkers::OutputDifference& records = verdict.difference.records;
-    const bool differs = !records.lost.empty() || !records.wrong_last.empty();
+    const bool differs =
+        !records.lost.empty() || !records.wrong_last.empty() || !records.unexpected.empty();
     verdict.is_stuck = verdict.is_stuck || !has_consumed_input(trace, expectation) ||
                        (differs && std::ranges::any_of(expectation.upstream, waits));
     verdict.is_blocked = verdict.is_stuck && !trace.client.is_stopped_by_library;

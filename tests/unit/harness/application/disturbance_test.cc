@@ -73,6 +73,25 @@ TEST_CASE("verdict: with a bad record, exactly the losses of other records count
   }));
 }
 
+TEST_CASE("verdict: after an unreadable record, the rows that name other keys are compared") {
+  const Program program = program_with(Guarantee::last_value);
+  const auto row = [](const std::string& name, std::size_t input) {
+    return WrittenRecord{"out", name, R"({"owner":"key-)" + std::to_string(input) + R"("})"};
+  };
+  const auto outcome = [&](const std::vector<WrittenRecord>& rows, bool is_readable) {
+    AppTrace trace = trace_with(program, rows);
+    trace.disturbance = {.bad_input = 1, .affects_key = is_readable};
+    const AppTrace baseline = trace_with(program, {row("a", 1), row("b", 2)});
+    return verdict_on(trace, expectation_of(program, baseline)).outcome;
+  };
+
+  CHECK(outcome({row("b", 2), row("c", 1), {"out", "errors", "1"}}, false) == AppOutcome::held);
+  for (const auto& rows : {std::vector{row("a", 1)}, {row("a", 1), row("b", 2), row("c", 3)}}) {
+    CHECK(outcome(rows, false) == AppOutcome::broken);
+    CHECK(outcome(rows, true) == AppOutcome::held);
+  }
+}
+
 TEST_CASE("verdict: uncommitted input behind a bad record is blocked, and else a stall") {
   Program program = program_with();
   AppTrace trace = trace_with(program, {output_of(0)});
