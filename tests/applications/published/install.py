@@ -1,5 +1,5 @@
-"""Installs one release of a client library from its registry into build/published, and builds a
-program of ours against it."""
+"""Installs one release of a client library or an application from its registry into
+build/published, and builds our program against it, if there is one."""
 
 import dataclasses
 import hashlib
@@ -44,7 +44,7 @@ class Release:
     registry: str
     package: str
     version: str  # The value NEWEST leaves the choice to the registry.
-    sources: list  # The first file is the program.
+    sources: list  # The first file is the program, or the configuration of an application.
     companions: list  # These packages are installed too, each in the notation of the registry.
     python: str  # The value is empty unless the release needs an older Python.
 
@@ -105,6 +105,7 @@ def go(release):
         "go",
         "get",
         f"{release.package}@{'latest' if release.version == NEWEST else 'v' + release.version}",
+        *release.companions,
     )
     release.call("go", "build", "-mod=mod", "-buildvcs=false", "-o", "program")
     return release.call(
@@ -141,7 +142,8 @@ def maven(release):
     )
     shutil.rmtree(release.folder / "jars", ignore_errors=True)
     release.call("mvn", "-B", "dependency:copy-dependencies", "-DoutputDirectory=jars")
-    release.call("javac", "-cp", "jars/*", "-d", "classes", *release.sources)
+    if release.sources[0].endswith(".java"):
+        release.call("javac", "-cp", "jars/*", "-d", "classes", *release.sources)
     prefix = release.package.split(":")[1] + "-"
     jar = next(release.folder.glob(f"jars/{prefix}[0-9]*.jar"))
     return jar.stem.removeprefix(prefix), [*JAVA, Path(release.sources[0]).stem]

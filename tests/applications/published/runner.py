@@ -1,6 +1,6 @@
-"""Runs `faultline app` on published bugs of Kafka clients, each with the affected and the fixed
-version, and prints a table. The results are stored in build/published/results, and the next call
-resumes."""
+"""Runs `faultline app` on published bugs of Kafka clients and of applications, each with the
+affected and the fixed version, and prints a table for each of the two. The results are stored in
+build/published/results, and the next call resumes."""
 
 import argparse
 import json
@@ -15,13 +15,30 @@ from pathlib import Path
 
 from published.install import HOME, NEWEST, Release, Unavailable, install
 
-TABLE = tomllib.loads(Path(__file__).with_name("rows.toml").read_text())
+# Each table has a file, and options of `app` for all its rows. An application is tested with the
+# default faults, as its users would test it.
+TABLES = {"clients": ("rows.toml", ["--fatal-faults"]), "applications": ("applications.toml", [])}
 RESULTS = HOME / "results"
 BUDGET_SECONDS = 300
 NEWEST_SECONDS = 600
 # `app` needs time beyond its budget for the runs without faults, and to shrink a failure.
 OVERTIME_SECONDS = 900
 INTERRUPTED = 130
+
+
+def read_rows():
+    """Each row gets the name of its `table`, and the description of its `product`."""
+    for table, (file, _) in TABLES.items():
+        content = tomllib.loads(Path(__file__).with_name(file).read_text())
+        for row in content["row"]:
+            yield row | {"table": table, "product": content["library"][row["library"]]}
+
+
+ROWS = list(read_rows())
+
+
+def names_of(row):
+    return {row["id"], row["library"], row["table"]}
 
 
 def seconds(text):
@@ -34,8 +51,9 @@ def seconds(text):
 def release_of(row, side):
     """A side is "affected", "fixed" or NEWEST. The newest release gets no pins and no older
     Python."""
-    library, newest = TABLE["library"][row["library"]], side == NEWEST
+    library, newest = row["product"], side == NEWEST
     companions = library.get("needs", []) + ([] if newest else library.get("pins", []))
+    companions += [part.format(row[side]) for part in library.get("parts", [])]
     return Release(
         library["registry"],
         library["package"],
@@ -90,7 +108,7 @@ def budget_of(row, side, options):
     """The programs of a library share the time of its newest release."""
     if options.budget or side != NEWEST:
         return options.budget or BUDGET_SECONDS
-    return NEWEST_SECONDS // sum(other["library"] == row["library"] for other in TABLE["row"])
+    return NEWEST_SECONDS // sum(other["library"] == row["library"] for other in ROWS)
 
 
 def measure(row, side, options):
@@ -104,10 +122,13 @@ def measure(row, side, options):
         return {"error": f"unavailable: {reason}"}
     if options.install_only:
         return {}
+    *launcher, program = installed["command"]
     arguments = [
+        *(["--thorough"] if options.thorough else []),
         *shlex.split(row["options"]),
         "--",
-        *installed["command"],
+        *launcher,
+        *row["product"].get("main", [program]),
         *row.get("arguments", []),
     ]
     test = [installed["fingerprint"], *arguments]
@@ -125,7 +146,7 @@ def measure(row, side, options):
         str(options.program.resolve()),
         "app",
         "--json",
-        "--fatal-faults",
+        *TABLES[row["table"]][1],
         "--budget",
         f"{budget}s",
         "--jobs",
@@ -148,13 +169,16 @@ def measure(row, side, options):
 
 
 def has_alarm(row, result):
-    return result.get("failure", {}).get("rule") in row["alarm"]
+    failure = result.get("failure", {})
+    return failure.get("rule") in row["alarm"] and row.get("cause", "") in failure.get("text", "")
 
 
 def describe(row, side, result):
     if "failure" not in result and (result.get("error") or not result):
         return result.get("error", "not run")
     effort = f"{result.get('runs', 0)} runs, {result.get('wall_seconds', 0):.0f} s"
+    if "first_in_run" in result.get("failure", {}):
+        effort = f"run {result['failure']['first_in_run']} of {effort}"
     if has_alarm(row, result):
         return (
             f"{'found' if side == 'affected' else '**alarm**'}: {result['failure']['rule']} "
@@ -215,7 +239,10 @@ def print_newest(rows, results):
 def main(arguments):
     parser = argparse.ArgumentParser(prog="./dev bench app published", description=__doc__)
     parser.add_argument(
-        "rows", nargs="*", metavar="ROW", help="an id or a library of rows.toml; default: all rows"
+        "rows",
+        nargs="*",
+        metavar="ROW",
+        help=f"an id, a library or a table ({', '.join(TABLES)}); default: all rows",
     )
     parser.add_argument("--program", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument(
@@ -229,6 +256,7 @@ def main(arguments):
         default=os.cpu_count(),
         help="workers of each search; default: one for each core",
     )
+    parser.add_argument("--thorough", action="store_true", help="pass --thorough to `app`")
     parser.add_argument("--again", action="store_true", help="do not use stored results")
     parser.add_argument(
         "--install-only", action="store_true", help="install and compile, but run nothing"
@@ -243,16 +271,17 @@ def main(arguments):
         help="run each program with the newest release of its library",
     )
     options = parser.parse_args(arguments)
-    ids = [row["id"] for row in TABLE["row"]]
     for name in options.rows:
-        if name not in ids and name not in TABLE["library"]:
-            parser.error(f"there is no row '{name}'; the rows are {', '.join(ids)}")
+        if not any(name in names_of(row) for row in ROWS):
+            ids = ", ".join(row["id"] for row in ROWS)
+            parser.error(f"there is no row '{name}'; the rows are {ids}")
 
-    rows = [
-        row
-        for row in TABLE["row"]
-        if not options.rows or {row["id"], row["library"]} & set(options.rows)
-    ]
+    rows = [row for row in ROWS if not options.rows or names_of(row) & set(options.rows)]
+    if options.newest:
+        # The parts of an application need matching versions, and its configuration changes.
+        rows = [row for row in rows if row["table"] == "clients"]
+        if not rows:
+            parser.error("--newest runs only the rows of clients")
     sides = (
         [NEWEST] if options.newest else [options.only] if options.only else ["affected", "fixed"]
     )
@@ -267,5 +296,8 @@ def main(arguments):
         return INTERRUPTED
     if options.install_only:
         return 1 if any(results.values()) else 0
-    (print_newest if options.newest else print_bugs)(rows, results)
+    for table in TABLES:
+        if selected := [row for row in rows if row["table"] == table]:
+            print(f"\n## Bugs of {table}\n")
+            (print_newest if options.newest else print_bugs)(selected, results)
     return 0
