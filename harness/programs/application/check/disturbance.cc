@@ -18,7 +18,9 @@ const FedRecord* bad_input_in(const AppTrace& trace) {
 class DisturbedRun {
  public:
   DisturbedRun(const AppTrace& trace, const Expectation& expectation, const Difference& difference)
-      : disturbance_(trace.disturbance) {
+      : disturbance_(trace.disturbance),
+        compares_rows_(expectation.program.guarantee == checkers::Guarantee::last_value &&
+                       !disturbance_.affects_key) {
     const InputIds& ids = trace.identity.input_ids();
     for (const auto& [input, key] : ids.keys) {
       if (!ids.keyless.contains(input)) input_keys_.insert(key);
@@ -35,6 +37,10 @@ class DisturbedRun {
       for (const std::size_t input : record.inputs) changed_inputs_.emplace(record.topic, input);
     }
   }
+
+  /// Only a bad record that cannot be read cannot rightly change other rows. Under other guarantees
+  /// than last-value, rows may also show the offsets of their input, which the bad record shifts.
+  bool compares_rows() const { return compares_rows_; }
 
   /// Returns whether the record is known to come from the bad record or to depend on it.
   bool is_affected(const OutputRecord& record) const {
@@ -65,11 +71,10 @@ class DisturbedRun {
 
  private:
   /// Returns the keys of the input that the record belongs to. A row has such a key in a column.
-  /// That counts only if the bad record cannot be read, and so cannot rightly change other rows.
   std::vector<std::string_view> keys_of(const OutputRecord& record) const {
     if (input_keys_.contains(record.key)) return {record.key};
     std::vector<std::string_view> keys;
-    if (disturbance_.affects_key) return keys;
+    if (!compares_rows()) return keys;
     for (std::string_view rest : {std::string_view(record.key), std::string_view(record.id)}) {
       for (std::size_t quote = rest.find('"'); quote != std::string_view::npos;) {
         rest.remove_prefix(quote + 1);
@@ -100,6 +105,7 @@ class DisturbedRun {
   }
 
   const Disturbance& disturbance_;
+  const bool compares_rows_;
   std::set<std::string_view> input_keys_;
   std::set<std::size_t> affected_;
   std::set<std::string_view> affected_keys_;
@@ -156,11 +162,9 @@ void set_disturbed_records_aside(const AppTrace& trace, const Expectation& expec
   });
 
   // A row of another key that should be gone shows that the input which deletes it was lost.
-  const bool counts_rows =
-      expectation.program.guarantee == checkers::Guarantee::last_value && !disturbance.affects_key;
   std::erase_if(records.unexpected, [&](std::size_t index) {
     const OutputRecord& record = trace.output[index];
-    return !counts_rows || !run.has_other_key(record) || run.is_affected(record);
+    return !run.compares_rows() || !run.has_other_key(record) || run.is_affected(record);
   });
 }
 
