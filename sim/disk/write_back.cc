@@ -6,6 +6,8 @@
 // Changes of names follow the same rule here; ext4 commits them sooner. Source:
 // Documentation/admin-guide/sysctl/vm.rst.
 //
+// A time of zero stands for the mount option `sync`, which needs no flusher.
+//
 // Write-back is applied lazily instead of by scheduled events. It happens before the next operation
 // on a file, and before the disk stalls, becomes read-only or loses power.
 #include "sim/disk/disk.h"
@@ -23,6 +25,7 @@ constexpr Duration flusher_period = 5s;
 bool SimDisk::is_written_back(Time dirty_since) const {
   const Time expires = after(dirty_since, options_.write_back_after);
   if (kernel_.now < expires || read_only_ || kernel_.now < stalled_until_) return false;
+  if (options_.write_back_after == Duration{}) return true;
   // The flushers of different machines wake at different moments.
   const Duration phase(hash_text(host_.node_name) %
                        static_cast<std::uint64_t>(flusher_period.count()));

@@ -117,6 +117,7 @@ struct Thread {
   int signal = 0;  // The signal that stopped the thread. It is delivered when the thread runs next.
   bool is_signalled = false;  // The thread will take a pending signal as soon as it runs.
   int spins = 0;  // The number of times that the thread was preempted since its last call.
+  std::uint64_t turns = 0;  // How often it has been run up to a stop.
   Duration processor_time{};
 
   std::optional<Call> call;          // The call at which the thread has stopped.

@@ -24,6 +24,10 @@ constexpr std::size_t threads_max = 2000;
 // watchdog ends the run.
 constexpr Duration time_slice = 4ms;
 constexpr int spins_max = 3;
+// A new thread of Erlang spins for the others at nearly each start, so a server's new thread is
+// examined this early.
+constexpr Duration early_spin_time = 30ms;
+constexpr std::uint64_t turns_of_new_thread = 64;
 // Once a run cannot repeat any more, a thread is preempted after this much real time. The world
 // gets more time at each further slice without a call, so that a run with an endless loop ends too.
 constexpr Duration real_time_slice = 10ms;
@@ -153,6 +157,13 @@ std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) 
   Watchdog watchdog(thread.process->id, thread.tracee.id());
   const bool may_preempt =
       !may_end_siblings && container_.options().may_be_preempted && thread.spins < slices_max;
+  const bool is_new = thread.turns++ < turns_of_new_thread && !thread.is_leader();
+  if (!may_end_siblings && is_new && container_.options().has_disk && thread.spins < spins_max) {
+    std::optional<int> status = watchdog.await_thread(early_spin_time);
+    if (!status && thread.tracee.is_running())
+      status = preempt_if_spinning(thread, watchdog, scheduler_);
+    if (status) return status;
+  }
   if (!may_end_siblings) {
     const bool has_slice = may_preempt && container_.notes.was_preempted;
     if (const std::optional<int> status = watchdog.await_thread(has_slice ? real_time_slice : 1s))
