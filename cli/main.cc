@@ -5,6 +5,7 @@
 #include "cli/testing/options.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/history/system.h"
+#include "harness/programs/queue_client/queue_client.h"
 #include "harness/systems/operations/system.h"
 #include "harness/systems/zookeeper/system.h"
 
@@ -68,5 +69,9 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
 }  // namespace faultline::cli
 
 int main(int argc, char** argv) {
+  // A run starts this command for its queues, so it does without the cost of parsing options.
+  if ((argc == 3 || argc == 4) &&
+      std::string_view(argv[1]) == faultline::harness::queue_client_command)
+    return faultline::harness::run_queue_client(argv[2], argc == 4 ? argv[3] : "");
   return faultline::cli::run_program(argc, argv, faultline::cli::add_all_commands);
 }

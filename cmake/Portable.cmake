@@ -8,9 +8,13 @@ function(faultline_portable)
   if(CMAKE_CROSSCOMPILING)
     set(cross --target=${CMAKE_C_COMPILER_TARGET} --sysroot=${CMAKE_SYSROOT} -fno-integrated-as)
   endif()
-  add_custom_command(OUTPUT ${output}/libisal.a DEPENDS ${here}/isal.sh VERBATIM
-    COMMAND ${here}/isal.sh ${output}/libisal.a ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_C_COMPILER}
-      ${cross})
+  set(own_archives "")
+  foreach(name isal nats)
+    list(APPEND own_archives ${output}/lib${name}.a)
+    add_custom_command(OUTPUT ${output}/lib${name}.a DEPENDS ${here}/${name}.sh VERBATIM
+      COMMAND ${here}/${name}.sh ${output}/lib${name}.a ${CMAKE_SYSTEM_PROCESSOR}
+        ${CMAKE_C_COMPILER} ${cross})
+  endforeach()
 
   add_library(faultline_portable_support OBJECT EXCLUDE_FROM_ALL ${here}/fmt.cc ${here}/glibc.cc)
   target_link_libraries(faultline_portable_support PRIVATE faultline_warnings fmt::fmt)
@@ -18,11 +22,11 @@ function(faultline_portable)
 
   # The linker keeps the first copy of a template, so the optimised fmt comes before cold code.
   add_executable(faultline_portable EXCLUDE_FROM_ALL
-    $<TARGET_OBJECTS:faultline_portable_support> $<TARGET_OBJECTS:faultline> ${output}/libisal.a)
+    $<TARGET_OBJECTS:faultline_portable_support> $<TARGET_OBJECTS:faultline> ${own_archives})
   add_dependencies(faultline_portable faultline)
   get_target_property(libraries faultline LINK_LIBRARIES)
   get_target_property(options faultline LINK_OPTIONS)
-  target_link_libraries(faultline_portable PRIVATE ${libraries} ${output}/libisal.a)
+  target_link_libraries(faultline_portable PRIVATE ${libraries} ${own_archives})
   target_link_options(faultline_portable
     PRIVATE ${options} -static-libstdc++ -static-libgcc LINKER:-z,noexecstack)
   # With the output name `faultline`, `ninja faultline` would build this target too.

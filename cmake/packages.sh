@@ -20,7 +20,7 @@ BUILD_PACKAGES+=(clang-19 g++ cmake ninja-build pkg-config ccache)
 mapfile -t TEST_PACKAGES < <(library_packages tests)
 TEST_PACKAGES+=(libgtest-dev kcat python3 python3-confluent-kafka python3-kafka python3-kazoo
   python3-venv chromium parallel openssl prometheus postgresql python3-psycopg2 mariadb-server
-  python3-pymysql redis-server python3-redis python3-pytest ca-certificates)
+  python3-pymysql redis-server python3-redis python3-pytest ca-certificates nats-server)
 CLANG_PACKAGES=(clang-format-19 clang-tidy-19 libclang-rt-19-dev python3 python3-venv shellcheck)
 PROFILE_PACKAGES=(libclang-rt-19-dev llvm-19 kcat)
 SERVER_PACKAGES=(postgresql python3-psycopg2 redis-server python3-redis etcd-server rabbitmq-server
@@ -135,6 +135,7 @@ missing_programs() {
         ;;
       postgresql) has_version 15 psql || echo "PostgreSQL 15 or newer" ;;
       mariadb-server) has_version 10.11 {,/usr/sbin/}mariadbd || echo "MariaDB 10.11 or newer" ;;
+      nats-server) has_version 2.9 {,/usr/sbin/}nats-server || echo "NATS 2.9 or newer" ;;
       redis-server) has_version 7 redis-server || echo "Redis 7 or newer" ;;
       chromium) type -P chromium chromium-browser | grep -q . || echo chromium ;;
       etcd-server) command -v etcd >/dev/null || echo etcd ;;

@@ -89,11 +89,14 @@ Result<> prepare_kept_folder(const AppOptions& options) {
   return harness::save_text(mark.string(), "");
 }
 
-/// A program without servers or topics to read needs no row that says so.
+/// A program without servers, brokers, queues or topics to read needs no row that says so.
 void drop_kinds_without_subject(harness::FaultPlan& plan) {
   using enum harness::FaultCategory;
-  for (const harness::FaultCategory kind : {server_down, refusal, bad_record, change}) {
-    const bool is_expected = kind == server_down && has_servers(plan.settings.front().fault_free);
+  const harness::Scenario& scenario = plan.settings.front().fault_free;
+  const auto optional = {server_down, refusal, bad_record, change, lost_request, silence};
+  for (const harness::FaultCategory kind : std::vector(plan.categories)) {
+    const bool is_expected = kind == repeat || (kind == server_down && has_servers(scenario)) ||
+                             (has_brokers(scenario) && std::ranges::count(optional, kind) == 0);
     if (!is_expected && std::ranges::count(plan.runs, kind, &harness::PlannedRun::category) == 0)
       std::erase(plan.categories, kind);
   }

@@ -171,6 +171,27 @@ Result<> add_topics(const AppOptions& options, harness::KafkaSpec& spec) {
   return {};
 }
 
+/// A program without queues may use topics that the test does not name, so it keeps its brokers.
+void fit_to_queues(harness::Scenario& scenario) {
+  harness::KafkaSpec& spec = spec_of(scenario);
+  bool has_any_queue = false;
+  for (harness::Program& server : spec.programs) {
+    const bool is_used = has_queues(scenario, server);
+    has_any_queue = has_any_queue || is_used || server.protocol == harness::Protocol::amqp ||
+                    server.protocol == harness::Protocol::nats;
+    // Redis ends a blocking read only at its next tick.
+    if (is_used && server.parameters.contains("hz")) server.parameters["hz"] = {"10"};
+  }
+
+  const auto wants_brokers = [](const harness::Program& one) {
+    return !one.broker_addresses.empty() || one.login;
+  };
+  if (!has_any_queue || !spec.topics.empty() || std::ranges::any_of(spec.programs, wants_brokers))
+    return;
+  spec.cluster = {};
+  spec.cluster.brokers = {0, 0};
+}
+
 /// Returns the command-line option that supplied the scenario value at `path`.
 std::string option_at(const std::string& path, const std::vector<harness::Program>& programs) {
   std::string key = path.substr(path.find('.') + 1);
@@ -204,6 +225,7 @@ Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
   spec.programs.push_back(TRY(tested_program(options)));
   TRY(add_other_programs(options, spec.programs));
   TRY(add_topics(options, spec));
+  fit_to_queues(scenario);
 
   const std::vector<harness::Problem> problems = harness::problems_of(scenario);
   if (problems.empty()) return scenario;

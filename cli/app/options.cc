@@ -18,7 +18,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   options.program = line.program;
   harness::Program& tested = options.tested;
   CLI::App* sub = app.add_subcommand(
-      "app", "Test your own Kafka application, unmodified: does it lose or duplicate records?");
+      "app", "Test your own application, unmodified: does it lose or duplicate messages?");
   const auto add_repeated = [&](const char* name, std::vector<std::string>& list, const char* type,
                                 const std::string& help) {
     return sub->add_option(name, list, help)->type_name(type)->allow_extra_args(false);
@@ -34,10 +34,11 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   add_repeated(
       "--reads", tested.reads, "INPUT",
       "The topics that the application reads, separated by commas (omit for a producer).\n"
+      "Queues: rabbitmq:QUEUE, rabbitmq:EXCHANGE/KEY, redis:KEY, nats:SUBJECT\n"
       "Other inputs: http://localhost:8080/orders, \"postgres:insert ... '{{id}}'\", 'sh:COMMAND'");
   add_repeated("--writes", tested.writes, "OUTPUT",
                "The topics that it writes, or - for its stdout. Can be repeated. Other outputs:\n"
-               "'postgres:select ...', 'HOST:POST /charges', 'sh:cat FILE'");
+               "a queue, 'postgres:select ...', 'HOST:POST /charges', 'sh:cat FILE'");
   add_repeated("--dead-letter", tested.dead_letter, "OUTPUT",
                "A dead-letter output. Records that end up here are not expected in --writes");
 
@@ -79,6 +80,9 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   sub->add_option("--input-template", tested.input_template,
                   "A template for the generated records, with {{id}}, {{uuid}} or {{number}}")
       ->type_name("TEXT");
+  sub->add_option("--enqueue", tested.enqueue,
+                  "For a task queue: a command that enqueues a task for each line of its stdin")
+      ->type_name("COMMAND");
   sub->add_option("--records", tested.records,
                   "The number of records to generate; default: 120, or 30 for an sh: input")
       ->check(CLI::Range(1, 100'000))
@@ -93,10 +97,11 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->type_name("N")
       ->capture_default_str();
 
-  add_repeated("--with", options.with, "SERVER",
-               "Start a dependency: postgres, mariadb, redis, schema-registry or zookeeper; the\n"
-               "URL that your application uses (postgres://shop@db/shop); a mock HTTP server\n"
-               "(http://payments:8080); or a FILE.toml with other programs. Can be repeated");
+  add_repeated(
+      "--with", options.with, "SERVER",
+      "Start a dependency: postgres, mariadb, redis, rabbitmq, nats, schema-registry or\n"
+      "zookeeper; the URL that your application uses (postgres://shop@db/shop); a mock HTTP\n"
+      "server (http://payments:8080); or a FILE.toml with other programs. Can be repeated");
   add_repeated("--setup", tested.setup, "STEP",
                "Run once before the test: FILE.sql, SUBJECT.avsc, SERVER:STATEMENT or a command");
   add_repeated("--respond", options.responses, "RULE",
@@ -187,7 +192,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   set_heading(*sub, "Inputs, outputs and guarantee",
               {"--reads", "--writes", "--dead-letter", "--guarantee", "--ordered", "--fail-on",
                "--id", "--ignore", "--confirms", "--settle"});
-  set_heading(*sub, "Test data", {"--input", "--input-template", "--records", "--input-time"});
+  set_heading(*sub, "Test data",
+              {"--input", "--input-template", "--enqueue", "--records", "--input-time"});
   set_heading(
       *sub, "Dependencies and environment",
       {"--with", "--setup", "--respond", "--broker-address", "--tls", "--tls-ca", "--login",
@@ -200,7 +206,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "Example: faultline app --reads in --writes out -- python3 app.py\n"
       "Your application can reach the brokers at $KAFKA_BOOTSTRAP_SERVERS, localhost:9092 or "
       "kafka:9092.\n"
-      "Guides: docs/applications/tutorial.md, and services.md beside it for databases and HTTP.\n"
+      "Guides: docs/applications/tutorial.md, and beside it services.md and queues.md.\n"
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the "
       "program cannot be tested,\n"
       "3 it stalls, 5 internal error, 6 incomplete or inconclusive, 130 interrupted with no "

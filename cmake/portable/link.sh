@@ -9,8 +9,9 @@ command=()
 : >"$list"
 for word in "$@"; do
   case ${word##*/} in
-    # Portable.cmake supplies fmt and ISA-L. The program has compiled toml++ from its headers.
-    libfmt.so* | libisal.so* | libtomlplusplus.so*) continue ;;
+    # Portable.cmake supplies fmt, ISA-L and nats.c. The program has compiled toml++ from its
+    # headers.
+    libfmt.so* | libisal.so* | libnats.so* | libtomlplusplus.so*) continue ;;
     libjemalloc.so*) archive=${word%.so*}_pic.a ;;
     lib*.so | lib*.so.*) archive=${word%.so*}.a ;;
     *) command+=("$word"); continue ;;

@@ -301,6 +301,7 @@ void Nemesis::apply_states(FaultKind kind) {
 void Nemesis::apply_disk(sim::NodeId node, const std::string& name) {
   sim::DiskOptions disk = fault_free_disk_;
   disk.has_journal = world_.disk(node).has_journal;
+  disk.write_back_after = world_.disk(node).write_back_after;
   const auto names_fail = [](const sim::DiskOptions& options) {
     return options.metadata_error.numerator != 0 || options.sync_dir_error.numerator != 0;
   };

@@ -16,6 +16,11 @@ constexpr ScenarioFile preset_files[] = {
 Result<Program> preset_named(std::string_view name) {
   if (name == "postgresql") name = "postgres";
   if (name == "mysql") name = "mariadb";
+  if (name == "amqp") name = "rabbitmq";
+  if (name == "amqps" || name == "rediss" || name == "tls")
+    return Error(Errc::invalid_argument,
+                 "Faultline cannot read a queue's protocol inside TLS. Give the program a URL with "
+                 "amqp://, redis:// or nats://");
   if (name == "https") name = "http";
 
   std::vector<std::string_view> known;
@@ -57,7 +62,9 @@ Result<Program> preset_for(std::string_view word) {
                                     {"password", url->password},
                                     {"database", database},
                                     {"options", options}}) {
-    if (!value.empty() && program.parameters.contains(name)) program.parameters[name] = {value};
+    // Celery's URLs end with two slashes for RabbitMQ's default virtual host.
+    if (!value.empty() && value != "/" && program.parameters.contains(name))
+      program.parameters[name] = {value};
   }
   return program;
 }

@@ -29,8 +29,14 @@ EnumNames<Role> names_of(Role) {
 
 EnumNames<Protocol> names_of(Protocol) {
   using enum Protocol;
-  static constexpr auto names = std::to_array<std::pair<Protocol, std::string_view>>(
-      {{tcp, "tcp"}, {postgres, "postgres"}, {mysql, "mysql"}, {redis, "redis"}, {http, "http"}});
+  static constexpr auto names =
+      std::to_array<std::pair<Protocol, std::string_view>>({{tcp, "tcp"},
+                                                            {postgres, "postgres"},
+                                                            {mysql, "mysql"},
+                                                            {redis, "redis"},
+                                                            {http, "http"},
+                                                            {amqp, "amqp"},
+                                                            {nats, "nats"}});
   return names;
 }
 
@@ -106,6 +112,7 @@ void describe(Fields& fields, Program& program) {
   fields.add("settle_always", program.settle_always, fixed);
   fields.add("input", program.input, fixed);
   fields.add("input_template", program.input_template, fixed);
+  fields.add("enqueue", program.enqueue, fixed);
   fields.add("records", program.records, {.min = 1, .max = 100'000, .fixed = true});
   fields.add("input_time", program.input_time, fixed);
   fields.add("input_until", program.input_until, fixed);
@@ -183,6 +190,7 @@ ExternalProgram external_program(const Program& program) {
       if (channel.find(':') != std::string::npos) text += "\nbeside " + channel;
     }
   }
+  if (!program.enqueue.empty()) text += "\nafter the command " + program.enqueue;
   if (!program.input_template.empty()) text += "\nwith the input " + program.input_template;
   if (!program.input.empty())
     text += "\nwith the input in " + shell_quote(program.input) +

@@ -24,7 +24,7 @@ EnumNames<Role> names_of(Role);
 
 /// The protocol separates the traffic into requests, so that a fault can wait for a particular
 /// request. With `tcp`, each burst of bytes is a request.
-enum class Protocol : std::uint8_t { tcp, postgres, mysql, redis, http };
+enum class Protocol : std::uint8_t { tcp, postgres, mysql, redis, http, amqp, nats };
 EnumNames<Protocol> names_of(Protocol);
 
 /// These servers are a part of Faultline, and need no command.
@@ -97,6 +97,8 @@ struct ApplicationKeys {
 
   std::string input;           // The input file. Without a file, the input is generated.
   std::string input_template;  // The generated records have this form.
+  /// This shell command reads the input records, a line each, and enqueues a task for each of them.
+  std::string enqueue;
   /// The number of records to generate for each item of `reads`.
   std::optional<std::int64_t> records;
   /// The period over which the input arrives. With 0s, all input exists before the program starts.

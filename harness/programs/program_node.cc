@@ -89,7 +89,8 @@ ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::Mac
     run.world.restore(id_, *hooks_.disk);
     run.world.restart(id_, Duration{});
   }
-  run.world.disk(id_).has_journal = program.file_system == FileSystem::ext4;
+  run.world.disk(id_).has_journal = program.file_system != FileSystem::posix;
+  if (program.file_system == FileSystem::ext4_sync) run.world.disk(id_).write_back_after = {};
 
   const Result<std::string> path = path_with(program.package);
   if (!path) {

@@ -12,7 +12,9 @@ namespace faultline::harness {
 
 EnumNames<FileSystem> names_of(FileSystem) {
   static constexpr auto names = std::to_array<std::pair<FileSystem, std::string_view>>(
-      {{FileSystem::ext4, "ext4"}, {FileSystem::posix, "posix"}});
+      {{FileSystem::ext4, "ext4"},
+       {FileSystem::posix, "posix"},
+       {FileSystem::ext4_sync, "ext4-sync"}});
   return names;
 }
 

@@ -15,7 +15,8 @@
 namespace faultline::harness {
 
 /// Selects how a power loss can affect files and their names.
-enum class FileSystem : std::uint8_t { ext4, posix };
+/// `ext4_sync` is mounted with the option `sync`, so each write is durable when it returns.
+enum class FileSystem : std::uint8_t { ext4, posix, ext4_sync };
 EnumNames<FileSystem> names_of(FileSystem);
 
 /// A server is ready when all conditions that are set here hold.

@@ -6,6 +6,7 @@
 #include "harness/programs/application/explain/explanation.h"
 #include "harness/programs/application/protocols/debugger_wire.h"
 #include "harness/programs/application/protocols/wire_protocol.h"
+#include "harness/programs/application/queues/queue_log.h"
 #include "harness/programs/application/records/comparison.h"
 #include "harness/programs/application/records/input_line.h"
 #include "harness/programs/application/records/rows.h"
@@ -25,11 +26,22 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string halves[] = {std::string(text.substr(0, size / 2)),
                                 std::string(text.substr(size / 2))};
   for (const auto& [protocol, name] : names_of(harness::Protocol{})) {
-    const std::unique_ptr<harness::WireProtocol> wire = make_wire_protocol(protocol);
+    const std::unique_ptr<harness::WireProtocol> wire =
+        protocol == harness::Protocol::redis ? harness::make_redis_protocol(size % 2 == 0)
+                                             : make_wire_protocol(protocol);
+    if (protocol == harness::Protocol::amqp) (void)wire->read_requests({"AMQP\0\0\x09\x01", 8});
+    harness::QueueLog log(protocol, "server-0", {"in"}, identity);
+    log.add({"in", "a"});
+    const auto follow = [&](const auto& messages) {
+      for (const auto& message : messages) {
+        for (const harness::QueueEvent& event : message.events) log.take(event, {});
+      }
+    };
     for (const bool is_swapped : {false, true}) {
-      (void)wire->read_requests(halves[is_swapped ? 1 : 0]);
-      (void)wire->read_responses(halves[is_swapped ? 0 : 1]);
+      follow(wire->read_requests(halves[is_swapped ? 1 : 0]));
+      follow(wire->read_responses(halves[is_swapped ? 0 : 1]));
     }
+    log.end_connection({});
   }
 
   for (const auto& [debugger, start] : {std::pair(harness::Debugger::debugpy, "Content-Length: "),

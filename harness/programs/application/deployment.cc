@@ -4,16 +4,28 @@
 #include "harness/programs/application/explain/diagnosis.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/kafka/kafka_broker.h"
+#include "harness/programs/application/queues/queue_broker.h"
 #include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/system.h"
 
 namespace faultline::harness {
 namespace {
 
-std::vector<std::unique_ptr<MessageBroker>> brokers_of(const Run& run,
-                                                       const KafkaDeployment& cluster) {
-  std::vector<std::unique_ptr<MessageBroker>> brokers;
-  brokers.push_back(kafka_broker(run, cluster));
+/// Stands for the cluster in a test without Kafka.
+class NoCluster final : public KafkaDeployment {
+ public:
+  NoCluster() {
+    broker_on = [](sim::NodeId) { return nullptr; };
+  }
+  void check() override {}
+  void report_unexpected_errors() override {}
+};
+
+// Kafka comes first, because the others add their ClientFacts to its own.
+std::vector<std::unique_ptr<MessageBroker>> brokers_of(Run& run, const KafkaDeployment& cluster,
+                                                       Dependencies& dependencies) {
+  std::vector<std::unique_ptr<MessageBroker>> brokers = queue_brokers(run, dependencies);
+  if (has_brokers(run.scenario)) brokers.insert(brokers.begin(), kafka_broker(run, cluster));
   return brokers;
 }
 
@@ -33,13 +45,14 @@ class ApplicationsDeployment final : public KafkaDeployment {
   ApplicationsDeployment(Run& run, std::optional<RunSetting> setting, std::string refusal,
                          OnRunEnd on_end)
       : run_(run),
-        cluster_(deploy_brokers(run)),
+        cluster_(has_brokers(run.scenario) ? deploy_brokers(run) : std::make_unique<NoCluster>()),
         on_end_(std::move(on_end)),
         refusal_(std::move(refusal)) {
     broker_on = cluster_->broker_on;
     if (setting) {
-      applications_.emplace(run, for_scenario(*std::move(setting), run.scenario),
-                            brokers_of(run, *cluster_));
+      applications_.emplace(
+          run, for_scenario(*std::move(setting), run.scenario),
+          [&](Dependencies& dependencies) { return brokers_of(run, *cluster_, dependencies); });
       return;
     }
 

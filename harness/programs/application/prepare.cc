@@ -9,6 +9,7 @@
 #include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/deployment.h"
 #include "harness/programs/application/plan/fault_plan.h"
+#include "harness/programs/application/queues/recorded_input.h"
 #include "harness/programs/application/records/applications.h"
 
 namespace faultline::harness {
@@ -133,6 +134,8 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
     has_other_behaviour = first[index].written.size() != second[index].written.size();
     if (program.confirms.empty()) {
       choose_comparisons(program, first[index], second[index]);
+      if (program.guarantee == checkers::Guarantee::at_least_once)
+        drop_chance_duplicates(first[index], second[index]);
       TRY(check_agreement(program, first[index], second[index]));
     }
 
@@ -155,8 +158,9 @@ OrFailure<std::shared_ptr<const ServerData>> servers_for(const Scenario& fault_f
 }
 
 OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free) {
-  auto input = std::make_shared<const ScenarioInput>(TRY(input_of(fault_free)));
-  Prepared prepared{TRY(servers_for(fault_free)), std::move(input)};
+  const auto input = std::make_shared<ScenarioInput>(TRY(input_of(fault_free)));
+  Prepared prepared{TRY(servers_for(fault_free)), input};
+  TRY(record_enqueued(fault_free, *prepared.servers, *input));
   RunSetting setting{*prepared.servers, *prepared.input,
                      first_expectations(fault_free, *prepared.input)};
 

@@ -1,5 +1,6 @@
 // Validates the [[program]] tables of a scenario with applications, beyond the format of each
 // single value.
+#include <fmt/format.h>
 #include <algorithm>
 #include <array>
 
@@ -12,6 +13,7 @@
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/identity.h"
 #include "harness/programs/application/system.h"
+#include "harness/programs/presets.h"
 #include "harness/programs/template.h"
 #include "harness/programs/url.h"
 
@@ -57,6 +59,9 @@ void check_topic(const std::string& path, const FaultParameters& fault, const Sc
                  Problems& problems) {
   std::vector<std::string_view> known;
   for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
+  for (const std::string& item : applications_of(scenario).front()->reads) {
+    if (is_queue(scenario, item)) known.push_back(item);
+  }
   if (!fault.topic.empty() && std::ranges::count(known, fault.topic) == 0)
     problems.add(path + ".topic", unknown_word("topic", fault.topic, known));
 }
@@ -72,7 +77,11 @@ void check_change(const std::string& path, const FaultParameters& fault, FaultKi
         path + ".form",
         "expected malformed, tombstone, empty, unknown-schema, too-large, 'missing /MEMBER' "
         "or 'mistyped /MEMBER'");
-  if (changes_input(kind) && std::ranges::none_of(all.front()->reads, is_topic))
+  const auto can_change = [&](const std::string& item) {
+    return is_topic(item) || (is_queue(scenario, item) && kind != FaultKind::add_partition &&
+                              all.front()->enqueue.empty());
+  };
+  if (changes_input(kind) && std::ranges::none_of(all.front()->reads, can_change))
     problems.add(path + ".kind", "the first application reads no topic");
   if (kind == FaultKind::add_instance &&
       std::ranges::none_of(all, [](const Program* one) { return one->spare > 0; }))
@@ -184,6 +193,9 @@ class ProgramChecker {
             "the program reads nothing that could receive this input");
     require(program_.input.empty() || program_.input_template.empty(), "input_template",
             "the input is either a file or generated");
+    require(program_.enqueue.empty() ||
+                (program_.reads.size() == 1 && is_queue(scenario_, program_.reads.front())),
+            "enqueue", "name the one queue that the command fills, such as --reads redis:celery");
     require(!program_.input_transactions || takes_irregular_input(scenario_), "input_transactions",
             "this setting needs one application, which reads only topics");
     require(!program_.input_gaps || takes_irregular_input(scenario_), "input_gaps",
@@ -223,6 +235,8 @@ class ProgramChecker {
                      "a request may fail, so the last values are not known");
     }
 
+    if (is_queue(scenario_, item)) return check_queue_channel(key, item);
+
     const Program* server = program_named(scenario_, channel.prefix);
     const bool is_mock_server = server != nullptr && server->built_in == BuiltIn::http && !is_input;
     require(is_mock_server || !channel.text.empty() || (is_input && !program_.input.empty()), key,
@@ -233,10 +247,34 @@ class ProgramChecker {
     for (const Program& other : all_) {
       if (other.role() == Role::server) known.push_back(other.name);
     }
+    if (server == nullptr && preset_for(channel.prefix))
+      return require(false, key,
+                     fmt::format("the test has no server '{0}'; add --with {0}", channel.prefix));
     if (server == nullptr)
       return require(false, key,
                      unknown_word("server", channel.prefix, known) + " (--with adds one)");
-    require(!server->query.empty(), key, "'" + server->name + "' has no `query`; use sh:COMMAND");
+    require(!server->query.empty(), key,
+            "'" + server->name +
+                "' has no `query`, and its `protocol` is not amqp, redis or nats; use sh:COMMAND");
+  }
+
+  void check_queue_channel(std::string_view key, const std::string& item) {
+    const std::string name = IoChannel(item).text;
+    require(!name.empty(), key, "expected the name of a queue after the colon");
+    if (key == "reads") {
+      require(program_.input_time != Duration{}, "input_time",
+              "a queue gets its input only after the program has subscribed");
+      require(name.find_first_of("*>") == std::string::npos, key,
+              "the input is sent to this name, so it cannot have a wildcard");
+    }
+
+    // The harness would take the messages away from their reader.
+    for (const Program* other : applications_of(scenario_)) {
+      const bool is_own_entry = other == &program_ && key == "reads";
+      require(is_own_entry || std::ranges::count(other->reads, item) == 0, key,
+              "'" + item + "' is also read by " + other->name +
+                  ". Leave a queue between two applications out of both `reads` and `writes`");
+    }
   }
 
   void check_topic_channel(std::string_view key, const std::string& topic) {

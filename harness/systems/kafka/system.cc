@@ -55,6 +55,7 @@ Spec KafkaSystem::default_spec() const { return Spec(KafkaSpec()); }
 
 std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& sampled) const {
   const KafkaSpec& spec = spec_of(sampled);
+  if (spec.cluster.brokers.high == 0) return {};
   std::vector<std::string> settings{fmt::format("brokers={}", spec.cluster.brokers.low)};
   if (spec.like != Like::faultline)
     settings.insert(settings.begin(), fmt::format("like={}", name_of(spec.like)));
@@ -69,6 +70,7 @@ std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& sampled)
 }
 
 std::vector<reports::Row> KafkaSystem::setup_rows(const Scenario& sampled) const {
+  if (spec_of(sampled).cluster.brokers.high == 0) return {};
   std::vector<std::string> topics;
   for (const Topic& topic : spec_of(sampled).topics) {
     topics.push_back(fmt::format("{} (partitions {}, replicas {})", topic.name,

@@ -94,6 +94,31 @@ void choose_comparisons(const Program& program, AppTrace& first, AppTrace& secon
   second.identify_anew(identity);
 }
 
+void drop_chance_duplicates(AppTrace& first, AppTrace& second) {
+  using Name = std::tuple<std::string, std::string, std::string>;
+  for (const auto& [own, other] : {std::pair(&first, &second), {&second, &first}}) {
+    std::map<Name, std::size_t> copies_left;
+    for (const checkers::OutputRecord& record : other->output)
+      ++copies_left[{record.topic, record.key, record.id}];
+
+    std::vector<checkers::OutputRecord> kept;
+    std::vector<Time> times;
+    for (std::size_t index = 0; index < own->output.size(); ++index) {
+      const checkers::OutputRecord& record = own->output[index];
+      const auto left = copies_left.find({record.topic, record.key, record.id});
+      // Without an id, another input may have caused the same record.
+      if (left != copies_left.end() && !record.inputs.empty()) {
+        if (left->second == 0) continue;
+        --left->second;
+      }
+      kept.push_back(record);
+      times.push_back(own->output_times[index]);
+    }
+    own->output = std::move(kept);
+    own->output_times = std::move(times);
+  }
+}
+
 std::set<std::size_t> inputs_with_output(const AppTrace& trace) {
   std::set<std::size_t> inputs;
   for (const WrittenRecord& record : trace.written) {

@@ -19,6 +19,10 @@ Expectation expect_again(Expectation before, const AppTrace& baseline);
 /// Chooses how the records of two baselines are compared, and applies that to both.
 void choose_comparisons(const Program& program, AppTrace& first, AppTrace& second);
 
+/// A timer may deliver input again without any fault, which at-least-once allows. So this drops the
+/// copies of a record that only one of two baselines has.
+void drop_chance_duplicates(AppTrace& first, AppTrace& second);
+
 /// Returns the inputs whose ids are in the output.
 std::set<std::size_t> inputs_with_output(const AppTrace& trace);
 /// Returns the inputs that have an id, but no output. Empty if the output has no ids at all.

@@ -88,7 +88,8 @@ bool may_write_again(const AppTrace& trace) {
 
 Time surplus_deadline(const AppTrace& trace, const Expectation& expectation) {
   const WaitLimits& limits = expectation.limits;
-  if (expectation.program.settle_always) return settle_deadline(trace, limits);
+  if (expectation.program.settle_always || trace.client.awaits_redelivery)
+    return settle_deadline(trace, limits);
 
   const Duration wait = may_write_again(trace) ? limits.retry : limits.surplus;
   return std::min(trace.skipped.deadline(trace.last_activity(), wait),

@@ -65,7 +65,8 @@ std::vector<Warning> warnings_in(const AppTrace& trace, const Expectation& expec
   if (trace.disturbance.is_any()) return {};
 
   const bool has_stopped_commits = expectation.acknowledges_all() && !verdict.is_stuck &&
-                                   !has_consumed_input(trace, expectation);
+                                   !has_consumed_input(trace, expectation) &&
+                                   (!trace.client.awaits_redelivery || verdict.has_settled);
   const bool lacks_confirmations =
       !expectation.is_endless && !verdict.is_stuck && !unconfirmed_ids(trace, expectation).empty();
   const std::pair<Warning, bool> signs[] = {

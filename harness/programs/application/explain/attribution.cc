@@ -9,8 +9,7 @@ namespace {
 constexpr std::size_t attributed_max = 2000;
 
 bool is_plain_write(const ServerCall& call) {
-  return call.kind != nullptr && call.kind->purpose == Purpose::write &&
-         call.kind != &request_kinds::sql_commit;
+  return call.is_write() && call.kind != &request_kinds::sql_commit;
 }
 
 }  // namespace

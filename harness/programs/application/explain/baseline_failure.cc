@@ -11,6 +11,7 @@
 #include "harness/programs/application/check/baselines.h"
 #include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/explain/hints.h"
+#include "harness/programs/application/explain/queue_cause.h"
 #include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {
@@ -29,7 +30,7 @@ std::string last_words_of(const ProgramStart& start) {
 /// Returns sentences on what Faultline itself has refused, defaulted or replaced. Each sentence
 /// starts with a space.
 std::string interference_in(const AppTrace& seen) {
-  const auto& [versions, responses, variables] = seen.interference;
+  const auto& [versions, responses, unreadable, variables] = seen.interference;
   std::string text;
   if (!versions.empty())
     text += fmt::format(
@@ -63,6 +64,14 @@ std::string obstacles_in(const AppTrace& seen) {
     text += " Use --with postgres://USER@HOST/DATABASE to create it.";
   if (RE2::PartialMatch(seen.last_server_error, "(relation|Table) .* exist"))
     text += " Use --setup to create the tables.";
+  if (RE2::PartialMatch(seen.last_server_error, "NOT_FOUND - no (queue|exchange)"))
+    text +=
+        " Check the name, or create it with --setup 'rabbitmq:queue NAME' or 'rabbitmq:exchange "
+        "NAME TYPE'.";
+  if (RE2::PartialMatch(seen.last_server_error, "said: (stream|consumer) not found"))
+    text +=
+        " Check the name, or create it with --setup 'nats:stream NAME SUBJECT' or 'nats:consumer "
+        "STREAM NAME'.";
   return text;
 }
 
@@ -255,6 +264,14 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   const std::string interference = interference_in(seen);
   const std::string obstacles = interference + obstacles_in(seen);
 
+  if (const std::set<std::string>& unreadable = seen.interference.unreadable; !unreadable.empty())
+    return BaselineFailure(
+        Kind::cannot_test,
+        fmt::format(
+            "the program talks to {}, which Faultline cannot read. It reads AMQP 0-9-1 and the "
+            "protocols of Redis and NATS, all without TLS",
+            listed({unreadable.begin(), unreadable.end()})));
+
   const std::string crashes = crashes_in(seen);
   const bool lacks_commits =
       !seen.has_finished && !seen.progress.is_acknowledged() && !seen.commits.empty();
@@ -280,6 +297,11 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
     return BaselineFailure(
         Kind::cannot_test,
         seen.unreadable_output->detail + (obstacles.empty() ? "" : "\n" + obstacles.substr(1)));
+  if (const std::string hint = is_empty ? hint_from_queues(program, seen) : ""; !hint.empty())
+    return BaselineFailure(
+        Kind::cannot_test,
+        fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",
+                    channels_text(program.writes), hint, details));
   if (is_empty) {
     return BaselineFailure(
         Kind::tested_nothing,

@@ -65,7 +65,7 @@ struct RecordFollower::Histories {
   /// Returns "record 7 of orders-0", the id of a request, or the record itself.
   std::string name() const {
     const FedRecord* source = run.source();
-    if (source != nullptr && !source->is_request())
+    if (source != nullptr && source->has_offset())
       return fmt::format("record {} of {}", source->receipt.position, source->receipt.queue);
     const InputIds& ids = run.trace().identity.input_ids();
     return followed.input && ids.has_id(*followed.input) ? ids.id_of(*followed.input)
@@ -75,7 +75,7 @@ struct RecordFollower::Histories {
   /// The cause of a loss names the partition together with the commit.
   std::string short_name() const {
     const FedRecord* source = run.source();
-    if (source == nullptr || source->is_request()) return name();
+    if (source == nullptr || !source->has_offset()) return name();
     return fmt::format("record {}", source->receipt.position);
   }
 
@@ -131,8 +131,10 @@ Explanation RecordFollower::explain_loss(const OutputRecord& record) const {
   // A record that was never fetched was not written either, whether or not a write would show.
   const bool was_skipped = histories.run.first(Step::Kind::skipped) != nullptr &&
                            histories.run.first(Step::Kind::received) == nullptr;
+  const bool was_dropped = histories.run.first(Step::Kind::dropped) != nullptr &&
+                           histories.run.first(Step::Kind::received) == nullptr;
   return histories.with_history(
-      histories.is_traceable() || was_skipped
+      histories.is_traceable() || was_skipped || was_dropped
           ? cause_of_loss(histories.run, histories.baseline, record, histories.short_name())
           : histories.without_cause());
 }

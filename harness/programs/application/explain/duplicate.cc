@@ -6,6 +6,7 @@
 #include "harness/programs/application/explain/cause.h"
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
+#include "harness/programs/application/explain/queue_cause.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/text.h"
 
@@ -48,10 +49,9 @@ bool is_same_batch(const Exchange* first, const Exchange* second, const OutputRe
 }
 
 /// Returns the mistake of a program that processes an input again, and has no transaction.
-const mistakes::Mistake& mistake_of_second_write(const Step& write, bool has_ended) {
-  if (write.call != nullptr)
-    return is_http(*write.call->kind) ? mistakes::no_idempotency_key
-                                      : mistakes::write_not_idempotent;
+const mistakes::Mistake& mistake_of_second_write(const AppTrace& seen, const Step& write,
+                                                 bool has_ended) {
+  if (write.call != nullptr) return mistake_of_repetition(seen, *write.call);
   return has_ended ? mistakes::no_transaction : mistakes::work_after_revoke;
 }
 
@@ -91,7 +91,7 @@ Explanation after_second_delivery(const History& run, const Step& first, const S
                                   find_rejoin(seen, *earlier.exchange, *later.exchange) != nullptr;
   if (!has_ended && !has_lost_partition)
     return {fmt::format("it fetched and wrote {} twice, without a restart or a rebalance", it),
-            first.call != nullptr ? mistake_of_second_write(first, false).id : ""};
+            first.call != nullptr ? mistake_of_second_write(seen, first, false).id : ""};
 
   // A process may have fetched the record long before another one committed it.
   const Step* commit = run.first(Step::Kind::committed);
@@ -102,7 +102,8 @@ Explanation after_second_delivery(const History& run, const Step& first, const S
                       "processed again",
                       is_transactional ? "committed the transaction with" : "wrote", it,
                       has_ended ? end->text : "lost its partition"),
-          (is_transactional ? mistakes::offsets_outside : mistake_of_second_write(first, has_ended))
+          (is_transactional ? mistakes::offsets_outside
+                            : mistake_of_second_write(seen, first, has_ended))
               .id};
 }
 
@@ -117,6 +118,10 @@ Explanation between(const History& run, const Step& first, const Step& second,
   const Step* later = run.last(Step::Kind::received, second.at);
   const bool is_retry =
       first.start == second.start && !first.is_known && (later == nullptr || later->at < first.at);
+  if (!is_retry && later != nullptr && earlier != later && later->move != nullptr)
+    return {fmt::format("it wrote {}, and {}; so the message was delivered again", it,
+                        reason_of_redelivery(run, first, *later)),
+            first.call != nullptr ? mistake_of_repetition(seen, *first.call).id : ""};
   if (!is_retry && later != nullptr && earlier != later && later->exchange != nullptr &&
       earlier->exchange != nullptr)
     return after_second_delivery(run, first, second, it);
@@ -124,12 +129,13 @@ Explanation between(const History& run, const Step& first, const Step& second,
   const Step* end = run.end_of(first.start);
   if (end != nullptr && end->at <= second.at)
     return {fmt::format("it wrote {}, {}, and wrote it again", it, end->text),
-            first.call != nullptr ? mistake_of_second_write(first, true).id : ""};
+            first.call != nullptr ? mistake_of_second_write(seen, first, true).id : ""};
   if (first.is_known) return {fmt::format("it wrote {} twice, and knew of both writes", it)};
 
   const bool is_send = first.exchange != nullptr && first.exchange->api == ApiKey::produce &&
                        second.exchange != nullptr && second.exchange->api == ApiKey::produce;
-  std::string_view mistake = first.call != nullptr ? mistake_of_second_write(first, false).id : "";
+  std::string_view mistake =
+      first.call != nullptr ? mistake_of_second_write(seen, first, false).id : "";
   if (is_send) mistake = mistake_of_retry(seen, *first.exchange, *second.exchange, record);
   return {fmt::format("it sent {}, received no success, and sent it again", it), mistake};
 }
@@ -167,7 +173,8 @@ Explanation cause_of_duplicate(const History& run, const History& baseline,
       });
       if (first == writes.end()) continue;
       Explanation explanation = between(run, **first, **second, record, it);
-      explanation.decisive = {(*first)->exchange, (*first)->call};
+      if ((*first)->call == nullptr || !(*first)->call->is_one_way)
+        explanation.decisive = {(*first)->exchange, (*first)->call};
       return explanation;
     }
   }

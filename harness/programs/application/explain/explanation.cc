@@ -7,6 +7,7 @@
 #include "harness/faults/words.h"
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
+#include "harness/programs/application/explain/queue_cause.h"
 #include "harness/programs/application/kafka/exchanges.h"
 #include "harness/programs/service_manager.h"
 
@@ -61,6 +62,9 @@ std::string call_text(const AppTrace& seen, const ServerCall& call) {
   if (call.kind == nullptr)
     return fmt::format("received the input {}, which {}", what,
                        call.error.empty() ? "succeeded" : call.error);
+  if (call.kind == &request_kinds::delivery && !call.is_idle && call.error.empty())
+    return fmt::format("{} {} from {}", call.responded ? "received" : "was about to receive", what,
+                       call.server);
   if (!call.error.empty())
     return fmt::format("sent {} to {}, and received {}", what, call.server, call.error);
   if (!call.has_left) return fmt::format("was about to send {} to {}", what, call.server);
@@ -72,6 +76,11 @@ std::string call_text(const AppTrace& seen, const ServerCall& call) {
 
 Explanation explain_stall(const AppTrace& seen, Time since) {
   const ProgramStart& last = seen.starts.back();
+  const auto restarts = std::ranges::count_if(
+      seen.starts, [&](const ProgramStart& start) { return start.began > since; });
+  if (std::optional<Explanation> in_queue =
+          restarts > 2 ? std::nullopt : cause_of_waiting_input(seen))
+    return *in_queue;
   if (!seen.requests.last_failure.empty())
     return {"its last request " + seen.requests.last_failure + last_line_of(last)};
 
@@ -87,8 +96,6 @@ Explanation explain_stall(const AppTrace& seen, Time since) {
   }
   if (std::optional<Explanation> error = find_library_error(seen)) return *error;
 
-  const auto restarts = std::ranges::count_if(
-      seen.starts, [&](const ProgramStart& start) { return start.began > since; });
   if (restarts > 2) {
     const ProgramStart& ended = last.ended ? last : seen.starts[seen.starts.size() - 2];
     return {.text = fmt::format("it exited and was restarted {} times{}", restarts,

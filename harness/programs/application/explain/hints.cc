@@ -1,6 +1,7 @@
 #include "harness/programs/application/explain/hints.h"
 
 #include <algorithm>
+#include "harness/programs/application/queues/queue_log.h"
 #include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {
@@ -23,7 +24,8 @@ std::string hint_from_brokers(const Program& program, const AppTrace& seen) {
   }
 
   const bool reads_topics = std::ranges::any_of(program.reads, is_topic);
-  if (wire_of(seen).traits.empty() && (reads_topics || seen.calls.empty()))
+  const bool has_kafka = seen.broker_logs.size() > queue_logs_of(seen).size();
+  if (has_kafka && wire_of(seen).traits.empty() && (reads_topics || seen.calls.empty()))
     return "It sent no request to Kafka; point it at $KAFKA_BOOTSTRAP_SERVERS or localhost:9092.";
   return reads_topics && wire_of(seen).positions.empty() && !seen.has_finished
              ? "It fetched from no topic; check the name in --reads."

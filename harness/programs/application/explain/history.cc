@@ -37,6 +37,7 @@ class StepFinder {
   std::vector<Step> find() && {
     for (const Exchange& exchange : wire_of(trace_).exchanges) add_exchange(exchange);
     add_resets();
+    add_moves();
     for (const ServerCall& call : trace_.calls) add_call(call);
     add_printed_lines();
     add_confirmation();
@@ -157,6 +158,42 @@ class StepFinder {
     }
   }
 
+  void add_moves() {
+    const QueueLog* log = queue_log_of(trace_, source_);
+    if (log == nullptr) return;
+    for (const QueueMove& move :
+         log->messages[static_cast<std::size_t>(source_->receipt.position)].moves) {
+      const ServerCall* call = move.call ? &trace_.calls[*move.call] : nullptr;
+      auto [kind, text] = meaning_of(move.event, *log);
+      const bool is_known = call == nullptr || call->responded.has_value();
+      if (!is_known)
+        text += move.is_delivery() ? ", but did not get to see it" : ", without a response";
+      steps_.push_back({.kind = kind,
+                        .at = call != nullptr && !move.is_delivery() ? call->sent : move.at,
+                        .start = kind == Step::Kind::dropped ? start_at(move.at) : move.start,
+                        .text = std::move(text),
+                        .call = call,
+                        .is_known = is_known,
+                        .move = &move});
+    }
+  }
+
+  static std::pair<Step::Kind, std::string> meaning_of(const QueueEvent& event,
+                                                       const QueueLog& log) {
+    using enum QueueEvent::Kind;
+    const std::string how = event.verb + (event.is_cumulative ? " for a later message" : "");
+    switch (event.kind) {
+      case parked: return {Step::Kind::stored, fmt::format("kept it with {} {}", how, event.name)};
+      case acknowledged: return {Step::Kind::committed, "acknowledged it with " + how};
+      case rejected: return {Step::Kind::committed, "dropped it with " + how};
+      case requeued: return {Step::Kind::returned, "sent it back with " + how};
+      case released:
+        return {Step::Kind::returned, fmt::format("{} took it back: {}", log.server, event.verb)};
+      case gone: return {Step::Kind::dropped, log.server + " was not going to deliver it"};
+      default: return {Step::Kind::received, "received it with " + event.verb};
+    }
+  }
+
   // If a command reads the output, any server may have it.
   bool is_to_output(const ServerCall& call) const {
     const IoChannel output(record_.topic);
@@ -173,6 +210,7 @@ class StepFinder {
     const bool is_known = call.responded && call.error.empty();
     std::string text = call.text + (call.data.empty() ? "" : " with " + call.data);
     if (call.kind == &request_kinds::tcp) text = "sent it to " + call.server;
+    if (call.is_one_way) text += ", without a confirm";
     if (!is_known) text += without_success(call.has_left, call.responded.has_value(), call.error);
     steps_.push_back({.kind = kind,
                       .at = call.sent,
@@ -202,6 +240,7 @@ class StepFinder {
 
   void add_call(const ServerCall& call) {
     if (call.kind == nullptr) return contains(call.inputs, input_) ? add_request(call) : void();
+    if (call.handles_input) return;  // See add_moves().
 
     const bool names_it = contains(call.inputs, input_) || attribution_.is_for(call, input_);
     const auto open = transactions_.find(call.transaction);
@@ -211,7 +250,7 @@ class StepFinder {
       return;
     }
 
-    const bool is_write = call.kind->purpose == Purpose::write;
+    const bool is_write = call.is_write();
     const bool is_returned = contains(call.returned, input_) && !names_it;
     if (is_returned) readers_.insert(call.start);
     if (is_write && names_it) {
@@ -370,6 +409,14 @@ void History::narrow_to(const std::string& statement) {
     if (step.kind == Step::Kind::written && step.statement != statement)
       step.kind = Step::Kind::stored;
   }
+}
+
+const QueueLog* queue_log_of(const AppTrace& trace, const FedRecord* input) {
+  if (input == nullptr || input->is_request() || input->has_offset()) return nullptr;
+  for (const QueueLog* log : queue_logs_of(trace)) {
+    if (log->server == IoChannel(input->receipt.queue).prefix + "-0") return log;
+  }
+  return nullptr;
 }
 
 reports::RecordHistory side_by_side(std::string subject, const History& baseline,

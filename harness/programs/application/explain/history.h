@@ -10,6 +10,7 @@
 
 #include "harness/programs/application/explain/attribution.h"
 #include "harness/programs/application/kafka/exchanges.h"
+#include "harness/programs/application/queues/queue_log.h"
 #include "reports/explanation.h"
 
 namespace faultline::harness {
@@ -26,6 +27,8 @@ struct Step {
     failed,     // The write or its commit got an error or no response, or was never sent.
     aborted,
     committed,  // The input was committed, or its request or its record was confirmed.
+    returned,   // The input has gone back to its queue.
+    dropped,    // The queue no longer has the input, although no process has acknowledged it.
     ended,      // A process that had the record has ended.
   };
 
@@ -35,8 +38,9 @@ struct Step {
   std::string text{};     // "fetched it"
   const Exchange* exchange = nullptr;
   const ServerCall* call = nullptr;
-  std::string statement{};  // See statement_of(). A commit has that of its last write.
-  bool is_known = true;     // The program has received the response.
+  std::string statement{};          // See statement_of(). A commit has that of its last write.
+  bool is_known = true;             // The program has received the response.
+  const QueueMove* move = nullptr;  // Set if the step concerns the input in its queue.
 
   /// Returns whether the request was sent, and nothing shows what became of it.
   bool is_in_doubt() const;
@@ -71,6 +75,9 @@ class History {
   const FedRecord* source_ = nullptr;
   std::vector<Step> steps_;  // In the order of time.
 };
+
+/// Returns the log of the queue that has this input, or nullptr if it is not in a queue.
+const QueueLog* queue_log_of(const AppTrace& trace, const FedRecord* input);
 
 /// Returns both histories in words. A long one loses steps in its middle.
 reports::RecordHistory side_by_side(std::string subject, const History& baseline,

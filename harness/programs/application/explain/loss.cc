@@ -8,6 +8,7 @@
 #include "harness/programs/application/explain/cause.h"
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
+#include "harness/programs/application/explain/queue_cause.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/records/text.h"
 
@@ -31,8 +32,12 @@ class LossCause {
         failed_(run.last(Step::Kind::failed)) {}
 
   Explanation find() const {
+    if (std::optional<Explanation> of_publish = cause_of_lost_publish(run_, it_))
+      return *of_publish;
     if (const Step* written = run_.last(Step::Kind::written)) return after_write(*written);
     if (std::optional<Explanation> of_library = library_error()) return *of_library;
+    if (queue_log_of(seen_, run_.source()) != nullptr)
+      return cause_of_lost_message(run_, baseline_, it_, missing_step());
 
     const Step* skipped = run_.first(Step::Kind::skipped, since_);
     if (skipped != nullptr && (commit_ == nullptr || skipped->at < commit_->at))

@@ -187,6 +187,9 @@ inline constexpr Mistake of_broker{
     "The program is known to use its client library correctly. Look for the mistake in what the "
     "brokers responded, and then in the library."};
 
+/// queue_mistakes.cc has this part of fix_of().
+std::string_view fix_of_queue_mistake(std::string_view id);
+
 /// Returns the fix for a mistake, or an empty string for an unknown id.
 inline std::string_view fix_of(std::string_view id) {
   for (const Mistake& known : {early_commit,       no_flush,
@@ -212,7 +215,7 @@ inline std::string_view fix_of(std::string_view id) {
                                poison_record,      unread_partition}) {
     if (known.id == id) return known.fix;
   }
-  return {};
+  return fix_of_queue_mistake(id);
 }
 
 }  // namespace faultline::harness::mistakes

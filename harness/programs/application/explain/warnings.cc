@@ -8,6 +8,7 @@
 #include "harness/faults/words.h"
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
+#include "harness/programs/application/explain/queue_cause.h"
 #include "harness/programs/application/kafka/exchanges.h"
 #include "harness/programs/application/records/channel.h"
 
@@ -41,7 +42,11 @@ ExplainedWarning explain_stopped_commits(const AppTrace& seen) {
   const auto last = std::find_if(seen.input.rbegin(), seen.input.rend(), [](const FedRecord& one) {
     return !one.is_request() && !one.is_acknowledged;
   });
-  const auto& [partition, offset] = last->receipt;
+  if (!last->has_offset())
+    return {"the program has left messages unacknowledged",
+            cause_of_waiting_input(seen).value_or(Explanation())};
+  const std::string& partition = last->receipt.queue;
+  const std::int64_t offset = last->receipt.position;
   return {"the program has stopped committing",
           {fmt::format("its offset of {} stays at {}, and its input ends at {}", partition,
                        wire_of(seen).committed_offset(partition), offset + 1)}};
@@ -96,7 +101,7 @@ ExplainedWarning explain_blocked(const AppTrace& seen) {
 
   Explanation cause = explain_stall(seen, seen.last_progress);
   if (!disturbance.bad_input) return {impact, cause};
-  return {impact + " after " + disturbance.bad_text, {cause.text, mistakes::poison_record.id}};
+  return {impact + " after " + disturbance.bad_text, {cause.text, mistake_of_poison(seen).id}};
 }
 
 }  // namespace

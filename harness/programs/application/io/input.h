@@ -33,6 +33,9 @@ class InputWriter {
   virtual Result<std::int32_t> add_partition(const std::string& channel) {
     return Error(Errc::invalid_argument, "'" + channel + "' has no partitions");
   }
+  /// Returns how long feed() has waited for its server since the last call. The feeder shortens its
+  /// next pauses by that, so that the input still ends soon after the faults.
+  virtual Duration take_time_lost() { return {}; }
   virtual void finish() {}
 };
 

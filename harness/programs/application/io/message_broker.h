@@ -1,6 +1,6 @@
-// The interfaces through which a run uses a message broker. kafka/ implements them, and the run,
-// the trace and the verdict know nothing else of it. To add a broker, implement these three and
-// plan/broker_faults.h, and register it in deployment.cc.
+// The interfaces through which a run uses a message broker. kafka/ and queues/ implement them, and
+// the run, the trace and the verdict know nothing else of it. To add a broker, implement these
+// three, and register it in deployment.cc.
 #pragma once
 
 #include "harness/programs/application/dependencies/gateway.h"
@@ -19,16 +19,20 @@ class BrokerProxy {
   /// Requires: serves(target).
   virtual std::unique_ptr<Stream> intercept(const Endpoint& target,
                                             std::unique_ptr<Stream> inner) = 0;
-  virtual ServeLogin login() const = 0;
-  /// Requires: the fault lasts for some time.
-  virtual void inject(const FaultSpec& fault) = 0;
+  virtual ServeLogin login() const { return {}; }
+  /// Takes a fault that changes the broker's responses for some time, such as a missing topic.
+  virtual void inject(const FaultSpec& /*fault*/) {}
 };
 
 /// The broker as one application uses it. Its input is this object itself.
 class BrokerClient : public Input {
  public:
-  /// Requires: carries() is true for each of the channels.
-  virtual std::unique_ptr<OutputStream> output(std::vector<std::string> channels) = 0;
+  /// A broker's output is either followed or queried, and the other function returns nullptr.
+  /// Requires: carries() is true for each channel.
+  virtual std::unique_ptr<OutputStream> output(const std::vector<std::string>& /*channels*/) {
+    return nullptr;
+  }
+  virtual std::unique_ptr<OutputQuery> query(const std::string& /*channel*/) { return nullptr; }
   virtual std::unique_ptr<BrokerProxy> proxy(Interceptor& interceptor) = 0;
 
   /// Returns how far the program's clock may jump now, before a session or a transaction expires.
@@ -49,6 +53,8 @@ class MessageBroker {
   /// Returns whether a program could read and write now, although some servers may be down. Called
   /// ten times a second.
   virtual bool can_serve() = 0;
+  /// The programs' clocks jump by `step`. A broker that redelivers on a timer must jump with them.
+  virtual void skip_time(Duration /*step*/) {}
 };
 
 }  // namespace faultline::harness

@@ -88,9 +88,7 @@ void estimate_times(std::span<WrittenRecord> rows, const AppTrace& seen, Time pr
   std::map<std::size_t, Time> by_input;
   std::vector<Time> all;
   for (const ServerCall& call : seen.calls) {
-    if (call.kind == nullptr || call.kind->purpose != Purpose::write || !call.has_taken_effect ||
-        call.is_idle)
-      continue;
+    if (!call.is_write() || !call.has_taken_effect || call.is_idle) continue;
     all.push_back(call.responded.value_or(call.sent));
     for (const std::size_t input : call.inputs) by_input.emplace(input, all.back());
   }

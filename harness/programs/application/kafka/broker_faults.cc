@@ -4,6 +4,7 @@
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/kafka/wire_log.h"
 #include "harness/programs/application/plan/input_runs.h"
+#include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/systems/kafka/spec/like.h"
 
@@ -210,7 +211,8 @@ std::vector<PlannedRun> loss_of_replicas(const Moment& send, const FaultSetting&
 std::vector<PlannedRun> changes_of_group(const FaultSetting& setting) {
   std::vector<PlannedRun> runs;
   // The last value of a key is not defined if its records are in two partitions.
-  if (has_changeable_input(setting) && setting.program.guarantee != checkers::Guarantee::last_value)
+  if (has_changeable_input(setting) && is_topic(setting.program.reads.front()) &&
+      setting.program.guarantee != checkers::Guarantee::last_value)
     runs.push_back(input_run(FaultCategory::change, FaultKind::add_partition,
                              setting.program.reads.front(), setting));
 
@@ -228,6 +230,7 @@ class KafkaFaults final : public BrokerFaults {
 
   std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
                                   const FaultSetting& setting) const override {
+    if (!has_brokers(setting.fault_free)) return {};
     return BrokerFormMaker(moment, setting).forms_of(category);
   }
 

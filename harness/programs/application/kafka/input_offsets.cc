@@ -14,7 +14,7 @@ std::size_t count_before(const std::vector<std::int64_t>& offsets, std::int64_t 
 void InputOffsets::read_new_input() {
   for (; inputs_read_ < trace_.input.size(); ++inputs_read_) {
     const FedRecord& record = trace_.input[inputs_read_];
-    if (record.is_request()) continue;
+    if (!record.has_offset()) continue;
     std::vector<std::int64_t>& offsets = offsets_[record.receipt.queue];
     offsets.insert(std::ranges::upper_bound(offsets, record.receipt.position),
                    record.receipt.position);

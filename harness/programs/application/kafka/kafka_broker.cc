@@ -59,10 +59,10 @@ class KafkaClient final : public BrokerClient {
   InputProgress progress() override { return offsets_.progress(); }
 
   bool is_acknowledged(const Receipt& receipt) const override {
-    return receipt.position < offsets_.acknowledged_offset(receipt.queue);
+    return receipt.is_offset && receipt.position < offsets_.acknowledged_offset(receipt.queue);
   }
 
-  std::unique_ptr<OutputStream> output(std::vector<std::string> channels) override {
+  std::unique_ptr<OutputStream> output(const std::vector<std::string>& channels) override {
     return topic_reader(cluster_.run, cluster_.health, channels);
   }
 

@@ -183,7 +183,7 @@ class WireLog final : public BrokerLog {
   std::set<std::pair<std::string, std::string>> libraries_;  // Their names and versions.
 };
 
-/// Requires: the trace has a WireLog.
+/// The log is empty if the run has no Kafka.
 const WireLog& wire_of(const AppTrace& trace);
 
 /// Requires: `message` is an M.

@@ -14,7 +14,7 @@ constexpr CategoryInfo all_fault_categories[] = {
     {FaultCategory::kill, "kill", "the program is killed", "process"},
     {FaultCategory::lost_response, "lost-response", "a connection breaks before a response",
      "requests"},
-    {FaultCategory::server_down, "server-down", "a database or mock server is down", "servers"},
+    {FaultCategory::server_down, "server-down", "a server of --with is down", "servers"},
     {FaultCategory::cut_off, "cut-off", "a leader or coordinator is isolated", "brokers"},
     {FaultCategory::sigterm, "sigterm", "the program gets SIGTERM", "process"},
     {FaultCategory::error_response, "error-response", "a response has an error code", "requests"},
@@ -28,6 +28,9 @@ constexpr CategoryInfo all_fault_categories[] = {
     {FaultCategory::pause, "pause", "the program pauses past session timeout", "process"},
     {FaultCategory::metadata, "metadata", "a leader, partition or topic is missing", "brokers"},
     {FaultCategory::network, "network", "partial request, throttling, DNS failure", "requests"},
+    {FaultCategory::lost_request, "lost-request", "a connection breaks at an ack or publish",
+     "requests"},
+    {FaultCategory::silence, "silence", "a queue is cut off past its heartbeats", "requests"},
     {FaultCategory::disk_full, "disk-full", "a broker's disk is full", "brokers"},
     {FaultCategory::outage, "outage", "brokers are down past client timeouts", "brokers"},
     {FaultCategory::broker_down, "broker-down", "a broker crashes, and may stay down", "brokers"},
@@ -107,6 +110,32 @@ std::vector<FaultForm> refusals_of_server(FaultCategory category, const Moment& 
   return forms;
 }
 
+bool reads_only_queues(const FaultSetting& setting) {
+  const auto is_own = [&](const std::string& item) { return is_queue(setting.fault_free, item); };
+  return !setting.program.reads.empty() && std::ranges::all_of(setting.program.reads, is_own);
+}
+
+/// Returns the faults of the connection to a queue.
+std::vector<FaultForm> faults_of_queue(FaultCategory category, const Moment& moment,
+                                       const FaultSetting& setting) {
+  const FaultMaker make(moment);
+  const Purpose purpose = moment.request->purpose;
+  if (category == FaultCategory::lost_request && !moment.is_after && purpose != Purpose::fetch)
+    return {{make.fault(FaultKind::lost_response, actor)}};
+  if (category != FaultCategory::silence) return {};
+
+  FaultSpec cut = make.lasting(FaultKind::partition, actor, beyond_session(setting.baseline));
+  cut.peer = moment.server;
+  return {{cut}};
+}
+
+bool has_response(const Moment& moment, const AppTrace& baseline) {
+  return !is_of_queue(*moment.request) ||
+         std::ranges::any_of(baseline.calls, [&](const ServerCall& call) {
+           return call.kind == moment.request && call.server == moment.server && !call.is_one_way;
+         });
+}
+
 /// A second instance would rightly fence the first if both had the same transactional id, and a
 /// command reads the files of only one.
 bool can_add_instance(const FaultSetting& setting) {
@@ -115,8 +144,11 @@ bool can_add_instance(const FaultSetting& setting) {
   const auto is_command = [](const std::string& output) {
     return IoChannel(output).kind == IoChannel::Kind::command;
   };
-  return takes_irregular_input(setting.fault_free) && program.confirms.empty() &&
-         !program.real_time && timeouts.rebalance > Duration{} &&
+  const bool can_share_input =
+      takes_irregular_input(setting.fault_free)
+          ? timeouts.rebalance > Duration{}
+          : reads_only_queues(setting) && applications_of(setting.fault_free).size() == 1;
+  return can_share_input && program.confirms.empty() && !program.real_time &&
          std::ranges::none_of(outputs_of(program), is_command) &&
          (program.count > 1 || timeouts.transaction == Duration{});
 }
@@ -163,7 +195,8 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
     return faults_of_process(category, make, setting);
   if (category == FaultCategory::lost_response && moment.is_after)
     return {{make.fault(FaultKind::lost_response, actor)}};
-  if (category == FaultCategory::late_response && moment.is_after)
+  if (category == FaultCategory::late_response && moment.is_after &&
+      has_response(moment, setting.baseline))
     return {{FaultMaker::with_latency(make.fault(FaultKind::late_response, actor), late_by)}};
 
   if (category == FaultCategory::change)
@@ -174,14 +207,18 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
                ? restarts_of_silent_servers(moment, setting)
                : setting.broker.forms_of(category, moment, setting);
   if (category == FaultCategory::server_down) return restarts_of(moment.server, moment);
+  if (is_of_queue(*moment.request)) return faults_of_queue(category, moment, setting);
   return refusals_of_server(category, moment, setting);
 }
 
 bool has_changeable_input(const FaultSetting& setting) {
   const Program& program = setting.program;
+  const auto takes_messages = [&](const std::string& item) {
+    return is_topic(item) || is_queue(setting.fault_free, item);
+  };
   return applications_of(setting.fault_free).front()->name == program.name &&
-         !program.reads.empty() && std::ranges::all_of(program.reads, is_topic) &&
-         program.confirms.empty() && program.input_time != Duration{};
+         !program.reads.empty() && std::ranges::all_of(program.reads, takes_messages) &&
+         program.enqueue.empty() && program.confirms.empty() && program.input_time != Duration{};
 }
 
 FaultSpec FaultMaker::fault(FaultKind kind, std::string_view node) const {

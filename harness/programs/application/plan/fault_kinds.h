@@ -32,6 +32,8 @@ enum class FaultCategory : std::uint8_t {
   pause,
   metadata,
   network,
+  lost_request,
+  silence,
   disk_full,
   outage,
   broker_down,
@@ -92,9 +94,13 @@ inline constexpr Duration longest_fault_time = 1h;
 /// Most clients tolerate a fault of this length.
 inline constexpr Duration short_fault_time = 20s;
 
-/// Returns: a duration long enough for the program's group to drop the program.
+/// Returns: a duration long enough for the program's group to drop the program, and for a
+/// queue to take its messages back.
 inline Duration beyond_session(const AppTrace& baseline) {
-  return baseline.client.timeouts.session_or_default() + 5s;
+  const ClientTimeouts& timeouts = baseline.client.timeouts;
+  return std::max(timeouts.session_or_default(),
+                  std::min(timeouts.redelivery, longest_fault_time)) +
+         5s;
 }
 
 /// Creates the faults that are triggered at one moment.
@@ -120,7 +126,8 @@ class FaultMaker {
 std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
                                 const FaultSetting& setting);
 
-/// Returns whether the harness itself writes the program's input to topics, while the program runs.
+/// Returns whether the harness itself writes the program's input to topics or queues, while the
+/// program runs.
 bool has_changeable_input(const FaultSetting& setting);
 
 /// Returns how long a fault prevents the program from working.

@@ -21,7 +21,8 @@ const FedRecord* model_in(const std::string& topic, const AppTrace& baseline) {
   for (std::size_t index = 0; index < baseline.input.size(); ++index) {
     const FedRecord& record = baseline.input[index];
     const std::string& queue = record.receipt.queue;
-    if (queue.substr(0, queue.rfind('-')) != topic || record.value.empty()) continue;
+    const std::size_t name_end = record.receipt.is_offset ? queue.rfind('-') : queue.size();
+    if (queue.substr(0, name_end) != topic || record.value.empty()) continue;
     if (first == nullptr) first = &record;
     if (index >= first_burst_after_backlog(baseline.input.size()) &&
         !is_in_backlog(record, baseline))
@@ -59,6 +60,7 @@ BadRecordRuns bad_record_runs(const FaultSetting& setting) {
     if (model == nullptr) continue;
     for (const std::string& form : bad_forms_of(model->value)) {
       if (form == too_large_form && std::ranges::none_of(program.writes, is_topic)) continue;
+      if (!is_topic(topic) && (form == "tombstone" || form == too_large_form)) continue;
       PlannedRun run = input_run(FaultCategory::bad_record, FaultKind::bad_record, topic, setting);
       run.faults.front().form = form;
       const bool is_new_way = ways.insert(form.substr(0, form.find(' '))).second;

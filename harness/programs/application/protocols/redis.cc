@@ -1,26 +1,28 @@
 // Parses versions 2 and 3 of the Redis protocol (see "Redis serialization protocol specification").
 #include <re2/re2.h>
+#include <deque>
 #include <optional>
+#include <utility>
 #include "base/text.h"
-#include "harness/programs/application/protocols/wire_protocol.h"
+#include "harness/programs/application/protocols/redis_queues.h"
 
 namespace faultline::harness {
 namespace {
 
 class RedisProtocol final : public WireProtocol {
  public:
+  explicit RedisProtocol(bool has_queues) {
+    if (has_queues) queues_.emplace();
+  }
+
   std::vector<WireRequest> read_requests(std::string_view bytes) override {
     std::vector<WireRequest> requests;
+    if (std::exchange(is_new_, false)) uses_tls_ = begins_tls(bytes);
     from_client_.add(bytes);
-    while (const std::optional<std::vector<std::string_view>> words = next_value(from_client_)) {
+    while (const std::optional<std::vector<RedisWord>> words = next_value(from_client_)) {
       WireRequest& request = requests.emplace_back();
-      if (words->empty()) continue;
-
-      request.text = in_capitals(words->front());
-      request.kind = kind_of(request.text);
-      for (const std::string_view word : std::span(*words).subspan(1)) {
-        if (request.kind != nullptr) request.text += " " + std::string(word);
-      }
+      if (!words->empty()) read_command(*words, request);
+      if (queues_ && !request.is_one_way) commands_.push_back(request.parts);
     }
     return requests;
   }
@@ -30,26 +32,59 @@ class RedisProtocol final : public WireProtocol {
     from_server_.add(bytes);
     while (!from_server_.unread().empty()) {
       const char type = from_server_.unread().front();
-      const std::optional<std::vector<std::string_view>> words = next_value(from_server_);
+      const std::optional<std::vector<RedisWord>> words = next_value(from_server_);
       if (!words) break;
+      if (type == '>' || is_of_subscription(*words)) continue;  // No request waits for these.
 
-      const bool is_error = type == '-' || type == '!';
-      const std::string text(words->empty() ? "" : words->front());
+      // Clients send CLIENT SETINFO to each server, and expect that those before 7.2 refuse it.
+      const std::string text(words->empty() ? "" : words->front().text);
+      const bool is_error = (type == '-' || type == '!') && text.find("'SETINFO'") == text.npos;
       const bool is_queued = type == '+' && text == "QUEUED";
-      // A push message ('>') is not a response to any request.
-      if (type != '>')
-        responses.push_back({text, is_error, !is_error && !words->empty(), is_queued});
+      WireResponse& response = responses.emplace_back(
+          WireResponse{text, is_error, !is_error && !words->empty(), is_queued});
+      if (commands_.empty()) continue;
+
+      const std::vector<std::string> command = std::move(commands_.front());
+      commands_.pop_front();
+      if (!is_error && !is_queued) response.events = RedisQueues::read_reply(command, *words);
+      // Workers announce themselves with PUBLISH every few seconds, which stores nothing.
+      if (!command.empty() && command.front() == "PUBLISH") response.has_changed_data = false;
     }
     return responses;
   }
 
+  std::string foreign_protocol() const override { return uses_tls_ ? "TLS" : ""; }
+
  private:
+  /// In version 2, what Pub/Sub sends has the form of any other reply.
+  bool is_of_subscription(std::span<const RedisWord> words) const {
+    return has_subscribed_ && words.size() > 1 &&
+           (words.front().text.ends_with("subscribe") || words.front().text.ends_with("message"));
+  }
+
+  void read_command(std::span<const RedisWord> words, WireRequest& request) {
+    const std::string name = in_capitals(words.front().text);
+    request.text = name;
+    request.is_one_way = name.ends_with("SUBSCRIBE");
+    has_subscribed_ = has_subscribed_ || request.is_one_way;
+    if (!request.is_one_way) request.kind = kind_of(name);
+    // The text of a script would hide its keys and arguments.
+    for (const RedisWord& word : words.subspan(name == "EVAL" && words.size() > 1 ? 2 : 1)) {
+      if (request.kind != nullptr) request.text += " " + std::string(word.text);
+    }
+    if (!queues_) return;
+
+    request.parts = {name};
+    for (const RedisWord& word : words.subspan(1)) request.parts.emplace_back(word.text);
+    queues_->read_request(request);
+  }
+
   static const RequestKind* kind_of(const std::string& command) {
     static const RE2 session_commands(
         "AUTH|HELLO|SELECT|PING|CLIENT|COMMAND|CONFIG|INFO|MULTI|(UN)?WATCH|QUIT");
     static const RE2 reads(
         "H?M?GET|HGETALL|H?EXISTS|SM?ISMEMBER|SMEMBERS|.*RANGE|.*LEN|.CARD|ZSCORE|.?SCAN|H?KEYS|P?"
-        "TTL|TYPE");
+        "TTL|TYPE|XPENDING|XINFO");
     if (RE2::FullMatch(command, session_commands)) return nullptr;
     return RE2::FullMatch(command, reads) ? &request_kinds::redis_read
                                           : &request_kinds::redis_write;
@@ -57,11 +92,18 @@ class RedisProtocol final : public WireProtocol {
 
   /// Returns all strings in the next value at any nesting depth, or nothing if the value is
   /// incomplete.
-  static std::optional<std::vector<std::string_view>> next_value(MessageBuffer& buffer) {
+  static std::optional<std::vector<RedisWord>> next_value(MessageBuffer& buffer) {
     constexpr std::string_view line_end = "\r\n";
-    std::vector<std::string_view> words;
+    std::vector<RedisWord> words;
     std::string_view rest = buffer.unread();
-    for (std::size_t missing = 1; missing > 0; --missing) {
+    // The number of values that each open aggregate still lacks.
+    for (std::vector<std::size_t> missing{1}; !missing.empty();) {
+      if (missing.back() == 0) {
+        missing.pop_back();
+        continue;
+      }
+      --missing.back();
+
       const std::size_t end = rest.find(line_end, 1);
       if (end == std::string_view::npos) return std::nullopt;
 
@@ -76,12 +118,12 @@ class RedisProtocol final : public WireProtocol {
       // Aggregates (*~>%) announce more values, and bulk types ($=!) announce a byte count. All
       // other values fit on their line.
       if (is_one_of("*~>%")) {
-        missing += type == '%' ? 2 * size : size;
+        missing.push_back(type == '%' ? 2 * size : size);
       } else if (!is_one_of("$=!")) {
-        words.push_back(line);
+        if (type != '_') words.push_back({line, missing.size()});
       } else if (line != "-1") {
         if (rest.size() < size + line_end.size()) return std::nullopt;
-        words.push_back(rest.substr(0, size));
+        words.push_back({rest.substr(0, size), missing.size()});
         rest.remove_prefix(size + line_end.size());
       }
     }
@@ -92,10 +134,17 @@ class RedisProtocol final : public WireProtocol {
 
   MessageBuffer from_client_;
   MessageBuffer from_server_;
+  bool is_new_ = true;
+  bool uses_tls_ = false;
+  bool has_subscribed_ = false;
+  std::optional<RedisQueues> queues_;
+  std::deque<std::vector<std::string>> commands_;  // With queues, those without a reply so far.
 };
 
 }  // namespace
 
-std::unique_ptr<WireProtocol> make_redis_protocol() { return std::make_unique<RedisProtocol>(); }
+std::unique_ptr<WireProtocol> make_redis_protocol(bool has_queues) {
+  return std::make_unique<RedisProtocol>(has_queues);
+}
 
 }  // namespace faultline::harness

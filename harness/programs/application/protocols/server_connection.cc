@@ -13,38 +13,53 @@ namespace {
 
 class ServerConnection final : public InterceptedStream {
  public:
-  ServerConnection(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner)
+  ServerConnection(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner,
+                   std::unique_ptr<QueueWatcher> watcher)
       : InterceptedStream(interceptor, std::move(inner)),
         seen_(interceptor.seen),
         server_(server),
         server_starts_(server.node.starts()),
-        protocol_(make_wire_protocol(server.protocol)) {}
+        watcher_(std::move(watcher)),
+        protocol_(watcher_ != nullptr && server.protocol == Protocol::redis
+                      ? make_redis_protocol(/*has_queues=*/true)
+                      : make_wire_protocol(server.protocol)) {}
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
     std::string bytes;
     for (const Bytes piece : pieces) bytes += as_text(piece);
 
-    last_write_ = now();
-    std::vector<ServerCall*> calls;
     const std::size_t taken = bytes.size();
-    for (const WireRequest& request : protocol_->read_requests(bytes)) {
-      ServerCall* call = calls.emplace_back(TRY(hold_request(request)));
+    const std::vector<WireRequest> requests = protocol_->read_requests(bytes);
+    if (const std::string foreign = protocol_->foreign_protocol();
+        !foreign.empty() && watcher_ != nullptr)
+      seen_.interference.unreadable.insert(server_.node.name() + " in " + foreign);
+    for (Awaited& earlier : awaited_) {
+      if (earlier.key.empty()) earlier.since = now();
+    }
+
+    std::vector<Awaited> sent;
+    for (const WireRequest& request : requests) {
+      ServerCall* call = sent.emplace_back(TRY(hold_request(request))).call;
       if (call != nullptr && is_http(*call->kind)) refuse_http(*call);
       if (call != nullptr && is_sql(*call->kind)) refuse_sql(*call, request, bytes);
+      if (call != nullptr && is_lost_on_its_way(*call)) TRY(break_connection());
     }
-    set_awaits_response(!awaited_.empty() && !injected_ && server_.protocol != Protocol::tcp);
+    set_awaits_response(awaits_response() && !injected_ && server_.protocol != Protocol::tcp);
     if (injected_) return taken;
 
-    for (ServerCall* call : calls) {
-      if (call != nullptr) call->has_left = true;
+    for (std::size_t index = 0; index < sent.size(); ++index) {
+      if (sent[index].call != nullptr) sent[index].call->has_left = true;
+      watch(requests[index].events, sent[index]);
     }
     TRY(write_all(inner(), as_bytes(bytes), no_deadline));
+    TRY(finish_one_way(sent));
     return taken;
   }
 
   Result<std::size_t> read_some(MutableBytes buffer, Time) override {
     Result<std::size_t> count = injected_ ? std::size_t{0} : read_from_server(buffer);
     has_ended_ = !count || *count == 0;
+    if (has_ended_ && watcher_ != nullptr) watcher_->on_end();
     if (!injected_) return count;
     if (!std::exchange(is_injecting_, true)) TRY(interceptor().slow_down_retry());
 
@@ -55,8 +70,10 @@ class ServerConnection final : public InterceptedStream {
   }
 
   bool has_request_in_flight(Duration unknown_for) const override {
-    if (awaited_.empty() || injected_ || has_ended_) return false;
-    return now() - last_write_ < (server_.protocol == Protocol::tcp ? unknown_for : blocked_after);
+    const Duration age_max = server_.protocol == Protocol::tcp ? unknown_for : blocked_after;
+    return !injected_ && !has_ended_ && std::ranges::any_of(awaited_, [&](const Awaited& one) {
+      return !one.blocks && now() - one.since < age_max;
+    });
   }
 
  private:
@@ -68,10 +85,41 @@ class ServerConnection final : public InterceptedStream {
   static constexpr std::size_t whole_calls_max = 20'000;
   static constexpr std::size_t whole_call_bytes_max = 4096;
 
+  // A program that polls more often than this does not sleep between its polls.
+  static constexpr Duration poll_interval_min = 2ms;
+
   struct Awaited {
     ServerCall* call = nullptr;  // This is null if faults cannot target the request.
+    std::size_t index = 0;       // Of the call in AppTrace::calls.
     Reached before{};
+    std::string key{};  // This member and the next are those of WireRequest.
+    bool blocks = false;
+    Time since{};
   };
+
+  /// A response, and the call that it answers or that it is.
+  struct Arrival {
+    const WireResponse& response;
+    std::optional<Awaited> awaited;
+    bool is_repetition = false;  // See QueueWatcher::take().
+  };
+
+  bool awaits_response() const { return !std::ranges::all_of(awaited_, &Awaited::blocks); }
+
+  bool watch(std::span<const QueueEvent> events, const Awaited& awaited) {
+    bool has_repetition = false;
+    const auto call = awaited.call != nullptr ? std::optional(awaited.index) : std::nullopt;
+    for (const QueueEvent& event : events)
+      has_repetition = (watcher_ != nullptr && watcher_->take(event, call)) || has_repetition;
+    return has_repetition;
+  }
+
+  /// The program cannot tell such a loss from that of the response, and may not wait for one.
+  bool is_lost_on_its_way(const ServerCall& call) {
+    return is_of_queue(*call.kind) && interceptor().take_fault([&](const FaultSpec& fault) {
+      return fault.kind == FaultKind::lost_response && fault.when == call.kind->before.name;
+    }) != nullptr;
+  }
 
   const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
     return interceptor().take_fault([&](const FaultSpec& fault) {
@@ -142,35 +190,67 @@ class ServerConnection final : public InterceptedStream {
     return integer_value<unsigned>(fault.error).value_or(503);
   }
 
-  // Records the request and pauses it at its "before" probe. Returns nullptr if the request is not
-  // recorded.
-  Result<ServerCall*> hold_request(const WireRequest& request) {
-    if (request.kind == nullptr || seen_.calls.size() >= output_records_max)
-      return awaited_.emplace_back().call;
+  Awaited record(const RequestKind* kind, const std::string& text, const std::string& data) {
+    if (kind == nullptr || seen_.calls.size() >= output_records_max) return {};
 
-    const auto kept = [this](const std::string& text) {
-      return one_line(secrets_.masked(text),
+    const auto kept = [this](const std::string& whole) {
+      return one_line(secrets_.masked(whole),
                       seen_.calls.size() < whole_calls_max ? whole_call_bytes_max : text_bytes_max);
     };
     if (!transaction_) transaction_ = seen_.calls.size();
-    ServerCall& call = seen_.calls.emplace_back(ServerCall{
-        .start = interceptor().start,
-        .server = server_.node.name(),
-        .kind = request.kind,
-        .text = kept(request.text),
-        .data = kept(request.data),
-        .inputs = seen_.identity.input_ids().distinct_in(request.text + " " + request.data),
-        .transaction = *transaction_,
-        .occurrence = interceptor().next_occurrence(request.kind->before),
-        .sent = now()});
+    ServerCall& call = seen_.calls.emplace_back(
+        ServerCall{.start = interceptor().start,
+                   .server = server_.node.name(),
+                   .kind = kind,
+                   .text = kept(text),
+                   .data = kept(data),
+                   .inputs = seen_.identity.input_ids().distinct_in(text + " " + data),
+                   .transaction = *transaction_,
+                   .occurrence = interceptor().next_occurrence(kind->before),
+                   .sent = now()});
     if (call.kind == &request_kinds::sql_commit)
       call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
+    return {&call, seen_.calls.size() - 1};
+  }
 
-    set_last_request(*call.kind);
-    const Reached before = TRY(interceptor().reach(
-        call.kind->before, server_.id, interceptor().context_of(*call.kind, statement_of(call))));
-    awaited_.push_back({&call, before});
-    return &call;
+  // Records the request and pauses it at its "before" probe.
+  Result<Awaited> hold_request(const WireRequest& request) {
+    for (const QueueEvent& event : request.events) {
+      if (watcher_ != nullptr) TRY(watcher_->prepare(event));
+    }
+
+    Awaited awaited = record(request.kind, request.text, request.data);
+    awaited.key = request.key;
+    awaited.blocks = request.blocks;
+    awaited.since = now();
+    if (ServerCall* call = awaited.call) {
+      call->is_one_way = request.is_one_way;
+      call->is_idle = call->kind == &request_kinds::delivery;  // Until it has a message.
+      set_last_request(*call->kind);
+      awaited.before =
+          TRY(interceptor().reach(call->kind->before, server_.id,
+                                  interceptor().context_of(*call->kind, statement_of(*call))));
+    }
+    if (!request.is_one_way) awaited_.push_back(awaited);
+    return awaited;
+  }
+
+  // All of them have left, even if a fault hits at the first one.
+  Result<> finish_one_way(std::span<const Awaited> sent) {
+    const auto is_one_way = [](const Awaited& one) {
+      return one.call != nullptr && one.call->is_one_way;
+    };
+    for (const Awaited& one : sent) {
+      if (!is_one_way(one)) continue;
+      one.call->responded = now();
+      one.call->has_taken_effect = one.call->has_changed_data = true;
+    }
+    for (const Awaited& one : sent) {
+      if (!is_one_way(one)) continue;
+      TRY(hold_response(*one.call, one.before, {.has_changed_data = true}));
+      end_transaction();
+    }
+    return {};
   }
 
   // A server that has lost power sends nothing. The supervisor has no TCP keep-alive to detect the
@@ -183,25 +263,64 @@ class ServerConnection final : public InterceptedStream {
     }
     if (!count || *count == 0) return count;
 
-    if (ServerCall* call = awaited_.empty() ? nullptr : awaited_.front().call)
+    if (watcher_ != nullptr) TRY(watcher_->await_input());
+    if (ServerCall* call =
+            awaited_.empty() || !awaited_.front().key.empty() ? nullptr : awaited_.front().call)
       std::ranges::copy(seen_.identity.input_ids().distinct_in(as_text(buffer.first(*count))),
                         std::back_inserter(call->returned));
-    for (const WireResponse& response : protocol_->read_responses(as_text(buffer.first(*count)))) {
-      if (response.is_error) note_error(response);
-      if (awaited_.empty()) continue;
 
-      const Awaited awaited = awaited_.front();
-      awaited_.pop_front();
-      if (awaited_.empty()) set_awaits_response(false);
-      if (awaited.call != nullptr) TRY(hold_response(*awaited.call, awaited.before, response));
-      if (!response.is_in_transaction) end_transaction();
+    // The server has sent all of them, even if a fault hits at the first one.
+    const std::vector<WireResponse> responses =
+        protocol_->read_responses(as_text(buffer.first(*count)));
+    std::vector<Arrival> arrivals;
+    for (const WireResponse& response : responses) {
+      Arrival& arrival = arrivals.emplace_back(response, call_for(response));
+      arrival.is_repetition = watch(response.events, arrival.awaited.value_or(Awaited()));
     }
+    if (!arrivals.empty() && !awaits_response()) set_awaits_response(false);
+
+    for (const Arrival& arrival : arrivals) TRY(pass(arrival, &arrival == &arrivals.back()));
     return count;
   }
 
+  /// Removes the request that `response` answers, or records a pushed message as a call.
+  std::optional<Awaited> call_for(const WireResponse& response) {
+    if (response.is_pushed) {
+      if (!response.data) return std::nullopt;
+      Awaited pushed = record(&request_kinds::delivery, response.text, *response.data);
+      if (pushed.call != nullptr) pushed.call->has_left = true;
+      return pushed;
+    }
+
+    const auto found = std::ranges::find(awaited_, response.key, &Awaited::key);
+    if (found == awaited_.end()) return std::nullopt;
+    Awaited awaited = std::move(*found);
+    awaited_.erase(found);
+    return awaited;
+  }
+
+  Result<> pass(const Arrival& arrival, bool is_last) {
+    const WireResponse& response = arrival.response;
+    ServerCall* call = arrival.awaited ? arrival.awaited->call : nullptr;
+    if (response.is_error) note_error(response, call);
+    if (!arrival.awaited) return {};
+
+    const bool is_empty_poll = call != nullptr && call->kind == &request_kinds::delivery &&
+                               response.events.empty() && !response.is_error;
+    if (is_empty_poll) {
+      const bool is_hasty = call->sent - last_empty_poll_ < poll_interval_min;
+      if (is_hasty && !arrival.awaited->blocks) TRY(interceptor().slow_down_retry());
+      call->responded = last_empty_poll_ = now();
+    } else if (call != nullptr) {
+      if (arrival.is_repetition) TRY(interceptor().slow_down_retry());
+      TRY(hold_response(*call, arrival.awaited->before, response, is_last && awaited_.empty()));
+    }
+    if (!response.is_in_transaction) end_transaction();
+    return {};
+  }
+
   // An HTTP status means little without its request.
-  void note_error(const WireResponse& response) {
-    const ServerCall* call = awaited_.empty() ? nullptr : awaited_.front().call;
+  void note_error(const WireResponse& response, const ServerCall* call) {
     seen_.last_server_error = server_.node.name() + " said: " + shown(response);
     if (call != nullptr && is_http(*call->kind))
       seen_.last_server_error += " for " + one_line(call->text, text_bytes_max);
@@ -213,7 +332,8 @@ class ServerConnection final : public InterceptedStream {
 
   // Records the call's outcome, pauses at its "after" probe, and applies any pending response
   // fault.
-  Result<> hold_response(ServerCall& call, const Reached& before, const WireResponse& response) {
+  Result<> hold_response(ServerCall& call, const Reached& before, const WireResponse& response,
+                         bool is_last = true) {
     // PostgreSQL responds with ROLLBACK to the commit of a failed transaction.
     const bool is_commit = call.kind == &request_kinds::sql_commit;
     const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
@@ -230,8 +350,9 @@ class ServerConnection final : public InterceptedStream {
     if (!call.is_idle) interceptor().note_transfer(*call.kind, statement_of(call));
     // Startup requests and empty polls are not worth targeting with a fault.
     const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
-    if (is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) {
-      seen_.add_moment(call.kind->before, call.server, before);
+    if ((is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) ||
+        call.kind == &request_kinds::subscribe) {
+      if (!response.is_pushed) seen_.add_moment(call.kind->before, call.server, before);
       seen_.add_moment(call.kind->after, call.server, after);
     }
 
@@ -240,8 +361,8 @@ class ServerConnection final : public InterceptedStream {
     if (is_lost) return break_connection();
     if (const FaultSpec* fault = take_fault(FaultKind::late_response, call))
       TRY(interceptor().delay(fault->latency->low));
-    if (has_failed && awaited_.empty()) TRY(interceptor().slow_down_retry());
-    call.responded = now();
+    if (has_failed && is_last) TRY(interceptor().slow_down_retry());
+    if (!call.is_one_way) call.responded = now();
     if (has_failed) call.error = shown(response);
     if (const FaultSpec* fault = is_http(*call.kind) ? take_error(call) : nullptr)
       respond_with_error(call, status_of(*fault));
@@ -270,11 +391,12 @@ class ServerConnection final : public InterceptedStream {
   const PassedEnvironment secrets_ = secrets_of(interceptor().run.scenario);
   const ServerEnd server_;
   const std::uint64_t server_starts_;
+  const std::unique_ptr<QueueWatcher> watcher_;  // Null if the server has no queues.
   const std::unique_ptr<WireProtocol> protocol_;
 
   // These members change, and exist only in memory.
   std::deque<Awaited> awaited_;
-  Time last_write_{};
+  Time last_empty_poll_{};
   bool has_ended_ = false;             // No further response can arrive.
   std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;
@@ -287,8 +409,10 @@ class ServerConnection final : public InterceptedStream {
 }  // namespace
 
 std::unique_ptr<Stream> intercept_calls(Interceptor& interceptor, const ServerEnd& server,
-                                        std::unique_ptr<Stream> inner) {
-  return std::make_unique<ServerConnection>(interceptor, server, std::move(inner));
+                                        std::unique_ptr<Stream> inner,
+                                        std::unique_ptr<QueueWatcher> watcher) {
+  return std::make_unique<ServerConnection>(interceptor, server, std::move(inner),
+                                            std::move(watcher));
 }
 
 }  // namespace faultline::harness

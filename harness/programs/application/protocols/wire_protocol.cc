@@ -60,6 +60,8 @@ std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol) {
     case Protocol::postgres: return make_postgres_protocol();
     case Protocol::mysql: return make_mysql_protocol();
     case Protocol::redis: return make_redis_protocol();
+    case Protocol::amqp: return make_amqp_protocol();
+    case Protocol::nats: return make_nats_protocol();
     case Protocol::http: return std::make_unique<HttpProtocol>();
     case Protocol::tcp: break;
   }

@@ -1,14 +1,16 @@
 // WireProtocol: finds the requests and the responses in the bytes of one connection to a server.
 // Pure.
 //
-// It only observes. Bytes that it cannot parse, such as TLS, yield no requests. It is used only to
-// place faults and to write explanations, so no verdict depends on it.
+// It only observes. Bytes that it cannot parse, such as TLS, yield no requests. It is used to place
+// faults and to write explanations, and to see which input of a queue is still to be processed.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
+#include "harness/programs/application/protocols/queue_event.h"
 #include "harness/programs/application/protocols/sql_errors.h"
 #include "harness/programs/application/records/text.h"
 #include "harness/programs/application/trace/request_kind.h"
@@ -27,6 +29,14 @@ struct WireRequest {
   // the bytes that were just read follow it.
   std::size_t executing_bytes = 0;
   std::size_t bytes_after = 0;
+
+  std::string key{};  // Its response has the same key. Responses without one arrive in order.
+  bool is_one_way = false;
+  bool blocks = false;  // The server responds only when it has a message, or after a timeout.
+  std::vector<QueueEvent> events{};
+  /// What a client needs to repeat a write to a queue. Redis: its words. AMQP: the exchange, the
+  /// routing key, the encoded properties and the body. NATS: the subject, the headers and the body.
+  std::vector<std::string> parts{};
 };
 
 struct WireResponse {
@@ -34,10 +44,15 @@ struct WireResponse {
   bool is_error = false;
   bool has_changed_data = false;
   bool is_in_transaction = false;  // The request's changes still need a commit.
+
+  std::string key{};
+  bool is_pushed = false;  // No request has asked for it. With `data`, it delivers a message.
+  std::optional<std::string> data{};
+  std::vector<QueueEvent> events{};
 };
 
 /// Each function parses the next bytes in its direction, and returns the messages that they
-/// complete. Each request has one response, and responses arrive in request order.
+/// complete.
 class WireProtocol {
  public:
   virtual ~WireProtocol() = default;
@@ -47,12 +62,22 @@ class WireProtocol {
   virtual std::string failing_request(const SqlError& /*error*/, bool /*is_commit*/) const {
     return {};
   }
+  /// Names what the client speaks, such as "TLS", if that is known to be another protocol.
+  virtual std::string foreign_protocol() const { return {}; }
 };
 
 std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol);
 std::unique_ptr<WireProtocol> make_postgres_protocol();
 std::unique_ptr<WireProtocol> make_mysql_protocol();
-std::unique_ptr<WireProtocol> make_redis_protocol();
+/// With `has_queues`, the commands of lists and streams are deliveries, acks and publishes.
+std::unique_ptr<WireProtocol> make_redis_protocol(bool has_queues = false);
+std::unique_ptr<WireProtocol> make_amqp_protocol();
+std::unique_ptr<WireProtocol> make_nats_protocol();
+
+/// Returns whether the encoded properties of a message have the delivery mode 2.
+bool is_persistent_in_amqp(std::string_view properties);
+/// Returns whether a connection that begins with these bytes is one of TLS.
+inline bool begins_tls(std::string_view bytes) { return bytes.starts_with("\x16\x03"); }
 
 /// Classifies SQL text. If it has several statements, a commit outranks a write, and a write
 /// outranks a read. Returns nullptr for BEGIN, SET and similar statements.

@@ -46,6 +46,26 @@ bool takes_irregular_input(const Scenario& scenario) {
          std::ranges::all_of(all.front()->reads, is_topic);
 }
 
+bool is_queue(const Scenario& scenario, const std::string& channel) {
+  const IoChannel parts(channel);
+  const Program* server =
+      parts.kind == IoChannel::Kind::server ? program_named(scenario, parts.prefix) : nullptr;
+  if (server == nullptr) return false;
+  if (server->protocol == Protocol::redis)
+    return !parts.text.empty() && parts.text.find(' ') == std::string::npos;
+  return server->protocol == Protocol::amqp || server->protocol == Protocol::nats;
+}
+
+bool has_queues(const Scenario& scenario, const Program& server) {
+  const auto is_its_queue = [&](const std::string& channel) {
+    return IoChannel(channel).prefix == server.name && is_queue(scenario, channel);
+  };
+  return std::ranges::any_of(spec_of(scenario).programs, [&](const Program& one) {
+    return std::ranges::any_of(one.reads, is_its_queue) ||
+           std::ranges::any_of(outputs_of(one), is_its_queue);
+  });
+}
+
 PassedEnvironment secrets_of(const Scenario& scenario) {
   std::vector<std::string> names;
   for (const Program& program : spec_of(scenario).programs)

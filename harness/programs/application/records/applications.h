@@ -22,6 +22,14 @@ bool has_input(const Scenario& scenario, const Program& application);
 /// The input can contain transactions and gaps if there is a single application and it reads only
 /// topics.
 bool takes_irregular_input(const Scenario& scenario);
+/// Returns whether the channel is a queue or an exchange of RabbitMQ, a subject of NATS, or a list
+/// or a stream of Redis. A statement for Redis has several words.
+bool is_queue(const Scenario& scenario, const std::string& channel);
+/// Returns whether an application reads or writes a queue of this server.
+bool has_queues(const Scenario& scenario, const Program& server);
+inline bool has_brokers(const Scenario& scenario) {
+  return spec_of(scenario).cluster.brokers.high > 0;
+}
 /// Returns the environment variables that are passed to any application.
 PassedEnvironment secrets_of(const Scenario& scenario);
 

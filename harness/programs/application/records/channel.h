@@ -6,6 +6,7 @@
 //   PUT http://localhost:8080/orders/{{id}}  requests to the program; the default method is POST
 //   postgres:select id from invoices         a statement for that server. Of a mock server, the
 //                                            calls that begin with the text
+//   rabbitmq:orders                          a queue of that server (see is_queue())
 //   sh:cat invoices.txt                      a command that sees the program's files
 #pragma once
 

@@ -56,8 +56,9 @@ class InputMaker {
 
  private:
   Result<> generate(const Program& program) {
-    const auto is_command = [](const std::string& item) {
-      return !is_topic(item) && IoChannel(item).kind != IoChannel::Kind::http;
+    const auto is_command = [this](const std::string& item) {
+      return !is_topic(item) && IoChannel(item).kind != IoChannel::Kind::http &&
+             !is_queue(scenario_, item);
     };
     const bool has_only_commands = std::ranges::all_of(channels_, is_command);
     const auto count = static_cast<std::size_t>(

@@ -15,11 +15,16 @@
 
 namespace faultline::harness {
 
+/// A request that enqueues a message, in the parts of WireRequest::parts.
+using RecordedRequest = std::vector<std::string>;
+
 struct InputRecord {
   std::size_t number = 0;  // The inputs of all applications are numbered together.
   client::ProducerRecord record;
   std::string text{};  // The URL, the statement or the command, with its placeholders filled in.
   bool is_damaged = false;  // A fault has derived it from the input `number` (bad_records.h).
+  /// What the `enqueue` command has sent for this record. These requests replace the record.
+  std::vector<RecordedRequest> recorded{};
 };
 
 struct ScenarioInput {

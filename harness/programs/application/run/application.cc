@@ -130,6 +130,7 @@ void Application::update_trace() {
   }
   trace_.disturbance = context_.interception.disturbance;
   trace_.has_finished = instances_.have_finished();
+  trace_.client.awaits_redelivery = false;
   for (const std::unique_ptr<BrokerClient>& broker : brokers_) broker->sum_up(false);
   output_.note_stream_ends();
 }

@@ -83,7 +83,7 @@ class Application {
   std::vector<std::unique_ptr<Input>> requests_;
   std::vector<Input*> inputs_;  // The brokers, and then the requests.
   ProgressMonitor progress_;
-  InputFaults input_faults_{trace_, context_.interception.disturbance};
+  InputFaults input_faults_{context_.run.scenario, trace_, context_.interception.disturbance};
 
   bool is_input_prepared_ = false;  // All input that must precede the program's start is written.
   bool is_fed_ = false;

@@ -18,9 +18,10 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
   if (!stream || !target) return stream;
 
   for (const std::unique_ptr<BrokerProxy>& proxy : proxies_) {
-    if (proxy->serves(*target))
-      return gateway_.open(proxy->intercept(*target, *std::move(stream)),
-                           program_.login ? proxy->login() : ServeLogin());
+    if (!proxy->serves(*target)) continue;
+    std::unique_ptr<Stream> intercepted = proxy->intercept(*target, *std::move(stream));
+    if (server) return intercepted;
+    return gateway_.open(std::move(intercepted), program_.login ? proxy->login() : ServeLogin());
   }
   if (!server) return stream;
 

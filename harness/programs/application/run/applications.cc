@@ -13,12 +13,11 @@ constexpr Duration outage_after_healing_max = 30min;
 
 }  // namespace
 
-Applications::Applications(Run& run, RunSetting setting,
-                           std::vector<std::unique_ptr<MessageBroker>> brokers)
+Applications::Applications(Run& run, RunSetting setting, const MakeBrokers& make_brokers)
     : run_(run),
       setting_(std::move(setting)),
-      brokers_(std::move(brokers)),
       dependencies_(run, setting_.servers),
+      brokers_(make_brokers(dependencies_)),
       context_{run, dependencies_, {}, setting_.dumper, setting_.varies_start},
       compared_(setting_.expectations.size()) {
   std::vector<const RequestKind*> of_brokers;
@@ -250,6 +249,7 @@ void Applications::skip_time(bool can_serve) {
   if (step < skip_step_min) return;
 
   run_.world.advance_wall_clocks(step);
+  for (const std::unique_ptr<MessageBroker>& broker : brokers_) broker->skip_time(step);
   for (Application& application : applications_) {
     if (application.trace().ended == Time{}) application.trace().skipped.add(now, step);
     application.instances().skip_time(step);

@@ -37,8 +37,10 @@ struct RunFailure {
 
 class Applications {
  public:
+  using MakeBrokers = std::function<std::vector<std::unique_ptr<MessageBroker>>(Dependencies&)>;
+
   /// Adds the nodes. Requires: `run` and the references in `setting` outlive this object.
-  Applications(Run& run, RunSetting setting, std::vector<std::unique_ptr<MessageBroker>> brokers);
+  Applications(Run& run, RunSetting setting, const MakeBrokers& make_brokers);
   Applications(const Applications&) = delete;
   Applications& operator=(const Applications&) = delete;
 
@@ -79,8 +81,8 @@ class Applications {
 
   Run& run_;
   const RunSetting setting_;
-  const std::vector<std::unique_ptr<MessageBroker>> brokers_;
   Dependencies dependencies_;
+  const std::vector<std::unique_ptr<MessageBroker>> brokers_;
   ApplicationContext context_;
   std::list<Application> applications_;
 

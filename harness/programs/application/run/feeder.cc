@@ -73,7 +73,11 @@ class Feeder {
     const Time now = run_.world.now();
     const Time last_commit = trace_.commits.empty() ? began_ : trace_.commits.back().sent;
     switch (step.cue) {
-      case InputStep::Cue::pause: return pause(step.time);
+      case InputStep::Cue::pause: {
+        const Duration saved = std::min(time_lost_, step.time);
+        time_lost_ -= saved;
+        return pause(step.time - saved);
+      }
       case InputStep::Cue::commit:
         return pause(before_next_tick(last_commit, trace_.timing.period, step.time, now) - now);
       case InputStep::Cue::end_of_faults: break;
@@ -97,6 +101,7 @@ class Feeder {
       TRY(hooks_.alter(records, step.is_burst || records_.size() < records_for_bursts,
                        *writer_at(written_)));
       TRY(writer_at(written_)->feed(records, step.is_burst, hooks_.on_fed));
+      time_lost_ += writer_at(written_)->take_time_lost();
       written_ = end;
     }
     return {};
@@ -111,6 +116,7 @@ class Feeder {
   std::map<std::size_t, std::unique_ptr<InputWriter>> writers_;  // The key is the input's index.
   std::map<std::string, InputWriter*> writer_of_;                // The key is the channel.
   std::size_t written_ = 0;
+  Duration time_lost_{};
   Time began_{};  // The time of the first step.
 };
 

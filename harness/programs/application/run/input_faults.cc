@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/records/bad_records.h"
 #include "harness/programs/application/records/channel.h"
 
@@ -34,7 +35,10 @@ Result<bool> InputFaults::apply_at(std::size_t index, const FaultSpec& fault,
                                    std::vector<InputRecord>& records, InputWriter& writer) {
   InputRecord copy = records[index];
   const std::string topic = copy.record.topic;
-  if (!is_topic(topic) || copy.is_damaged || (!fault.topic.empty() && fault.topic != topic))
+  const bool is_message =
+      is_topic(topic) || (fault.kind != FaultKind::add_partition && is_queue(scenario_, topic));
+  if (!is_message || !copy.recorded.empty() || copy.is_damaged ||
+      (!fault.topic.empty() && fault.topic != topic))
     return false;
 
   if (fault.kind == FaultKind::add_partition) {

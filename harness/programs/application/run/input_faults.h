@@ -11,9 +11,9 @@ namespace faultline::harness {
 
 class InputFaults {
  public:
-  /// Requires: both arguments outlive this object.
-  InputFaults(AppTrace& trace, Disturbance& disturbance)
-      : trace_(trace), disturbance_(disturbance) {}
+  /// Requires: the arguments outlive this object.
+  InputFaults(const Scenario& scenario, AppTrace& trace, Disturbance& disturbance)
+      : scenario_(scenario), trace_(trace), disturbance_(disturbance) {}
 
   /// Requires: changes_input(fault.kind), and the fault outlives this object.
   void inject(const FaultSpec& fault);
@@ -32,6 +32,7 @@ class InputFaults {
   Result<bool> apply_at(std::size_t index, const FaultSpec& fault,
                         std::vector<InputRecord>& records, InputWriter& writer);
 
+  const Scenario& scenario_;
   AppTrace& trace_;
   Disturbance& disturbance_;
   std::list<const FaultSpec*> waiting_;

@@ -29,7 +29,12 @@ OutputReader::OutputReader(ApplicationContext& context, const Program& program, 
     std::ranges::copy_if(left, std::back_inserter(channels), carries);
     if (std::erase_if(left, carries) == 0) continue;
 
-    std::unique_ptr<OutputStream> stream = broker->output(std::move(channels));
+    std::unique_ptr<OutputStream> stream = broker->output(channels);
+    if (stream == nullptr) {
+      for (const std::string& channel : channels)
+        queries_.emplace_back(channel, broker->query(channel));
+      continue;
+    }
     const auto follow = [this, &followed = *stream, on_record](Env& env) {
       followed.follow(env, on_record, [this] {
         return trace_.healed && (trace_.input_ended || trace_.ended != Time{});
@@ -40,7 +45,8 @@ OutputReader::OutputReader(ApplicationContext& context, const Program& program, 
                           std::move(stream));
   }
 
-  if (left.empty() || instances.nodes().empty()) return;
+  if (instances.nodes().empty()) queries_.clear();
+  if ((left.empty() && queries_.empty()) || instances.nodes().empty()) return;
   for (const std::string& output : left)
     queries_.emplace_back(output, query_for(output, context.run.scenario, context.dependencies,
                                             instances.nodes().front()));

@@ -45,6 +45,13 @@ inline constexpr RequestKind redis_read{Purpose::lookup, "before Redis read", "a
 inline constexpr RequestKind http_write{Purpose::write, "before HTTP write", "after HTTP write"};
 inline constexpr RequestKind http_read{Purpose::lookup, "before HTTP read", "after HTTP read"};
 inline constexpr RequestKind tcp{Purpose::write, "before TCP request", "after TCP request"};
+
+// The requests to a queue in RabbitMQ, Redis or NATS. A message that the server pushes has only the
+// second probe. A request without a response reaches that probe as soon as it has left.
+inline constexpr RequestKind delivery{Purpose::fetch, "before delivery", "after delivery"};
+inline constexpr RequestKind ack{Purpose::write, "before ack", "after ack"};
+inline constexpr RequestKind publish{Purpose::write, "before publish", "after publish"};
+inline constexpr RequestKind subscribe{Purpose::other, "before subscribe", "after subscribe"};
 }  // namespace request_kinds
 
 /// A process gets records of the program's own state, such as a changelog or a table of settings.
@@ -65,6 +72,10 @@ const RequestKind* kind_with_probe(RequestKinds kinds, std::string_view name);
 
 inline bool is_http(const RequestKind& kind) {
   return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read;
+}
+inline bool is_of_queue(const RequestKind& kind) {
+  return &kind == &request_kinds::delivery || &kind == &request_kinds::ack ||
+         &kind == &request_kinds::publish || &kind == &request_kinds::subscribe;
 }
 inline bool is_sql(const RequestKind& kind) {
   return &kind == &request_kinds::sql_commit || &kind == &request_kinds::sql_write ||

@@ -35,6 +35,9 @@ inline Error too_much_output() {
 struct Receipt {
   std::string queue;  // Empty if no broker has the record, as for a request.
   std::int64_t position = 0;
+  /// The position is an offset, and a commit covers all earlier ones. Otherwise the program
+  /// acknowledges each record by itself.
+  bool is_offset = true;
 };
 
 struct FedRecord {
@@ -46,6 +49,7 @@ struct FedRecord {
   std::optional<Time> first_acknowledged{};  // Up to a tenth of a second after the commit.
 
   bool is_request() const { return receipt.queue.empty(); }
+  bool has_offset() const { return !is_request() && receipt.is_offset; }
 };
 
 /// Counts the input records that are in a broker. Always acknowledged <= delivered <= queued.
@@ -83,6 +87,7 @@ struct ClientTimeouts {
   Duration session{};
   Duration rebalance{};
   Duration transaction{};
+  Duration redelivery{};  // A queue takes its messages back from a client that is silent so long.
   bool has_request_timeout = false;
   Duration shortest = Duration::max();  // Of all session, rebalance and request timeouts.
 
@@ -94,9 +99,10 @@ struct ClientTimeouts {
 struct ClientFacts {
   ClientTimeouts timeouts;
   std::optional<Time> first_delivery{};
-  Time last_transfer{};         // When the program last sent or received records.
-  bool may_send_again = false;  // A running process has sent records that were not acknowledged.
-  bool uses_security = false;   // The program has tried TLS or SASL.
+  Time last_transfer{};            // When the program last sent or received records.
+  bool may_send_again = false;     // A running process has sent records that were not acknowledged.
+  bool awaits_redelivery = false;  // A queue has input that a timer may deliver again.
+  bool uses_security = false;      // The program has tried TLS or SASL.
 
   // These members are set at the end of the run.
   std::vector<std::string> unread_queues;  // They have input, and the program never asked for it.
@@ -114,8 +120,8 @@ class BrokerLog {
   virtual ~BrokerLog() = default;
 };
 
-/// A request from the program to a server other than a broker, or a request that is part of the
-/// program's input.
+/// A request from the program to a server other than Kafka, a message that such a server pushes, or
+/// a request that is part of the program's input.
 struct ServerCall {
   std::size_t start = 0;              // An index into AppTrace::starts.
   std::string server{};               // The server's node. Empty for input over HTTP.
@@ -136,6 +142,14 @@ struct ServerCall {
   bool has_taken_effect = false;
   bool has_changed_data = false;  // The response says so. The change may still need a commit.
   bool is_idle = false;           // The call changed nothing and contains no id.
+  bool is_one_way = false;        // It has no response, so `responded` is when it has left.
+  bool handles_input = false;     // It delivers, keeps or acknowledges a message of the input.
+
+  /// Returns whether the call may write output.
+  bool is_write() const {
+    return kind != nullptr && kind->purpose == Purpose::write && kind != &request_kinds::ack &&
+           !handles_input;
+  }
 };
 
 /// What the traffic shows about the path on which a program has sent a request. The texts are only
@@ -186,6 +200,7 @@ struct Standstill {
 struct Interference {
   std::set<std::string> refused_versions;   // "Fetch version 3 (the oldest is 4)"
   std::set<std::string> default_responses;  // "GET /about"
+  std::set<std::string> unreadable;         // "rabbitmq-0 in AMQP 1.0"
   std::set<std::string> url_variables;      // The variables that hold the URL of a database.
 };
 

@@ -156,6 +156,11 @@ class SpecChecker {
   void check_cluster() {
     if (!shape_is_known_) return;
     const Cluster& cluster = spec_.cluster;
+    const bool needs_brokers = spec_.programs.empty() || !spec_.topics.empty() ||
+                               cluster.brokers.high > 0 || cluster.dedicated_controllers.high;
+    if (cluster.brokers.low == 0 && needs_brokers)
+      problems_.add("cluster.brokers",
+                    "expected at least 1. Only applications without topics need none");
     if (!cluster.dedicated_controllers.high && cluster.voters.high > cluster.brokers.high) {
       problems_.add(
           "cluster.voters",

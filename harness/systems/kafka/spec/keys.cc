@@ -130,7 +130,7 @@ static Node node_of(const Knob& knob) {
 }
 
 static void describe(Fields& fields, Cluster& cluster) {
-  fields.add("brokers", cluster.brokers, {.min = 1, .max = 100, .fixed = true});
+  fields.add("brokers", cluster.brokers, {.min = 0, .max = 100, .fixed = true});
   // Dedicated controllers are servers, which the shrinker removes one by one.
   fields.add("voters", cluster.voters, {.max = 9, .fixed = cluster.dedicated_controllers.high});
   fields.add("dedicated_controllers", cluster.dedicated_controllers);

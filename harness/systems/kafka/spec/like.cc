@@ -237,6 +237,7 @@ Duration longest_timeouts(const Scenario& scenario) {
 }
 
 std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) const {
+  if (spec_of(scenario).cluster.brokers.high == 0) return {};
   const Like like = spec_of(scenario).like;
   const std::string whose =
       like == Like::faultline

@@ -19,7 +19,7 @@ std::int64_t voter_count(const Cluster& cluster) {
   if (cluster.voters.high == 0) {
     const std::int64_t most =
         cluster.dedicated_controllers.high ? usual : std::min(cluster.brokers.high, usual);
-    return most % 2 == 0 ? most - 1 : most;
+    return most % 2 == 0 && most > 0 ? most - 1 : most;
   }
   return cluster.dedicated_controllers.high ? cluster.voters.high
                                             : std::min(cluster.voters.high, cluster.brokers.high);
