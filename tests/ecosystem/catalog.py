@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from applications import runtimes, services
+from applications import queues, runtimes, services
 from bench.versus.clusters import NODES
 from ecosystem import (
     admin_tools,
@@ -325,6 +325,15 @@ TESTS = {
             nodes=(),
         )
         for name, service in services.SERVICES.items()
+    },
+    **{
+        f"queue-{name}": EcosystemTest(
+            partial(real_services.both_versions_on_queue, name),
+            f"`faultline app` finds `{example.mistake}` in `examples/queues/{example.folder}`, and "
+            "its fixed version holds",
+            nodes=(),
+        )
+        for name, example in queues.QUEUE_EXAMPLES.items()
     },
     "service-debezium": EcosystemTest(
         real_services.debezium,

@@ -8,10 +8,10 @@ import sys
 from pathlib import Path
 from unittest import mock
 
-from applications import services
+from applications import queues, services
 from applications.mistakes import app
 from bench.versus.java import KAFKA_VERSION, fetch_jars
-from ecosystem.fixture import HOME, expect, prepare
+from ecosystem.fixture import HOME, Unavailable, expect, prepare
 from ecosystem.jvm import LOGGER
 
 PROGRAMS = Path(__file__).resolve().parent / "programs"
@@ -42,14 +42,30 @@ def python_for(name, folder):
 def both_versions(name, program, folder):
     """Both have the default options of the search."""
     service = services.copy_to(folder, name)
+    fixed = (*service.options, "--", *service.command)
     with mock.patch.dict(
         os.environ, PATH=f"{python_for(name, folder).parent}:{os.environ['PATH']}"
     ):
-        faulty = app(program, folder, *service.options, "--", *service.command, service.faulty)
-        (folder / "faulty.txt").write_text(faulty["text"])
-        expect(faulty.get("failure", {}).get("mistake") == service.mistake, faulty["text"])
-        correct = app(program, folder, *service.options, "--", *service.command)
+        return compare_versions(program, folder, (*fixed, service.faulty), fixed, service.mistake)
 
+
+def both_versions_on_queue(name, program, folder):
+    example = queues.QUEUE_EXAMPLES[name]
+    if "rabbitmq" in example.fixed and not shutil.which("rabbitmq-server"):
+        raise Unavailable("RabbitMQ is missing: sudo apt install rabbitmq-server")
+    try:
+        example.build_in(folder)
+    except (OSError, subprocess.CalledProcessError) as failure:
+        raise Unavailable(str(failure)) from None
+    return compare_versions(program, folder, example.faulty, example.fixed, example.mistake)
+
+
+def compare_versions(program, folder, of_faulty, of_fixed, mistake):
+    faulty = app(program, folder, *of_faulty)
+    (folder / "faulty.txt").write_text(faulty["text"])
+    expect(faulty.get("failure", {}).get("mistake") == mistake, faulty["text"])
+
+    correct = app(program, folder, *of_fixed)
     (folder / "correct.txt").write_text(correct["text"])
     expect(correct["status"] == 0 and correct["deterministic"], correct["text"])
     return (

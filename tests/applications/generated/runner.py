@@ -14,21 +14,26 @@ import shutil
 import statistics
 import subprocess
 
-from .choices import FLAWS, input_lines, sample
+from . import choices as of_kafka
+from .queues import choices as of_queues
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILT = HERE.parents[2] / "build/generated"
+FLAWS = {"kafka": of_kafka.FLAWS} | dict.fromkeys(of_queues.SYSTEMS, of_queues.FLAWS)
 SCORES = ("right", "false alarm", "wrong held", "inconclusive")
 CAUSES = ("right cause", "false cause", "no cause")
 
 
-def build():
-    BUILT.mkdir(parents=True, exist_ok=True)
-    for source in (*HERE.glob("*.go"), HERE / "go.mod", HERE / "schema.sql"):
-        shutil.copy(source, BUILT)
-    (BUILT / "orders.jsonl").write_text("".join(input_lines()))
+def build(broker):
+    """Returns the built program. Its folder has all that its tests need."""
+    sources, built = (HERE, BUILT) if broker == "kafka" else (HERE / "queues", BUILT / "queues")
+    built.mkdir(parents=True, exist_ok=True)
+    for source in (*sources.glob("*.go"), sources / "go.mod", sources / "schema.sql"):
+        shutil.copy(source, built)
+    (built / "orders.jsonl").write_text("".join(of_kafka.input_lines()))
     for command in (["go", "mod", "tidy"], ["go", "build", "-buildvcs=false"]):
-        subprocess.run(command, cwd=BUILT, check=True)
+        subprocess.run(command, cwd=built, check=True)
+    return built / built.name
 
 
 def test(program, choices, folder):
@@ -37,7 +42,7 @@ def test(program, choices, folder):
     def app(*options):
         command = [program, "app", "--json", "--jobs", "1", *options]
         command += ["--out", folder / "report", *choices.arguments()]
-        done = subprocess.run(command, cwd=BUILT, capture_output=True, text=True)
+        done = subprocess.run(command, cwd=folder.parents[2], capture_output=True, text=True)
         (folder / "text").write_text(done.stderr)
         return json.loads(done.stdout or "{}") | {"status": done.returncode}
 
@@ -65,30 +70,34 @@ def score_of(choices, result):
     return "inconclusive"
 
 
-def cause_of(choices, result):
+def cause_of(choices, result, broker):
     """Scores the mistake that a right failure names. Other results have no score."""
     if not result.get("violated") or not choices.flaws():
         return ""
     mistake = result["failure"].get("mistake")
     if not mistake:
         return "no cause"
-    return "right cause" if mistake in FLAWS[choices.flaws()[0]] else "false cause"
+    return "right cause" if mistake in FLAWS[broker][choices.flaws()[0]] else "false cause"
 
 
 def main(arguments):
     parser = argparse.ArgumentParser(prog="./dev bench app generated", description=__doc__)
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--broker", choices=FLAWS, default="kafka", help="default: kafka")
     parser.add_argument("--seed", type=int, default=1, help="draws the sample; default: 1")
     parser.add_argument("--count", type=int, default=40, help="programs; default: 40")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="programs at a time")
     parser.add_argument("--faulty", action="store_true", help="skip the slow, correct programs")
     options = parser.parse_args(arguments)
 
-    build()
+    built = build(options.broker)
     program = options.program.resolve()
-    version = hashlib.sha256(program.read_bytes() + (BUILT / "generated").read_bytes())
-    results = BUILT / "results" / version.hexdigest()[:12]
-    programs = sample(options.seed, options.count)
+    version = hashlib.sha256(program.read_bytes() + built.read_bytes())
+    results = built.parent / "results" / version.hexdigest()[:12]
+    if options.broker == "kafka":
+        programs = of_kafka.sample(options.seed, options.count)
+    else:
+        programs = of_queues.sample(options.seed, options.count, options.broker)
     programs = [choices for choices in programs if choices.flaws() or not options.faulty]
 
     counts, runs_to_failure = collections.Counter(), []
@@ -97,7 +106,7 @@ def main(arguments):
         for choices, result in zip(programs, tested):
             score = score_of(choices, result)
             counts["faulty" if choices.flaws() else "correct", score] += 1
-            cause = cause_of(choices, result)
+            cause = cause_of(choices, result, options.broker)
             counts[cause] += 1
             if cause:
                 runs_to_failure.append(result["failure"].get("first_in_run", 0))

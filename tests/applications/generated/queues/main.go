@@ -1,0 +1,145 @@
+// One worker for RabbitMQ, Redis and NATS, whose behaviour follows from independent choices.
+// choices.py has their values, and says which combinations are correct.
+package main
+
+import (
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	_ "github.com/lib/pq"
+)
+
+var choices struct {
+	System, Work, Ack, Write, Errors, Reconnect string
+	Idempotent, Confirms, Durable, Recovers     bool
+	TimerMs                                     int `json:"timer_ms"`
+}
+
+func timer() time.Duration { return time.Duration(choices.TimerMs) * time.Millisecond }
+
+type message struct {
+	body         string
+	ack, requeue func()
+}
+
+type queue interface {
+	// consume passes on messages until the connection fails.
+	consume(deliver func(message)) error
+	publish(name, body string) error
+}
+
+var (
+	broker   queue
+	database *sql.DB
+	client   = http.Client{Timeout: 10 * time.Second}
+)
+
+func write(id string) error {
+	body := fmt.Sprintf(`{"invoice": %q}`, id)
+	switch choices.Write {
+	case "queue":
+		return broker.publish("invoices", body)
+	case "insert":
+		statement := "insert into invoices values ($1)"
+		if choices.Idempotent {
+			statement = "insert into unique_invoices values ($1) on conflict do nothing"
+		}
+		_, err := database.Exec(statement, id)
+		return err
+	}
+
+	request, _ := http.NewRequest("POST", "http://payments:8080/charges", strings.NewReader(body))
+	if choices.Idempotent {
+		request.Header.Set("Idempotency-Key", id)
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	response.Body.Close()
+	if response.StatusCode >= 300 {
+		return errors.New(response.Status)
+	}
+	return nil
+}
+
+func handle(received message) {
+	if choices.Ack == "before" {
+		received.ack()
+		received.ack = func() {}
+	}
+	var order struct{ ID string }
+	if json.Unmarshal([]byte(received.body), &order) != nil || order.ID == "" {
+		received.ack()
+		return
+	}
+
+	time.Sleep(5 * time.Millisecond)
+	for err := write(order.ID); err != nil; err = write(order.ID) {
+		log.Print(err)
+		switch choices.Errors {
+		case "exit":
+			os.Exit(1)
+		case "requeue":
+			time.Sleep(time.Second)
+			received.requeue()
+			return
+		case "drop":
+			received.ack()
+			return
+		case "dead-letter":
+			if broker.publish("dead", received.body) == nil {
+				received.ack()
+				return
+			}
+		}
+		time.Sleep(2 * time.Second)
+	}
+	received.ack()
+}
+
+func main() {
+	if err := json.Unmarshal([]byte(os.Args[1]), &choices); err != nil {
+		log.Fatal(err)
+	}
+	database, _ = sql.Open("postgres", "")
+	switch choices.System {
+	case "classic", "quorum":
+		broker = &rabbit{}
+	case "stream", "list":
+		broker = newRedis()
+	default:
+		broker = newJetStream()
+	}
+
+	deliver := handle
+	if choices.Work == "pool" {
+		work := make(chan message)
+		for range 4 {
+			go func() {
+				for received := range work {
+					handle(received)
+				}
+			}()
+		}
+		deliver = func(received message) { work <- received }
+	}
+
+	for {
+		log.Print(broker.consume(deliver))
+		switch choices.Reconnect {
+		case "exit":
+			os.Exit(1)
+		case "never":
+			time.Sleep(1000 * time.Hour)
+		}
+		time.Sleep(2 * time.Second)
+	}
+}

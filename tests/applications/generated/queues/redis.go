@@ -1,0 +1,86 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+var background = context.Background()
+
+type redisQueue struct {
+	*redis.Client
+	recoverAt time.Time
+}
+
+func newRedis() queue {
+	options, _ := redis.ParseURL(os.Getenv("REDIS_URL"))
+	return &redisQueue{Client: redis.NewClient(options)}
+}
+
+func (r *redisQueue) publish(name, body string) error { return r.RPush(background, name, body).Err() }
+
+func (r *redisQueue) consume(deliver func(message)) error {
+	read := r.readList
+	if choices.System == "stream" {
+		r.XGroupCreateMkStream(background, "orders", "billing", "0")
+		read = r.readStream
+	}
+	for {
+		recovers := choices.Recovers && time.Now().After(r.recoverAt)
+		if recovers {
+			r.recoverAt = time.Now().Add(timer())
+		}
+		if err := read(deliver, recovers); err != nil && !errors.Is(err, redis.Nil) {
+			return err
+		}
+	}
+}
+
+func (r *redisQueue) readStream(deliver func(message), recovers bool) (err error) {
+	var entries []redis.XMessage
+	if recovers {
+		entries, _, err = r.XAutoClaim(background, &redis.XAutoClaimArgs{Stream: "orders", Group: "billing",
+			Consumer: "worker", MinIdle: timer(), Start: "0", Count: 1000}).Result()
+	} else {
+		var streams []redis.XStream
+		streams, err = r.XReadGroup(background, &redis.XReadGroupArgs{Streams: []string{"orders", ">"},
+			Group: "billing", Consumer: "worker", Count: 8, Block: 10 * time.Second,
+			NoAck: choices.Ack == "none"}).Result()
+		if err == nil {
+			entries = streams[0].Messages
+		}
+	}
+
+	for _, entry := range entries {
+		body, _ := json.Marshal(entry.Values)
+		ack := func() { r.XAck(background, "orders", "billing", entry.ID) }
+		if choices.Ack == "none" {
+			ack = func() {}
+		}
+		deliver(message{string(body), ack, func() {}})
+	}
+	return err
+}
+
+func (r *redisQueue) readList(deliver func(message), recovers bool) error {
+	if choices.Ack == "none" {
+		popped, err := r.BLPop(background, 10*time.Second, "orders").Result()
+		if err == nil {
+			deliver(message{popped[1], func() {}, func() {}})
+		}
+		return err
+	}
+
+	for recovers && r.LMove(background, "processing", "orders", "RIGHT", "LEFT").Err() == nil {
+	}
+	body, err := r.BLMove(background, "orders", "processing", "LEFT", "RIGHT", 10*time.Second).Result()
+	if err == nil {
+		deliver(message{body, func() { r.LRem(background, "processing", 1, body) }, func() {}})
+	}
+	return err
+}
