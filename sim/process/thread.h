@@ -117,7 +117,8 @@ struct Thread {
   int signal = 0;  // The signal that stopped the thread. It is delivered when the thread runs next.
   bool is_signalled = false;  // The thread will take a pending signal as soon as it runs.
   int spins = 0;  // The number of times that the thread was preempted since its last call.
-  std::uint64_t turns = 0;  // How often it has been run up to a stop.
+  std::size_t spin_loops = 0;  // How often it was found to spin.
+  std::uint64_t turns = 0;     // How often it has been run up to a stop.
   Duration processor_time{};
 
   std::optional<Call> call;          // The call at which the thread has stopped.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <sys/socket.h>
 #include <climits>
 
 #include "sim/process/calls/call_table.h"
@@ -42,7 +43,12 @@ std::string describe_call(Thread& thread, const Container& container, Outcome& o
 
   Region content{arguments[1], writes ? arguments[2] : 0};
   if (reads && result != nullptr && *result > 0) content.size = static_cast<std::size_t>(*result);
-  if (content.size == 0) return text;
+  // The kernel's description of an interface has counters and random timers that programs ignore.
+  const bool is_netlink =
+      number == SYS_recvfrom &&
+      thread.process->borrow(static_cast<int>(arguments[0])).socket_option(SOL_SOCKET, SO_DOMAIN) ==
+          AF_NETLINK;
+  if (content.size == 0 || is_netlink) return text;
   const std::string bytes = tracee.gather({&content, 1}, hashed_bytes_max).value_or("");
   return fmt::format("{}, content {:#06x}", text, std::hash<std::string>()(bytes) & 0xffff);
 }

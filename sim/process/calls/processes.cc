@@ -24,9 +24,10 @@ constexpr std::size_t threads_max = 2000;
 // watchdog ends the run.
 constexpr Duration time_slice = 4ms;
 constexpr int spins_max = 3;
-// A new thread of Erlang spins for the others at nearly each start, so a server's new thread is
-// examined this early.
+// A new thread of Erlang spins for the others at nearly each start, so a server's thread is
+// examined this early if it is new, or has spun before.
 constexpr Duration early_spin_time = 30ms;
+constexpr Duration server_spin_time = 300ms;  // MongoDB spins at each shutdown.
 constexpr std::uint64_t turns_of_new_thread = 64;
 // Once a run cannot repeat any more, a thread is preempted after this much real time. The world
 // gets more time at each further slice without a call, so that a run with an endless loop ends too.
@@ -74,8 +75,9 @@ std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog,
   std::optional<int> status = watchdog.await_thread();
   if (!status || *status != interrupted) return status;
 
-  if (thread.tracee.find_spin_loop(*status)) {
+  if (thread.tracee.find_spin_loop(*status, thread.spin_loops)) {
     ++thread.spins;
+    ++thread.spin_loops;
     thread.state = Thread::State::waiting;
     thread.wait.deadline = scheduler.now() + time_slice;
     return status;
@@ -158,8 +160,10 @@ std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) 
   const bool may_preempt =
       !may_end_siblings && container_.options().may_be_preempted && thread.spins < slices_max;
   const bool is_new = thread.turns++ < turns_of_new_thread && !thread.is_leader();
-  if (!may_end_siblings && is_new && container_.options().has_disk && thread.spins < spins_max) {
-    std::optional<int> status = watchdog.await_thread(early_spin_time);
+  if (!may_end_siblings && container_.options().has_disk && thread.spins < spins_max) {
+    const bool is_suspect = is_new || thread.spin_loops > 0;
+    std::optional<int> status =
+        watchdog.await_thread(is_suspect ? early_spin_time : server_spin_time);
     if (!status && thread.tracee.is_running())
       status = preempt_if_spinning(thread, watchdog, scheduler_);
     if (status) return status;

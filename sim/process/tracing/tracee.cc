@@ -24,9 +24,11 @@ bool is_restart(long result) { return result <= restart_if_asked && result >= -5
 iovec remote(Address address, std::size_t size) { return {reinterpret_cast<void*>(address), size}; }
 
 // Finds a cycle in `states`, and returns the number of steps from the last state to the cycle's
-// canonical start, where its lexicographically smallest rotation begins. Returns nothing unless the
-// cycle repeats four times.
-std::optional<std::size_t> steps_to_start_of_cycle(std::span<const std::size_t> states) {
+// canonical start, where its lexicographically smallest rotation begins. Each attempt after the
+// first ends at another point behind that start. Returns nothing unless the cycle repeats four
+// times.
+std::optional<std::size_t> steps_to_point_of_cycle(std::span<const std::size_t> states,
+                                                   std::size_t attempt) {
   for (std::size_t period = 1; period <= states.size() / 4; ++period) {
     if (!std::ranges::equal(states.subspan(period), states.first(states.size() - period))) continue;
 
@@ -36,7 +38,9 @@ std::optional<std::size_t> steps_to_start_of_cycle(std::span<const std::size_t> 
                                                states.subspan(least, period)))
         least = i;
     }
-    return period - (states.size() - 1 - least) % period;
+    constexpr std::size_t golden_percent = 62;  // Its multiples spread evenly over the cycle.
+    return period - (states.size() - 1 - least) % period +
+           attempt * golden_percent % 100 * period / 100;
   }
   return std::nullopt;
 }
@@ -99,7 +103,7 @@ bool Tracee::single_step(int& status) {
   return next == W_STOPCODE(SIGTRAP);
 }
 
-bool Tracee::find_spin_loop(int& status) {
+bool Tracee::find_spin_loop(int& status, std::size_t attempt) {
   constexpr std::size_t observed_steps = 4096;
   // A step raises SIGTRAP. The kernel would reset the action of that signal if it were ignored or
   // blocked.
@@ -112,7 +116,7 @@ bool Tracee::find_spin_loop(int& status) {
   while (states.size() < observed_steps && single_step(status))
     states.push_back(hash_of_registers(id_));
   std::optional<std::size_t> steps =
-      states.size() == observed_steps ? steps_to_start_of_cycle(states) : std::nullopt;
+      states.size() == observed_steps ? steps_to_point_of_cycle(states, attempt) : std::nullopt;
   while (steps && *steps > 0 && single_step(status)) --*steps;
 
   ::ptrace(PTRACE_SETSIGMASK, id_, sizeof blocked, &blocked);

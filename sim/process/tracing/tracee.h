@@ -71,9 +71,10 @@ class Tracee {
 
   /// Single-steps the thread to see whether its registers repeat. If so, the thread is left at a
   /// point of the loop that does not depend on where it was interrupted. `status` changes if the
-  /// thread stops for another reason.
+  /// thread stops for another reason. The point varies with `attempt`, because at some of them the
+  /// thread may hold a lock that the others need.
   /// Requires: interrupt() has stopped the thread.
-  bool find_spin_loop(int& status);
+  bool find_spin_loop(int& status, std::size_t attempt);
 
   SignalSet pending_signals() const;  // Returns the signals pending for the thread or its process.
   SignalSet blocked_signals() const;
