@@ -43,6 +43,7 @@ stage_licences() {
     >"$stage/licenses/NOTICE"
   for folder in "${packages[@]/#/$sysroot/usr/share/doc/}" /usr/share/doc/libjs-dygraphs; do
     source=$(source_of "$folder")
+    [[ $source != nats.c=* ]] || source=nats.c=3.10.1  # See cmake/portable/nats.sh.
     cp "$folder/copyright" "$stage/licenses/${source%=*}"
     printf '  %-16s %s\n' "${source%=*}" "${source#*=}"
   done | sort -u >>"$stage/licenses/NOTICE"
