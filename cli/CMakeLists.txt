@@ -26,6 +26,7 @@ target_link_libraries(faultline
     faultline::linearizability faultline::isolation faultline::messaging faultline::server
     faultline::health faultline::client faultline::asio faultline::zookeeper_system
     faultline::programs_system faultline::application faultline::queue_client
+    faultline::mongodb faultline::project
     faultline::admin faultline::operations)
 faultline_compile(faultline cold)
 # The loader resolves all symbols at the start and makes their table read-only, so that a stray

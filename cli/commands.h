@@ -23,6 +23,7 @@ void add_assess_command(CLI::App& app, CommandLine& line);
 void add_client_commands(CLI::App& app, CommandLine& line);
 void add_cluster_commands(CLI::App& app, CommandLine& line);
 void add_history_commands(CLI::App& app, CommandLine& line);
+void add_init_command(CLI::App& app, CommandLine& line);
 void add_node_commands(CLI::App& app, CommandLine& line);
 void add_reference_commands(CLI::App& app, CommandLine& line);
 void add_verify_command(CLI::App& app, CommandLine& line);

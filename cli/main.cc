@@ -5,6 +5,7 @@
 #include "cli/testing/options.h"
 #include "harness/programs/application/system.h"
 #include "harness/programs/history/system.h"
+#include "harness/programs/mongodb/client.h"
 #include "harness/programs/queue_client/queue_client.h"
 #include "harness/systems/operations/system.h"
 #include "harness/systems/zookeeper/system.h"
@@ -17,7 +18,8 @@ void sort_commands(CLI::App& app) {
   const auto list = [&](const char* heading, std::initializer_list<const char*> names) {
     for (const char* name : names) app.get_subcommand(name)->group(heading);
   };
-  list("Test your application or your Kafka", {"app", "debug", "assess", "verify", "doctor"});
+  list("Test your application or your Kafka",
+       {"init", "app", "debug", "assess", "verify", "doctor"});
   list("Simulate scenarios, and explain failures",
        {"run", "shrink", "why", "report", "known-bugs", "hunt"});
   list("Check recorded histories", {"check", "convert"});
@@ -42,6 +44,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
       "ZooKeeper-compatible service");
   app.set_version_flag("--version", version_text());
 
+  add_init_command(app, line);
   add_app_command(app, line);
   add_assess_command(app, line);
   add_verify_command(app, line);
@@ -69,9 +72,11 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
 }  // namespace faultline::cli
 
 int main(int argc, char** argv) {
-  // A run starts this command for its queues, so it does without the cost of parsing options.
+  // A run starts these two commands itself, so they do without the cost of parsing options.
   if ((argc == 3 || argc == 4) &&
       std::string_view(argv[1]) == faultline::harness::queue_client_command)
     return faultline::harness::run_queue_client(argv[2], argc == 4 ? argv[3] : "");
+  if (argc == 4 && std::string_view(argv[1]) == faultline::harness::mongodb_client_command)
+    return faultline::harness::run_mongodb_client(argv[2], argv[3]);
   return faultline::cli::run_program(argc, argv, faultline::cli::add_all_commands);
 }

@@ -217,8 +217,9 @@ class AppTest {
   }
 
   // Reports why there was no search.
-  ExitCode give_up(const BaselineFailure& failure) const {
+  ExitCode give_up(BaselineFailure failure) const {
     using enum BaselineFailure::Kind;
+    failure.text = options_.with_place(failure.text);
     if (failure.kind == loses_records)
       return fail_without_faults(options_.guarantee + " is broken", harness::program_rules::lost,
                                  failure.text);
@@ -326,6 +327,12 @@ class AppTest {
 };
 
 }  // namespace
+
+std::string AppOptions::with_place(const std::string& message) const {
+  const std::size_t end = std::min(message.find_first_of(": "), message.size());
+  const auto place = places.find(message.substr(0, end));
+  return place == places.end() ? message : place->second + message.substr(end);
+}
 
 ExitCode test_app(const AppOptions& options) { return AppTest(options).run(); }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -47,6 +48,13 @@ struct AppOptions {
   bool verbose = false;
   bool json = false;
   CiOptions ci;
+
+  /// For a test of faultline.toml: a command that runs another one with the test's variables.
+  std::string exec_prefix;
+  /// For each option that faultline.toml has set, its place in that file.
+  std::map<std::string, std::string> places;
+  /// Replaces the option at the beginning of a message by its place.
+  std::string with_place(const std::string& message) const;
 };
 
 ExitCode test_app(const AppOptions& options);

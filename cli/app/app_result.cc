@@ -491,13 +491,16 @@ void print_result(std::FILE* to, const AppResult& result) {
 
   if (result.failure) {
     const std::vector<std::string>& passed = result.program.pass_environment;
+    const std::string prefix = passed.empty() ? "" : result.options.exec_prefix;
     const std::string condition =
-        passed.empty() ? "" : ", with " + harness::listed(passed) + " in your environment";
+        passed.empty() || !prefix.empty()
+            ? ""
+            : ", with " + harness::listed(passed) + " in your environment";
     fmt::print(
         to,
         "\n{}\nReport: {}\nTo replay it{} (`debug` in place of `run` stops it at a step):\n{}\n",
         reports::chain_text(result.failure->explanation), report_path(result), condition,
-        coloured(to, Colour::plain, command_of(result)));
+        coloured(to, Colour::plain, prefix + command_of(result)));
   } else if (!fix_of(result.finding).empty()) {
     fmt::print(to, "\n{}", reports::fix_text(fix_of(result.finding)));
   }

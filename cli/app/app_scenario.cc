@@ -47,6 +47,7 @@ Result<std::vector<std::string>> export_variables(const std::vector<std::string>
       return Error(Errc::invalid_argument,
                    "--env: expected NAME=VALUE, or the name of a variable that is set");
     if (equals != std::string::npos) ::setenv(name.c_str(), argument.c_str() + equals + 1, 1);
+    if (std::ranges::count(names, name) > 1) names.pop_back();
   }
   return names;
 }
@@ -91,6 +92,7 @@ Result<harness::Program> tested_program(const AppOptions& options) {
 /// Moves the password of a server's URL into a variable that is passed to `tested`. So it is
 /// masked, and no report stores it.
 void hide_password(std::string_view word, harness::Program& server, harness::Program& tested) {
+  if (word.find('=') < word.find(':')) word.remove_prefix(word.find('=') + 1);
   std::optional<harness::Url> url = harness::parse_url(std::string(word));
   if (!url) return;
   // JDBC has it among the options. The databases take any password.
@@ -134,11 +136,31 @@ Result<std::vector<harness::Program>> programs_named(const std::string& argument
   return programs;
 }
 
+/// A further URL of a server only adds an address.
+Result<> add_or_merge(const harness::Program& program, const std::string& argument,
+                      std::vector<harness::Program>& programs) {
+  const auto earlier = std::ranges::find(programs, program.name, &harness::Program::name);
+  if (earlier == programs.end() || earlier == programs.begin() || argument.ends_with(".toml") ||
+      earlier->protocol != program.protocol || program.addresses.empty()) {
+    programs.push_back(program);
+    return {};
+  }
+
+  const Result<harness::Program> usual = harness::preset_for(name_of(program.protocol));
+  if (usual && program.parameters != usual->parameters && program.parameters != earlier->parameters)
+    return Error(Errc::invalid_argument,
+                 fmt::format("--with: two URLs of '{}' have different logins or databases. For a "
+                             "second server, write NAME=URL",
+                             program.name));
+  earlier->addresses.push_back(program.addresses.front());
+  return {};
+}
+
 Result<> add_other_programs(const AppOptions& options, std::vector<harness::Program>& programs) {
   for (const std::string& argument : options.with) {
     const Result<std::vector<harness::Program>> named = programs_named(argument, programs.front());
     if (!named) return Error(Errc::invalid_argument, "--with: " + named.error().detail);
-    programs.insert(programs.end(), named->begin(), named->end());
+    for (const harness::Program& program : *named) TRY(add_or_merge(program, argument, programs));
   }
 
   bool has_mock_server = false;

@@ -3,8 +3,10 @@
 
 #include <CLI/CLI.hpp>
 
+#include "base/text.h"
 #include "cli/app/app.h"
 #include "cli/app/doctor.h"
+#include "cli/app/project.h"
 #include "cli/app/shards.h"
 #include "cli/commands.h"
 #include "cli/common/shared_options.h"
@@ -13,12 +15,12 @@
 
 namespace faultline::cli {
 
-void add_app_command(CLI::App& app, CommandLine& line) {
-  auto& options = line.keep<AppOptions>();
-  options.program = line.program;
+namespace {
+
+std::vector<std::string> like_names() { return {"kafka-4", "kafka-3", "faultline"}; }
+
+void add_test_options(CLI::App* sub, AppOptions& options) {
   harness::Program& tested = options.tested;
-  CLI::App* sub = app.add_subcommand(
-      "app", "Test your own application, unmodified: does it lose or duplicate messages?");
   const auto add_repeated = [&](const char* name, std::vector<std::string>& list, const char* type,
                                 const std::string& help) {
     return sub->add_option(name, list, help)->type_name(type)->allow_extra_args(false);
@@ -29,7 +31,6 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   };
 
   sub->add_option("COMMAND", tested.command, "The command that starts your application, after --")
-      ->required()
       ->type_name("");
   add_repeated(
       "--reads", tested.reads, "INPUT",
@@ -38,7 +39,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "Other inputs: http://localhost:8080/orders, \"postgres:insert ... '{{id}}'\", 'sh:COMMAND'");
   add_repeated("--writes", tested.writes, "OUTPUT",
                "The topics that it writes, or - for its stdout. Can be repeated. Other outputs:\n"
-               "a queue, 'postgres:select ...', 'HOST:POST /charges', 'sh:cat FILE'");
+               "a queue, 'postgres:select ...', s3:BUCKET/PREFIX, opensearch:INDEX,\n"
+               "mongodb:DATABASE.COLLECTION, 'HOST:POST /charges', 'sh:cat FILE'");
   add_repeated("--dead-letter", tested.dead_letter, "OUTPUT",
                "A dead-letter output. Records that end up here are not expected in --writes");
 
@@ -99,9 +101,11 @@ void add_app_command(CLI::App& app, CommandLine& line) {
 
   add_repeated(
       "--with", options.with, "SERVER",
-      "Start a dependency: postgres, mariadb, redis, rabbitmq, nats, schema-registry or\n"
-      "zookeeper; the URL that your application uses (postgres://shop@db/shop); a mock HTTP\n"
-      "server (http://payments:8080); or a FILE.toml with other programs. Can be repeated");
+      "Start a dependency: postgres, mariadb, redis, rabbitmq, nats, s3, opensearch, mongodb,\n"
+      "schema-registry or zookeeper; the URL that your application uses "
+      "(postgres://shop@db/shop);\n"
+      "a mock HTTP server (http://payments:8080); or a FILE.toml with other programs. Can be "
+      "repeated");
   add_repeated("--setup", tested.setup, "STEP",
                "Run once before the test: FILE.sql, SUBJECT.avsc, SERVER:STATEMENT or a command");
   add_repeated("--respond", options.responses, "RULE",
@@ -135,7 +139,7 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   sub->add_option(
          "--like", options.like,
          "Simulate the timeouts and failover of this broker: kafka-4, kafka-3 or faultline")
-      ->check(CLI::IsMember({"kafka-4", "kafka-3", "faultline"}).description(""))
+      ->check(CLI::IsMember(like_names()).description(""))
       ->type_name("NAME")
       ->capture_default_str();
 
@@ -202,20 +206,118 @@ void add_app_command(CLI::App& app, CommandLine& line) {
               {"--faults", "--skip-faults", "--fatal-faults", "--idempotent", "--thorough",
                "--budget", "--runs", "--shard", "--merge", "--jobs", "--no-copies"});
   set_heading(*sub, "Output", {"--save", "--keep", "--keep-from", "--verbose"});
+}
+
+/// Returns the options that faultline.toml can have.
+std::vector<harness::ProjectOption> options_for_file() {
+  using Type = harness::ProjectOption::Type;
+  CLI::App parser;
+  AppOptions unused;
+  add_test_options(&parser, unused);
+
+  std::vector<harness::ProjectOption> all;
+  for (const CLI::Option* option : parser.get_options()) {
+    if (option->get_lnames().empty()) continue;
+    harness::ProjectOption one{"--" + option->get_lnames().front(), Type::text,
+                               option->get_description()};
+    const std::string type = option->get_type_name();
+    if (type == "N" || type.starts_with("N:")) one.type = Type::integer;
+    if (option->get_expected_max() > 1) one.type = Type::list;
+    if (option->get_items_expected_max() == 0) one.type = Type::flag;
+
+    if (one.name == "--like") one.choices = like_names();
+    if (const std::size_t set = type.find(":{"); set != std::string::npos) {
+      const std::string members = type.substr(set + 2, type.find('}') - set - 2);
+      for (const std::string_view member : list_items(members)) one.choices.emplace_back(member);
+    }
+    for (const harness::CategoryInfo& kind : harness::fault_categories()) {
+      if (one.name.ends_with("-faults") && one.type == Type::list && !kind.is_combination())
+        one.choices.emplace_back(kind.name);
+    }
+    if (one.name != "--help" && one.name != "--merge") all.push_back(std::move(one));
+  }
+  return all;
+}
+
+/// Gives each option that the command line has left out the value of the file.
+Result<> apply_settings(const harness::ProjectTest& test, CLI::App& sub, AppOptions& options) {
+  for (const harness::ProjectSetting& setting : test.settings) {
+    CLI::Option* option = sub.get_option(setting.option);
+    if (setting.option == "--env")
+      options.environment.insert(options.environment.begin(), setting.values.begin(),
+                                 setting.values.end());
+    if (option->count() > 0 || setting.values.empty() || setting.option == "--env") continue;
+
+    options.places[setting.option] = setting.place;
+    try {
+      option->add_result(setting.values)->run_callback();
+    } catch (const CLI::ParseError& error) {
+      return Error(Errc::invalid_argument, options.with_place(error.what()));
+    }
+  }
+
+  if (options.tested.command.empty()) options.tested.command = test.command;
+  for (const auto& [name, value] : test.environment) options.tested.environment[name] = {value};
+  for (const auto& [name, value] : test.secrets) {
+    if (std::ranges::count(options.environment, name) == 0)
+      options.environment.insert(options.environment.begin(), name + "=" + value);
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<AppOptions> options_in_draft(const std::string& text) {
+  const harness::ProjectFile file =
+      TRY(harness::ProjectFile::parse(harness::project_file_name, text, options_for_file()));
+  CLI::App parser;
+  AppOptions options;
+  add_test_options(&parser, options);
+  TRY(apply_settings(TRY(file.test(file.test_names().front(), shell_variables())), parser,
+                     options));
+  return options;
+}
+
+std::string project_file_schema() { return harness::project_schema(options_for_file()); }
+
+void add_app_command(CLI::App& app, CommandLine& line) {
+  auto& options = line.keep<AppOptions>();
+  auto& choice = line.keep<ProjectChoice>();
+  options.program = line.program;
+  CLI::App* sub = app.add_subcommand(
+      "app", "Test your own application, unmodified: does it lose or duplicate messages?");
+  sub->add_option("--file", choice.file,
+                  "The project file; default: faultline.toml, here or in a folder above")
+      ->type_name("FILE");
+  sub->add_option("--test", choice.tests, "Run only this test of the project file. Can be repeated")
+      ->type_name("NAME")
+      ->allow_extra_args(false);
+  sub->add_flag(
+      "--exec", choice.executes,
+      "Test nothing, and run COMMAND with the secret variables of the test, as a replay needs");
+  add_test_options(sub, options);
+
   sub->footer(
       "Example: faultline app --reads in --writes out -- python3 app.py\n"
+      "Without a command, or without --reads and --writes, the options come from faultline.toml, "
+      "which `faultline init` writes.\n"
       "Your application can reach the brokers at $KAFKA_BOOTSTRAP_SERVERS, localhost:9092 or "
       "kafka:9092.\n"
-      "Guides: docs/applications/tutorial.md, and beside it services.md and queues.md.\n"
+      "Guides: docs/applications/quick-start.md, and beside it options.md and troubleshooting.md.\n"
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the "
       "program cannot be tested,\n"
       "3 it stalls, 5 internal error, 6 incomplete or inconclusive, 130 interrupted with no "
       "failure so far.");
   sub->callback([&, sub] {
-    // The shards of a Slurm array share their working directory.
-    if (!options.shard.empty() && sub->count("--out") == 0)
-      options.out += "-" + options.shard.substr(0, options.shard.find('/'));
-    line.command = [&] { return options.merge ? merge_shards(options) : test_app(options); };
+    line.command = [&, sub] {
+      if (options.merge) return merge_shards(options);
+      choice.options = options_for_file();
+      choice.is_given = [sub](const std::string& option) { return sub->count(option) > 0; };
+      choice.apply = [&, sub](const harness::ProjectTest& test) {
+        return apply_settings(test, *sub, options);
+      };
+      return test_project(choice, options);
+    };
   });
 }
 

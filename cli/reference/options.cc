@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 
 #include "base/text.h"
+#include "cli/app/project.h"
 #include "cli/commands.h"
 #include "cli/reference/completion.h"
 #include "cli/reference/manual.h"
@@ -96,6 +97,14 @@ void add_reference_commands(CLI::App& app, CommandLine& line) {
       ->callback([&] {
         line.command = [] {
           fmt::print("{}", sim::process::system_calls_as_markdown());
+          return ExitCode::ok;
+        };
+      });
+
+  sub->add_subcommand("schema", "Print the JSON Schema of faultline.toml, for an editor")
+      ->callback([&] {
+        line.command = [] {
+          fmt::print("{}\n", project_file_schema());
           return ExitCode::ok;
         };
       });

@@ -12,6 +12,7 @@ for word in "$@"; do
     # Portable.cmake supplies fmt, ISA-L and nats.c. The program has compiled toml++ from its
     # headers.
     libfmt.so* | libisal.so* | libnats.so* | libtomlplusplus.so*) continue ;;
+    libbson-1.0.so*) archive=${word%/*}/libbson-static-1.0.a ;;
     libjemalloc.so*) archive=${word%.so*}_pic.a ;;
     lib*.so | lib*.so.*) archive=${word%.so*}.a ;;
     *) command+=("$word"); continue ;;

@@ -7,9 +7,9 @@
 namespace faultline::harness {
 namespace {
 
-// Kafka's codes and HTTP's statuses need no explanation. The errors of SQL are in lower case.
+// Kafka's codes and HTTP's statuses need no explanation. The errors of databases are in lower case.
 std::string spoken_error(const std::string& error) {
-  return error.front() >= 'a' ? "the SQL error '" + spoken(error) + "'" : error;
+  return error.front() >= 'a' ? "the database error '" + spoken(error) + "'" : error;
 }
 
 std::string verb_of(const FaultSpec& fault) {

@@ -1,5 +1,7 @@
 #include "harness/programs/presets.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "base/text.h"
@@ -17,6 +19,9 @@ Result<Program> preset_named(std::string_view name) {
   if (name == "postgresql") name = "postgres";
   if (name == "mysql") name = "mariadb";
   if (name == "amqp") name = "rabbitmq";
+  if (name == "minio") name = "s3";
+  if (name == "elasticsearch") name = "opensearch";
+  if (name == "mongo") name = "mongodb";
   if (name == "amqps" || name == "rediss" || name == "tls")
     return Error(Errc::invalid_argument,
                  "Faultline cannot read a queue's protocol inside TLS. Give the program a URL with "
@@ -43,7 +48,17 @@ std::string name_of_mock_server(const Endpoint& address) {
 }  // namespace
 
 Result<Program> preset_for(std::string_view word) {
+  if (const std::size_t equals = word.find('='); equals < word.find(':')) {
+    Program named = TRY(preset_for(word.substr(equals + 1)));
+    named.name = word.substr(0, equals);
+    return named;
+  }
+
   std::optional<Url> url = parse_url(std::string(word));
+  // The URL is not quoted, because it may have a password.
+  if (const std::size_t end = word.find("://"); !url && end != std::string_view::npos)
+    return Error(Errc::invalid_argument, "expected " + std::string(word.substr(0, end)) +
+                                             "://[USER:PASSWORD@]HOST[:PORT][/DATABASE]");
   Program program = TRY(preset_named(url ? url->scheme : word));
   const bool is_mock_server = program.built_in == BuiltIn::http;
   if (!url && is_mock_server)
@@ -66,6 +81,10 @@ Result<Program> preset_for(std::string_view word) {
     if (!value.empty() && value != "/" && program.parameters.contains(name))
       program.parameters[name] = {value};
   }
+
+  static const RE2 replica_set(R"([?&]replicaSet=([\w-]+))");
+  if (program.parameters.contains("replica_set"))
+    RE2::PartialMatch(options, replica_set, &program.parameters["replica_set"].text);
   return program;
 }
 

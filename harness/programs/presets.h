@@ -9,7 +9,8 @@ namespace faultline::harness {
 
 /// `word` is a name, or the URL that an application has in its settings:
 /// "postgres://shop@db:5432/orders". A URL adds its address, and sets the parameters `user`,
-/// `password` and `database` if the preset has them. Errors: invalid_argument.
+/// `password` and `database` if the preset has them. After "NAME=" the server gets that name.
+/// Errors: invalid_argument.
 Result<Program> preset_for(std::string_view word);
 
 /// Reads a file that contains only [[program]] tables. Errors: invalid_argument, with the line

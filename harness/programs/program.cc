@@ -36,7 +36,10 @@ EnumNames<Protocol> names_of(Protocol) {
                                                             {redis, "redis"},
                                                             {http, "http"},
                                                             {amqp, "amqp"},
-                                                            {nats, "nats"}});
+                                                            {nats, "nats"},
+                                                            {s3, "s3"},
+                                                            {opensearch, "opensearch"},
+                                                            {mongodb, "mongodb"}});
   return names;
 }
 

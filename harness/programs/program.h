@@ -24,8 +24,23 @@ EnumNames<Role> names_of(Role);
 
 /// The protocol separates the traffic into requests, so that a fault can wait for a particular
 /// request. With `tcp`, each burst of bytes is a request.
-enum class Protocol : std::uint8_t { tcp, postgres, mysql, redis, http, amqp, nats };
+enum class Protocol : std::uint8_t {
+  tcp,
+  postgres,
+  mysql,
+  redis,
+  http,
+  amqp,
+  nats,
+  s3,
+  opensearch,
+  mongodb
+};
 EnumNames<Protocol> names_of(Protocol);
+
+inline bool is_over_http(Protocol protocol) {
+  return protocol == Protocol::http || protocol == Protocol::s3 || protocol == Protocol::opensearch;
+}
 
 /// These servers are a part of Faultline, and need no command.
 enum class BuiltIn : std::uint8_t { none, http, schema_registry, zookeeper };

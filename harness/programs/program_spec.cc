@@ -28,6 +28,8 @@ void describe(Fields& fields, Package& package) {
   fields.add("name", package.name, fixed);
   fields.add("executable", package.executable, fixed);
   fields.add("directories", package.directories, fixed);
+  fields.add("is_in_debian", package.is_in_debian, fixed);
+  fields.add("version", package.version, fixed);
 }
 
 Result<std::string> path_with(const Package& package) {
@@ -39,7 +41,9 @@ Result<std::string> path_with(const Package& package) {
       sim::process::directory_with(package.executable, package.directories);
   if (directory) return "PATH=" + *directory + ":" + path;
   return Error(Errc::not_found,
-               "'" + package.executable + "' is not installed. On Debian: sudo apt install " +
+               "'" + package.executable + "' is not installed. " +
+                   (package.is_in_debian ? "On Debian: sudo apt install "
+                                         : "With conda: conda install -c conda-forge ") +
                    package.name +
                    ". A server from conda-forge is found while its environment is active");
 }

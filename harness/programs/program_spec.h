@@ -30,10 +30,12 @@ struct Readiness {
 
 /// Describes where a program is installed. Its directory is prepended to PATH.
 struct Package {
-  /// The Debian package that the error message names if the executable is missing.
+  /// The packages that the error message names if the executable is missing.
   std::string name;
   std::string executable;                // If this is empty, nothing is looked for.
   std::vector<std::string> directories;  // These patterns are tried after PATH.
+  bool is_in_debian = true;              // Otherwise the packages are those of conda-forge.
+  std::string version{};  // The first number that this shell command prints is the major version.
 
   bool operator==(const Package&) const = default;
 };

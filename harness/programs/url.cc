@@ -7,13 +7,20 @@
 namespace faultline::harness {
 
 std::optional<Url> parse_url(const std::string& text) {
-  static const RE2 form(
-      R"((?:jdbc:)?([a-z-]+)(?:\+\w+)?://(?:([^:@/]*)(?::([^@/]*))?@)?([\w.-]+)(?::(\d+))?([/?]\S*)?)");
+  static const std::string scheme = R"((?:jdbc:)?([a-z][a-z0-9-]*)(?:\+\w+)?://)";
+  static const std::string rest = R"(([\w.-]+)(?::(\d+))?([/?]\S*)?)";
+  static const RE2 form(scheme + "(?:([^:@/]*)(?::([^@/]*))?@)?" + rest);
+  // A password from a variable is not escaped, and the secret keys of S3 have slashes.
+  static const RE2 with_raw_password(scheme + "([^:@/]*):(.*)@" + rest);
   Url url;
   std::string port;
-  if (!RE2::FullMatch(text, form, &url.scheme, &url.user, &url.password, &url.address.host, &port,
-                      &url.target))
-    return std::nullopt;
+  const auto has_form = [&](const RE2& pattern) {
+    return RE2::FullMatch(text, pattern, &url.scheme, &url.user, &url.password, &url.address.host,
+                          &port, &url.target);
+  };
+  const bool is_plain = has_form(form) && (url.scheme.starts_with("http") ||
+                                           url.target.find('@') >= url.target.find('?'));
+  if (!is_plain && !has_form(with_raw_password) && !has_form(form)) return std::nullopt;
 
   if (port.empty() && url.scheme == "http") port = "80";
   if (port.empty() && url.scheme == "https") port = "443";
@@ -23,6 +30,18 @@ std::optional<Url> parse_url(const std::string& text) {
   if (url.address.host == "127.0.0.1") url.address.host = "localhost";
   if (!url.target.starts_with('/')) url.target.insert(0, "/");
   return url;
+}
+
+std::string percent_decoded(std::string_view text) {
+  std::string plain;
+  while (!text.empty()) {
+    const std::optional<std::uint8_t> byte =
+        text.front() == '%' && text.size() > 2 ? integer_value<std::uint8_t>(text.substr(1, 2), 16)
+                                               : std::nullopt;
+    plain += byte ? static_cast<char>(*byte) : text.front();
+    text.remove_prefix(byte ? 3 : 1);
+  }
+  return plain;
 }
 
 }  // namespace faultline::harness

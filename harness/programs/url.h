@@ -22,4 +22,7 @@ struct Url {
 /// Returns: nothing if the text is not a URL with a host.
 std::optional<Url> parse_url(const std::string& text);
 
+/// Replaces each %XX by its byte.
+std::string percent_decoded(std::string_view text);
+
 }  // namespace faultline::harness

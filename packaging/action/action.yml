@@ -4,8 +4,10 @@ name: Faultline
 description: Test a Kafka application under faults, show the result, and keep the report of a failure
 inputs:
   arguments:
-    description: The arguments of faultline, from `app` or `run` on, without --json and --out
-    required: true
+    description: >-
+      The arguments of faultline, from `app` or `run` on, without --json and --out. The default runs
+      the tests of faultline.toml
+    default: app
   program:
     description: The path of the program, from the workspace, or its name on the PATH
     default: faultline

@@ -1,10 +1,10 @@
 """Copies the stream or the list `orders` of Redis to its standard output. The arguments choose how.
 
-    list      it uses BLMOVE and LREM in place of a stream
-    early     it acknowledges before it prints
-    forgets   it does not look for unacknowledged messages at its start
-    kafka     it copies to the topic `out`
-    nats      it copies the subject `orders` instead, with a core subscription
+list      it uses BLMOVE and LREM in place of a stream
+early     it acknowledges before it prints
+forgets   it does not look for unacknowledged messages at its start
+kafka     it copies to the topic `out`
+nats      it copies the subject `orders` instead, with a core subscription
 """
 
 import os

@@ -64,6 +64,7 @@ set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
 program_test(services_sample applications/services_program.py
   -k doubles_a_write -k dead_letter -k assertions -k half_close)
 program_test(queues_program applications/queues_program.py)
+program_test(project_program applications/project_program.py)
 slow_test(app_servers applications/services_program.py Servers)
 slow_test(app_records applications/services_program.py Records)
 

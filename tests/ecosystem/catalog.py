@@ -335,6 +335,15 @@ TESTS = {
         )
         for name, example in queues.QUEUE_EXAMPLES.items()
     },
+    **{
+        f"store-{name}": EcosystemTest(
+            partial(real_services.both_versions_on_store, name),
+            f"`faultline app` finds `{store.mistake}` in `examples/stores/to_{name}.py`, and its "
+            "fixed version holds",
+            nodes=(),
+        )
+        for name, store in real_services.STORES.items()
+    },
     "service-debezium": EcosystemTest(
         real_services.debezium,
         "Debezium brings each row of PostgreSQL into its topic, through kills and restarts",

@@ -1,6 +1,7 @@
 """Tests services with databases and mock servers under `faultline app`: our examples, Debezium and
 the OpenTelemetry Collector."""
 
+import collections
 import os
 import shutil
 import subprocess
@@ -21,6 +22,32 @@ DEBEZIUM = (
     LOGGER,
 )
 COLLECTOR_BUILDER = "go.opentelemetry.io/collector/cmd/builder@v0.165.0"
+
+STORE_EXAMPLES = Path(__file__).resolve().parents[2] / "examples/stores"
+Store = collections.namedtuple("Store", "packages options mistake")
+STORES = {
+    "s3": Store(
+        ("minio-server", "minio-client"),
+        ("--with", "s3://minio/archive", "--writes", "s3:archive/orders/"),
+        "commit-before-processing",
+    ),
+    # Each run starts the server's JVM, so this test has only the faults of bulk requests.
+    "opensearch": Store(
+        ("opensearch",),
+        (
+            "--with",
+            "opensearch",
+            "--writes",
+            "opensearch:orders",
+            "--faults",
+            "lasting-error,refusal",
+        ),
+        "bulk-item-ignored",
+    ),
+    "mongodb": Store(
+        ("mongodb",), ("--with", "mongodb", "--writes", "mongodb:shop.orders"), "bulk-item-ignored"
+    ),
+}
 
 
 def python_for(name, folder):
@@ -58,6 +85,20 @@ def both_versions_on_queue(name, program, folder):
     except (OSError, subprocess.CalledProcessError) as failure:
         raise Unavailable(str(failure)) from None
     return compare_versions(program, folder, example.faulty, example.fixed, example.mistake)
+
+
+def both_versions_on_store(name, program, folder):
+    store = STORES[name]
+    servers = HOME / f"conda-{name}"
+    if not (servers / "bin").exists():
+        prepare("micromamba", "create", "-y", "-p", servers, "-c", "conda-forge", *store.packages)
+    shutil.copytree(STORE_EXAMPLES, folder, dirs_exist_ok=True)
+    prepare(sys.executable, "-m", "venv", folder / "venv")
+    prepare(folder / "venv/bin/pip", "install", "-r", folder / "requirements.txt")
+
+    fixed = ("--reads", "orders", *store.options, "--", "venv/bin/python", f"to_{name}.py")
+    with mock.patch.dict(os.environ, CONDA_PREFIX=str(servers)):
+        return compare_versions(program, folder, (*fixed, "--faulty"), fixed, store.mistake)
 
 
 def compare_versions(program, folder, of_faulty, of_fixed, mistake):

@@ -42,6 +42,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       follow(wire->read_responses(halves[is_swapped ? 0 : 1]));
     }
     log.end_connection({});
+
+    // A fault replaces a bulk request, and then its response.
+    const std::vector<harness::WireRequest> last =
+        make_wire_protocol(protocol)->read_requests(text);
+    if (last.size() != 1 || last.front().items.empty()) continue;
+    const std::unique_ptr<harness::WireProtocol> refusing = make_wire_protocol(protocol);
+    (void)refusing->read_requests(text);
+    if (!refusing->refusing_request({0}, "").empty()) (void)refusing->refusing_response(text);
   }
 
   for (const auto& [debugger, start] : {std::pair(harness::Debugger::debugpy, "Content-Length: "),

@@ -1,5 +1,5 @@
-// Adds a job for each line of the standard input. With FAULTY=1 a job has BullMQ's default, which is
-// a single attempt.
+// Adds a job for each line of the standard input. With FAULTY=1 a job has BullMQ's default, which
+// is a single attempt.
 import { createInterface } from "node:readline";
 import { Queue } from "bullmq";
 

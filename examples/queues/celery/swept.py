@@ -1,7 +1,7 @@
 """The same task, made safe on Redis.
 
-Celery takes a task with BRPOP, and notes it as unacknowledged only afterwards. A worker that dies in
-between loses it, also with late acks. So each order stays in a set until its invoice is written,
+Celery takes a task with BRPOP, and notes it as unacknowledged only afterwards. A worker that dies
+in between loses it, also with late acks. So each order stays in a set until its invoice is written,
 and the worker enqueues the open ones again from time to time.
 
 Run as a script, this file enqueues a task for each line of the standard input.
@@ -30,7 +30,7 @@ def close_order(sender, **_):
 
 def sweep_for_ever():
     while True:
-        time.sleep(120)
+        time.sleep(600)
         with contextlib.suppress(redis.RedisError, OperationalError):
             for order in store.smembers("open-orders"):
                 bill.delay(json.loads(order))

@@ -72,6 +72,12 @@ OrFailure<Traces> run_baseline(const Scenario& fault_free, const RunSetting& set
     for (const Program& program : spec_of(fault_free).programs) {
       for (const std::string& name : program.nodes())
         world.step_wall_clock(world.node_named(name), clock_step);
+      // S3 refuses a query whose signature has another date.
+      for (const std::string& name : {std::string("query"), "query." + program.name}) {
+        const bool is_own = name != "query" || &program == applications_of(fault_free).front();
+        if (const sim::NodeId node = world.node_named(name); is_own && node != sim::no_node)
+          world.step_wall_clock(node, clock_step);
+      }
     }
   };
 
@@ -239,6 +245,22 @@ RunSetting Prepared::setting() const {
   for (const Baseline& baseline : baselines)
     setting.expectations.emplace_back(baseline.expectation).baseline = &baseline.trace;
   return setting;
+}
+
+Result<AppTrace> watch_application(const Scenario& sampled) {
+  Scenario scenario = sampled;
+  scenario.duration = 1s;
+  const ScenarioInput input = TRY(input_of(scenario));
+  const ServerData servers = TRY(data_after_setup(spec_of(scenario).programs));
+
+  Result<AppTrace> trace = Error(Errc::internal, "the run did not end");
+  run_applications(sample(scenario, baseline_seed),
+                   {servers, input, first_expectations(scenario, input)}, {},
+                   [&](Run&, const RunEnd& end) {
+                     if (end.failure) trace = end.failure->error;
+                     if (!end.failure) trace = end.applications.front().trace;
+                   });
+  return trace;
 }
 
 const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled) {

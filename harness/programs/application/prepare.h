@@ -23,4 +23,8 @@ struct Prepared {
 /// Requires: the scenario was sampled, and has a program.
 const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled);
 
+/// Makes one fault-free run of the first application, and checks nothing. Requires: the same.
+/// Errors: a server or the program cannot be started, or the input cannot be made.
+Result<AppTrace> watch_application(const Scenario& sampled);
+
 }  // namespace faultline::harness

@@ -33,6 +33,12 @@ void check_error_code(const std::string& path, const FaultParameters& fault, Pro
   const RequestProbes* target = probes_named(fault.when);
   if (const RequestKind* kind = kind_with_probe(with_server_requests({}), fault.when)) {
     if (is_sql(*kind)) return check_sql_error(path, fault, problems);
+    if (fault.when == request_kinds::mongo_write.before.name) {
+      if (fault.error != mongo_not_primary && fault.error != mongo_time_limit)
+        problems.add(path + ".error", unknown_word("error of MongoDB", fault.error,
+                                                   {mongo_not_primary, mongo_time_limit}));
+      return;
+    }
     const int status = fault.error.empty() ? 503 : integer_value<int>(fault.error).value_or(0);
     if (!is_http(*kind))
       problems.add(path + ".when",
@@ -88,9 +94,11 @@ void check_change(const std::string& path, const FaultParameters& fault, FaultKi
     problems.add(path + ".kind", "no program has an instance to add; set spare = 1");
   const bool hits_one_record =
       kind == FaultKind::refuse_record || (has_form && kind == FaultKind::lasting_error);
-  if (hits_one_record && fault.when != request_kinds::sql_write.before.name &&
-      fault.when != request_kinds::http_write.before.name)
-    problems.add(path + ".when", "expected 'before SQL write' or 'before HTTP write'");
+  const RequestKind* request = kind_with_probe(with_server_requests({}), fault.when);
+  if (hits_one_record &&
+      (request == nullptr || !can_refuse_record(*request) || fault.when != request->before.name))
+    problems.add(path + ".when",
+                 "expected 'before SQL write', 'before HTTP write' or 'before MongoDB write'");
 }
 
 void check_faults_of_program(const Scenario& scenario, Problems& problems) {

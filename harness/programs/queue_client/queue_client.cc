@@ -16,8 +16,8 @@
 namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(QueueMessage, body, headers, recorded)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(QueueRequest, action, name, redis_command, redis_database, redis_field,
-                                   messages)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(QueueRequest, action, name, redis_command, redis_database,
+                                   redis_field, messages)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(QueueReply, error, outcomes, tags, count, bodies)
 
 namespace {

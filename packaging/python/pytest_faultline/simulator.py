@@ -38,12 +38,16 @@ class Simulator:
         self._plain_environment = plain_environment
         self._call_count = 0
 
-    def app(self, command, **options):
-        """Tests an application. The keyword arguments are options of `faultline app`."""
+    def app(self, command=(), **options):
+        """Tests an application. The keyword arguments are options of `faultline app`.
+
+        Without a command it runs the tests of faultline.toml, or the one that `test` names.
+        """
         __tracebackhide__ = True
         words = shlex.split(command) if isinstance(command, str) else command
+        words = ["--", *words] if words else []
         directory = self._root if os.path.samefile(os.curdir, self._start) else os.getcwd()
-        ran, result = self._call(directory, "app", *program.flags(options), "--", *words)
+        ran, result = self._call(directory, "app", *program.flags(options), *words)
         if not result.get("violated"):
             return require_held(ran, result)
 

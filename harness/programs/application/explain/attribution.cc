@@ -8,9 +8,7 @@ namespace {
 // The work is quadratic, so a longer run gets no attribution.
 constexpr std::size_t attributed_max = 2000;
 
-bool is_plain_write(const ServerCall& call) {
-  return call.is_write() && call.kind != &request_kinds::sql_commit;
-}
+bool is_plain_write(const ServerCall& call) { return call.is_write() && !is_commit(call.kind); }
 
 }  // namespace
 

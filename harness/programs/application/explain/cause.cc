@@ -39,7 +39,7 @@ bool repeats_a_call(const History& history) {
   return std::ranges::any_of(history.steps(), [&](const Step& step) {
     const bool is_write =
         step.kind == Step::Kind::written || step.kind == Step::Kind::staged || step.is_in_doubt();
-    return is_write && step.call != nullptr && step.call->kind != &request_kinds::sql_commit &&
+    return is_write && step.call != nullptr && !is_commit(step.call->kind) &&
            !sent.emplace(step.call->text, step.call->data).second;
   });
 }

@@ -201,8 +201,9 @@ class StepFinder {
     if (call.server.substr(0, call.server.rfind('-')) != output.prefix) return false;
 
     // The output of a mock server is its calls that begin with a path, or with a method.
-    const std::string_view line = call.text;
-    return !is_http(*call.kind) || line.starts_with(output.text) ||
+    const std::string_view line = call.request_line.empty() ? call.text : call.request_line;
+    return !is_http(*call.kind) || call.protocol == Protocol::opensearch ||
+           line.starts_with(output.text) ||
            line.substr(line.find(' ') + 1).starts_with(output.text);
   }
 
@@ -244,8 +245,7 @@ class StepFinder {
 
     const bool names_it = contains(call.inputs, input_) || attribution_.is_for(call, input_);
     const auto open = transactions_.find(call.transaction);
-    const bool is_commit = call.kind == &request_kinds::sql_commit;
-    if (is_commit && open != transactions_.end()) {
+    if (is_commit(call.kind) && open != transactions_.end()) {
       add_write(call, open->second.outcome, open->second.statement);
       return;
     }
@@ -253,7 +253,12 @@ class StepFinder {
     const bool is_write = call.is_write();
     const bool is_returned = contains(call.returned, input_) && !names_it;
     if (is_returned) readers_.insert(call.start);
-    if (is_write && names_it) {
+    if (contains(call.failed_inputs, input_)) {
+      if (!is_to_output(call)) return;
+      add(Step::Kind::failed, call, statement_of(call));
+      steps_.back().text = fmt::format("{}, whose item got {}", call.text, call.item_error);
+      steps_.back().is_of_item = true;
+    } else if (is_write && names_it) {
       add_write(call, is_to_output(call) ? Step::Kind::written : Step::Kind::stored,
                 statement_of(call));
     } else if (is_write && call.has_changed_data && (is_returned || call.inputs.empty()) &&

@@ -41,6 +41,7 @@ struct Step {
   std::string statement{};          // See statement_of(). A commit has that of its last write.
   bool is_known = true;             // The program has received the response.
   const QueueMove* move = nullptr;  // Set if the step concerns the input in its queue.
+  bool is_of_item = false;  // A bulk request has succeeded, and only the record's item has failed.
 
   /// Returns whether the request was sent, and nothing shows what became of it.
   bool is_in_doubt() const;

@@ -93,12 +93,14 @@ class LossCause {
   /// Returns the step of the baseline that has written the record, for use after "before".
   std::string missing_step() const {
     const Step* written = baseline_.last(Step::Kind::written);
-    const bool needs_commit = written != nullptr && written->call != nullptr &&
-                              written->call->kind == &request_kinds::sql_commit;
-    return needs_commit ? "the COMMIT of " + it_ : "it had written " + it_;
+    const RequestKind* kind =
+        written != nullptr && written->call != nullptr ? written->call->kind : nullptr;
+    if (kind == &request_kinds::upload_completion) return "it had completed the upload of " + it_;
+    return is_commit(kind) ? "the COMMIT of " + it_ : "it had written " + it_;
   }
 
   const mistakes::Mistake& ignoring_failure() const {
+    if (failed_ != nullptr && failed_->is_of_item) return mistakes::ignored_item;
     return goes_to_broker() ? mistakes::ignored_error : mistakes::ignored_failure;
   }
 
@@ -119,7 +121,7 @@ class LossCause {
           "the cause is not known, because no request shows where the command finds its records"};
 
     if (written.call != nullptr) {
-      const bool is_call = is_http(*written.call->kind);
+      const bool is_call = written.call->protocol == Protocol::http;
       return with({}, &written,
                   fmt::format("{} accepted the write of {}, {}", written.call->server, it_,
                               is_call ? "and took it for a repetition of an earlier call"

@@ -129,6 +129,11 @@ inline constexpr Mistake ignored_failure{
     "record to a dead-letter topic, or "
     "end the program. The default error handler of Spring Kafka skips a record after ten "
     "attempts."};
+inline constexpr Mistake ignored_item{
+    "bulk-item-ignored",
+    "A bulk request can succeed although some of its items have failed. Check the result of each "
+    "item (`errors` in OpenSearch, `writeErrors` in MongoDB), and send a failed one again before "
+    "you commit."};
 inline constexpr Mistake early_mark{
     "marked-before-processing",
     "If the program skips records that it has seen, mark a record as processed in the same "
@@ -150,6 +155,11 @@ inline constexpr Mistake write_not_idempotent{
     "write-not-idempotent",
     "After a fault a record is processed again. Give its id a unique constraint and insert with ON "
     "CONFLICT DO NOTHING, or store the next offset in the same transaction as the work."};
+inline constexpr Mistake random_name{
+    "store-not-idempotent",
+    "After a fault a record is written again. Derive the document's _id from the record, or the "
+    "object's key from its partition and first offset, so that the second write replaces the "
+    "first."};
 inline constexpr Mistake no_idempotency_key{
     "no-idempotency-key",
     "A call that did not succeed may still have taken effect. Send an Idempotency-Key that is "
@@ -212,7 +222,8 @@ inline std::string_view fix_of(std::string_view id) {
                                early_confirmation, write_not_idempotent,
                                no_idempotency_key, duplicate_input,
                                state_out_of_step,  lost_with_bad_record,
-                               poison_record,      unread_partition}) {
+                               poison_record,      unread_partition,
+                               ignored_item,       random_name}) {
     if (known.id == id) return known.fix;
   }
   return fix_of_queue_mistake(id);

@@ -355,7 +355,8 @@ std::string reason_of_redelivery(const History& run, const Step& first, const St
 }
 
 const mistakes::Mistake& mistake_of_repetition(const AppTrace& seen, const ServerCall& write) {
-  if (is_http(*write.kind)) return mistakes::no_idempotency_key;
+  if (write.protocol == Protocol::http) return mistakes::no_idempotency_key;
+  if (is_http(*write.kind) || write.protocol == Protocol::mongodb) return mistakes::random_name;
   const QueueLog* log =
       write.kind == &request_kinds::publish ? log_of_server(seen, write.server) : nullptr;
   if (log != nullptr) return mistakes::of_queue(log->protocol).repeated_publish;

@@ -269,8 +269,13 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
   switch (exchange.api) {
     case ApiKey::metadata:
       for (const auto& topic : message_as<MetadataResponse>(response).topics) {
-        if (topic.name && topic.error_code == ErrorCode::none)
+        if (!topic.name) continue;
+        if (topic.error_code != ErrorCode::none) {
+          missing_topics.insert(*topic.name);
+        } else {
+          missing_topics.erase(*topic.name);
           topics_[topic.topic_id] = *topic.name;
+        }
       }
       return;
     case ApiKey::fetch: return read_fetched(exchange, response);

@@ -139,6 +139,7 @@ class WireLog final : public BrokerLog {
   std::deque<Exchange> exchanges;
   std::map<std::string, Commit> committed;  // The key is the partition's name.
   std::map<Reader, Position> positions;
+  std::set<std::string> missing_topics;  // The last Metadata for each of them had an error.
   std::vector<Rewind> rewinds;
   std::vector<OffsetReset> resets;
   std::map<protocol::ApiKey, RequestTraits> traits;  // The traits of the last request of each kind.

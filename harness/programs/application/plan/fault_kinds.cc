@@ -76,6 +76,7 @@ std::vector<std::string_view> errors_of_server(const Moment& moment, bool lasts)
   if (is_http(kind) && moment.is_after && !lasts) return {"504", "500"};
   if (moment.is_after) return {};
   if (is_http(kind)) return {"503", lasts ? "401" : "429"};
+  if (&kind == &request_kinds::mongo_write) return {mongo_not_primary};
   if (&kind == &request_kinds::sql_commit && !lasts) return {"serialization_failure"};
   if (&kind != &request_kinds::sql_write) return {};
   if (lasts) return {"read_only", "deadlock"};
@@ -93,18 +94,21 @@ std::vector<FaultForm> refusals_of_server(FaultCategory category, const Moment& 
   }
 
   const auto names_input = [&](const ServerCall& call) {
-    return call.kind == moment.request && call.server == moment.server && !call.inputs.empty();
+    // S3 does not look into an object, so it cannot refuse one record.
+    return call.kind == moment.request && call.server == moment.server && !call.inputs.empty() &&
+           call.protocol != Protocol::s3;
   };
-  const bool can_refuse =
-      moment.request == &request_kinds::sql_write || moment.request == &request_kinds::http_write;
-  if (!can_refuse || moment.is_after || std::ranges::none_of(setting.baseline.calls, names_input))
+  if (!can_refuse_record(*moment.request) || moment.is_after ||
+      std::ranges::none_of(setting.baseline.calls, names_input))
     return forms;
 
   if (category == FaultCategory::refusal && has_changeable_input(setting))
     forms.push_back({make.fault(FaultKind::refuse_record, actor)});
   // A locked row, or one shard that is down, holds one record up and lets the later ones pass.
   if (lasts) {
-    forms.push_back({make.error(is_http(*moment.request) ? "503" : "deadlock", short_fault_time)});
+    std::string_view error = is_http(*moment.request) ? "503" : "deadlock";
+    if (moment.request == &request_kinds::mongo_write) error = mongo_time_limit;
+    forms.push_back({make.error(error, short_fault_time)});
     forms.back().front().form = one_record_form;
   }
   return forms;

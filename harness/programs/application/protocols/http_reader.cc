@@ -4,6 +4,7 @@
 #include <boost/beast/http/string_body.hpp>
 #include <optional>
 #include "base/text.h"
+#include "broker/protocol/compression.h"
 
 namespace faultline::harness {
 
@@ -79,6 +80,34 @@ void HttpReader::expect_response_to(std::string_view method) {
   state_->skips_body = method == "HEAD";
 }
 bool HttpReader::has_failed() const { return state_->has_failed; }
+bool HttpReader::has_partial_message() const {
+  return !state_->has_failed && (state_->request_reader || state_->response_reader);
+}
+
+bool HttpReader::awaits_continue() const {
+  return state_->request_reader && state_->request_reader->get().count(http::field::expect) > 0;
+}
+
+std::string plain_body(const HttpMessage& message) {
+  std::string body = message.body;
+  // Each chunk has its size in hexadecimal, an optional signature, and its bytes.
+  if (message.headers.contains("x-amz-decoded-content-length")) {
+    body.clear();
+    std::string_view rest = message.body;
+    for (std::size_t end = rest.find("\r\n"); end != rest.npos; end = rest.find("\r\n")) {
+      const std::size_t size =
+          integer_value<std::uint32_t>(rest.substr(0, rest.find_first_of(";\r")), 16).value_or(0);
+      body += rest.substr(end + 2, size);
+      rest.remove_prefix(std::min(end + size + 4, rest.size()));
+    }
+  }
+  if (!body.starts_with("\x1f\x8b")) return body;
+
+  constexpr std::size_t plain_bytes_max = 16 << 20;
+  const Result<Slice> plain =
+      protocol::decompress(protocol::Codec::gzip, as_bytes(body), plain_bytes_max);
+  return plain ? std::string(as_text(*plain)) : body;
+}
 
 std::string http_bytes(const HttpMessage& message) {
   std::map<std::string, std::string> headers = message.headers;

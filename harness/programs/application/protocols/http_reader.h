@@ -41,11 +41,18 @@ class HttpReader {
   /// Returns true if the bytes are not HTTP, or a message exceeds 16 MiB. Nothing more is read
   /// after that.
   bool has_failed() const;
+  /// Returns whether the bytes so far end inside a message.
+  bool has_partial_message() const;
+  /// Returns whether that message is a request with the header Expect.
+  bool awaits_continue() const;
 
  private:
   struct State;
   std::unique_ptr<State> state_;
 };
+
+/// Returns the body without the chunks of AWS and without gzip, as far as they can be undone.
+std::string plain_body(const HttpMessage& message);
 
 /// Returns: the bytes of a request or a response. Content-Length and Connection are added, and
 /// Content-Type if there is none.

@@ -20,6 +20,7 @@ inline constexpr Duration time_at_probe = 5us;
 struct RefusedInput {
   std::string statement;  // See statement_of().
   std::size_t input = 0;
+  std::optional<std::string> target{};  // See WireRequest::Item.
 };
 
 /// What the interceptors of all applications of a run share.
@@ -40,6 +41,13 @@ struct Interception {
   std::map<std::string, std::size_t> held_inputs{};  // By the fault's id. See one_record_form.
   std::optional<RefusedInput> refused{};
   Disturbance disturbance{};
+
+  struct OpenTransaction {
+    std::size_t first_call = 0;  // An index into AppTrace::calls.
+    std::set<std::size_t> inputs{};
+  };
+  /// See WireRequest::transaction. A later process may complete an upload.
+  std::map<std::string, OpenTransaction> transactions{};
 };
 
 class InterceptedStream;

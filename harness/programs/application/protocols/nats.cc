@@ -88,11 +88,14 @@ std::vector<QueueEvent> events_in_info(const JsonValue& info) {
   using Kind = QueueEvent::Kind;
   if (!info.contains("config")) return {};
   const JsonValue& config = info["config"];
+  const bool has_subjects = config.contains("subjects") && !config["subjects"].empty();
+  const std::string first_subject = has_subjects ? plain_text_of(config["subjects"].front()) : "";
   if (!info.contains("stream_name"))
     return {{.kind = Kind::declared,
              .name = text_in(config, "name"),
              .verb = "stored in memory",
-             .is_transient = text_in(config, "storage") == "memory"}};
+             .is_transient = text_in(config, "storage") == "memory",
+             .subject = first_subject}};
 
   std::vector<QueueEvent> events{
       {.kind = Kind::configured,
@@ -103,7 +106,8 @@ std::vector<QueueEvent> events_in_info(const JsonValue& info) {
        .begins_at_end = text_in(config, "deliver_policy") != "all",
        .timeout = Duration(number_in(config, "ack_wait")),
        .heartbeat = Duration(number_in(config, "idle_heartbeat")),
-       .limit = number_in(config, "max_deliver")}};
+       .limit = number_in(config, "max_deliver"),
+       .subject = text_in(config, "filter_subject")}};
   // The server pushes the messages of such a consumer without a further request.
   if (config.contains("deliver_subject"))
     events.push_back({Kind::subscribed, text_in(info, "stream_name"), "a push consumer"});

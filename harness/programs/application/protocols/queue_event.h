@@ -62,6 +62,7 @@ struct QueueEvent {
   Duration timeout{};
   Duration heartbeat{};
   std::int64_t limit = 0;  // The prefetch of RabbitMQ, or MaxDeliver of JetStream.
+  std::string subject{};   // The first subject of a stream of JetStream, or a consumer's filter.
 };
 
 }  // namespace faultline::harness

@@ -33,6 +33,13 @@ class ServerConnection final : public InterceptedStream {
     if (const std::string foreign = protocol_->foreign_protocol();
         !foreign.empty() && watcher_ != nullptr)
       seen_.interference.unreadable.insert(server_.node.name() + " in " + foreign);
+    bytes.insert(0, std::exchange(held_, {}));
+    if (requests.empty() && protocol_->has_partial_request() && !protocol_->awaits_continue()) {
+      held_ = std::move(bytes);
+      return taken;
+    }
+    const bool was_split = std::exchange(is_split_, protocol_->has_partial_request());
+    const bool is_alone = requests.size() == 1 && awaited_.empty() && !was_split && !is_split_;
     for (Awaited& earlier : awaited_) {
       if (earlier.key.empty()) earlier.since = now();
     }
@@ -40,7 +47,12 @@ class ServerConnection final : public InterceptedStream {
     std::vector<Awaited> sent;
     for (const WireRequest& request : requests) {
       ServerCall* call = sent.emplace_back(TRY(hold_request(request))).call;
-      if (call != nullptr && is_http(*call->kind)) refuse_http(*call);
+      const bool has_items = !request.items.empty();
+      if (call != nullptr && (has_items || call->kind == &request_kinds::mongo_write)) {
+        if (is_alone) refuse_in_store(*call, sent.back(), bytes);
+      } else if (call != nullptr && is_http(*call->kind)) {
+        refuse_http(*call);
+      }
       if (call != nullptr && is_sql(*call->kind)) refuse_sql(*call, request, bytes);
       if (call != nullptr && is_lost_on_its_way(*call)) TRY(break_connection());
     }
@@ -62,11 +74,7 @@ class ServerConnection final : public InterceptedStream {
     if (has_ended_ && watcher_ != nullptr) watcher_->on_end();
     if (!injected_) return count;
     if (!std::exchange(is_injecting_, true)) TRY(interceptor().slow_down_retry());
-
-    const std::size_t length = std::min(buffer.size(), injected_->size());
-    std::memcpy(buffer.data(), injected_->data(), length);
-    injected_->erase(0, length);
-    return length;
+    return take_from(*injected_, buffer);
   }
 
   bool has_request_in_flight(Duration unknown_for) const override {
@@ -88,6 +96,14 @@ class ServerConnection final : public InterceptedStream {
   // A program that polls more often than this does not sleep between its polls.
   static constexpr Duration poll_interval_min = 2ms;
 
+  /// See WireRequest::Item.
+  struct Item {
+    std::vector<std::size_t> inputs;
+    std::string target;
+
+    bool has(std::size_t input) const { return std::ranges::count(inputs, input) > 0; }
+  };
+
   struct Awaited {
     ServerCall* call = nullptr;  // This is null if faults cannot target the request.
     std::size_t index = 0;       // Of the call in AppTrace::calls.
@@ -95,6 +111,8 @@ class ServerConnection final : public InterceptedStream {
     std::string key{};  // This member and the next are those of WireRequest.
     bool blocks = false;
     Time since{};
+    std::vector<Item> items{};
+    bool names_transaction = false;
   };
 
   /// A response, and the call that it answers or that it is.
@@ -145,8 +163,7 @@ class ServerConnection final : public InterceptedStream {
   /// Returns whether the call writes the input that this server refuses.
   bool has_refused_input(const ServerCall& call) {
     Interception& shared = interceptor().shared;
-    if (call.inputs.empty() || call.kind->purpose != Purpose::write ||
-        call.kind == &request_kinds::sql_commit)
+    if (call.inputs.empty() || call.kind->purpose != Purpose::write || is_commit(call.kind))
       return false;
 
     if (const FaultSpec* fault =
@@ -164,8 +181,40 @@ class ServerConnection final : public InterceptedStream {
 
   void refuse_http(ServerCall& call) {
     constexpr unsigned unprocessable_content = 422;
-    if (has_refused_input(call)) return respond_with_error(call, unprocessable_content);
+    constexpr unsigned bad_request = 400;
+    if (has_refused_input(call))
+      return respond_with_error(
+          call, server_.protocol == Protocol::http ? unprocessable_content : bad_request);
     if (const FaultSpec* fault = take_error(call)) respond_with_error(call, status_of(*fault));
+  }
+
+  /// A fault for one record hits only its items. `bytes` is the request, and is replaced.
+  void refuse_in_store(ServerCall& call, const Awaited& awaited, std::string& bytes) {
+    const bool is_refused = has_refused_input(call);
+    const FaultSpec* fault = is_refused ? nullptr : take_error(call);
+    if (!is_refused && fault == nullptr) return;
+
+    std::set<std::size_t> items;
+    if (is_refused || fault->form == one_record_form) {
+      Interception& shared = interceptor().shared;
+      const std::size_t input =
+          is_refused ? shared.refused->input : shared.held_inputs.at(fault->id);
+      for (std::size_t index = 0; index < awaited.items.size(); ++index) {
+        const Item& item = awaited.items[index];
+        if (item.has(input) && is_refused && !shared.refused->target)
+          shared.refused->target = item.target;
+        if (item.has(input) && (!is_refused || item.target == shared.refused->target))
+          items.insert(index);
+      }
+      // Another index takes the record, for example as a dead letter.
+      if (items.empty() && !awaited.items.empty()) return;
+    }
+
+    std::string replaced = protocol_->refusing_request(items, is_refused ? "" : fault->error);
+    is_replaced_ = !replaced.empty();
+    if (is_replaced_) bytes = std::move(replaced);
+    if (!is_replaced_ && fault != nullptr && is_http(*call.kind))
+      respond_with_error(call, status_of(*fault));
   }
 
   /// Changes `bytes`, which the server has not got yet, so that the request fails.
@@ -207,10 +256,21 @@ class ServerConnection final : public InterceptedStream {
                    .inputs = seen_.identity.input_ids().distinct_in(text + " " + data),
                    .transaction = *transaction_,
                    .occurrence = interceptor().next_occurrence(kind->before),
-                   .sent = now()});
+                   .sent = now(),
+                   .protocol = server_.protocol});
+    if (is_http(*kind)) call.request_line = text.substr(0, whole_call_bytes_max);
     if (call.kind == &request_kinds::sql_commit)
       call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
     return {&call, seen_.calls.size() - 1};
+  }
+
+  void join_transaction(Awaited& awaited, const std::string& name) {
+    ServerCall& call = *awaited.call;
+    auto& open = interceptor().shared.transactions.try_emplace(name, awaited.index).first->second;
+    open.inputs.insert(call.inputs.begin(), call.inputs.end());
+    call.transaction = open.first_call;
+    if (is_commit(call.kind)) call.inputs = {open.inputs.begin(), open.inputs.end()};
+    awaited.names_transaction = true;
   }
 
   // Records the request and pauses it at its "before" probe.
@@ -224,6 +284,9 @@ class ServerConnection final : public InterceptedStream {
     awaited.blocks = request.blocks;
     awaited.since = now();
     if (ServerCall* call = awaited.call) {
+      if (!request.transaction.empty()) join_transaction(awaited, request.transaction);
+      for (const auto& [text, target] : request.items)
+        awaited.items.push_back({seen_.identity.input_ids().distinct_in(text), target});
       call->is_one_way = request.is_one_way;
       call->is_idle = call->kind == &request_kinds::delivery;  // Until it has a message.
       set_last_request(*call->kind);
@@ -255,12 +318,35 @@ class ServerConnection final : public InterceptedStream {
 
   // A server that has lost power sends nothing. The supervisor has no TCP keep-alive to detect the
   // dead connection, so this function detects it.
-  Result<std::size_t> read_from_server(MutableBytes buffer) {
+  Result<std::size_t> await_bytes(MutableBytes buffer) {
     Result<std::size_t> count = Error(Errc::timed_out);
     while (!count && count.error() == Errc::timed_out) {
       if (server_.node.starts() != server_starts_) TRY(break_connection());
       count = inner().read_some(buffer, interceptor().env.clock.now() + keep_alive_interval);
     }
+    return count;
+  }
+
+  /// Reads the server's bytes, or what the response to a replaced request has become.
+  Result<std::size_t> await_response(MutableBytes buffer) {
+    while (rewritten_.empty()) {
+      const std::size_t count = TRY(await_bytes(buffer));
+      if (count == 0 || !is_replaced_) return count;
+      rewritten_ = protocol_->refusing_response(as_text(buffer.first(count))).value_or("");
+    }
+    is_replaced_ = false;
+    return take_from(rewritten_, buffer);
+  }
+
+  static std::size_t take_from(std::string& bytes, MutableBytes buffer) {
+    const std::size_t length = std::min(buffer.size(), bytes.size());
+    std::memcpy(buffer.data(), bytes.data(), length);
+    bytes.erase(0, length);
+    return length;
+  }
+
+  Result<std::size_t> read_from_server(MutableBytes buffer) {
+    Result<std::size_t> count = await_response(buffer);
     if (!count || *count == 0) return count;
 
     if (watcher_ != nullptr) TRY(watcher_->await_input());
@@ -312,11 +398,25 @@ class ServerConnection final : public InterceptedStream {
       if (is_hasty && !arrival.awaited->blocks) TRY(interceptor().slow_down_retry());
       call->responded = last_empty_poll_ = now();
     } else if (call != nullptr) {
-      if (arrival.is_repetition) TRY(interceptor().slow_down_retry());
+      note_failed_items(*arrival.awaited, response);
+      if (arrival.is_repetition || !response.failed_items.empty())
+        TRY(interceptor().slow_down_retry());
       TRY(hold_response(*call, arrival.awaited->before, response, is_last && awaited_.empty()));
     }
-    if (!response.is_in_transaction) end_transaction();
+    if (!response.is_in_transaction || arrival.awaited->names_transaction) end_transaction();
     return {};
+  }
+
+  void note_failed_items(const Awaited& awaited, const WireResponse& response) {
+    ServerCall& call = *awaited.call;
+    for (const std::size_t index : response.failed_items) {
+      if (index < awaited.items.size())
+        std::ranges::copy(awaited.items[index].inputs, std::back_inserter(call.failed_inputs));
+    }
+    if (response.failed_items.empty()) return;
+    call.item_error = shown(response);
+    seen_.last_server_error = server_.node.name() + " refused an item with " + call.item_error;
+    interceptor().note_failure(*call.kind, true);
   }
 
   // An HTTP status means little without its request.
@@ -379,8 +479,8 @@ class ServerConnection final : public InterceptedStream {
   void respond_with_error(ServerCall& call, unsigned status) {
     set_awaits_response(false);
     interceptor().note_failure(*call.kind, true);
-    injected_ = http_bytes(
-        {.status = status, .body = R"({"error": "injected by Faultline"})", .keeps_alive = false});
+    injected_ =
+        http_bytes({.status = status, .body = protocol_->error_body(status), .keeps_alive = false});
     call.responded = now();
     call.error = "status " + std::to_string(status);
     reset();
@@ -404,6 +504,10 @@ class ServerConnection final : public InterceptedStream {
   // If this is set, the program reads only these bytes and then the end of the stream.
   std::optional<std::string> injected_;
   bool is_injecting_ = false;
+  std::string held_;       // See WireProtocol::has_partial_request().
+  bool is_split_ = false;  // The server has got the beginning of a request.
+  bool is_replaced_ = false;
+  std::string rewritten_;  // The program has yet to read this response to a replaced request.
 };
 
 }  // namespace

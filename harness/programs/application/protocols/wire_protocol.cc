@@ -62,6 +62,9 @@ std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol) {
     case Protocol::redis: return make_redis_protocol();
     case Protocol::amqp: return make_amqp_protocol();
     case Protocol::nats: return make_nats_protocol();
+    case Protocol::s3: return make_s3_protocol();
+    case Protocol::opensearch: return make_opensearch_protocol();
+    case Protocol::mongodb: return make_mongodb_protocol();
     case Protocol::http: return std::make_unique<HttpProtocol>();
     case Protocol::tcp: break;
   }

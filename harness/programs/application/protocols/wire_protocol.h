@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -37,6 +38,14 @@ struct WireRequest {
   /// What a client needs to repeat a write to a queue. Redis: its words. AMQP: the exchange, the
   /// routing key, the encoded properties and the body. NATS: the subject, the headers and the body.
   std::vector<std::string> parts{};
+
+  /// Names a transaction that can span connections, such as a multipart upload.
+  std::string transaction{};
+  struct Item {
+    std::string text;
+    std::string target{};  // Its index, if the items can have different ones.
+  };
+  std::vector<Item> items{};  // The parts of a bulk request that can fail one by one.
 };
 
 struct WireResponse {
@@ -49,6 +58,7 @@ struct WireResponse {
   bool is_pushed = false;  // No request has asked for it. With `data`, it delivers a message.
   std::optional<std::string> data{};
   std::vector<QueueEvent> events{};
+  std::vector<std::size_t> failed_items{};  // Then `text` is the error of the first one.
 };
 
 /// Each function parses the next bytes in its direction, and returns the messages that they
@@ -62,6 +72,26 @@ class WireProtocol {
   virtual std::string failing_request(const SqlError& /*error*/, bool /*is_commit*/) const {
     return {};
   }
+
+  /// The bytes of such a request are held back, so that refusing_request() can replace them.
+  virtual bool has_partial_request() const { return false; }
+  /// That is not possible if the client sends the rest only after the status 100.
+  virtual bool awaits_continue() const { return false; }
+  /// Returns what to send in place of the last request, so that these items fail and the server
+  /// carries out the others. Without items, all of it fails. `error` is that of a fault, or empty
+  /// for a refusal for good. Returns an empty string if the request cannot be replaced.
+  virtual std::string refusing_request(const std::set<std::size_t>& /*items*/,
+                                       std::string_view /*error*/) {
+    return {};
+  }
+  /// Takes the server's bytes after such a request. Returns the response for the program, as soon
+  /// as it is complete.
+  virtual std::optional<std::string> refusing_response(std::string_view /*bytes*/) { return {}; }
+  /// Returns the body of an injected error over HTTP.
+  virtual std::string error_body(unsigned /*status*/) const {
+    return R"({"error": "injected by Faultline"})";
+  }
+
   /// Names what the client speaks, such as "TLS", if that is known to be another protocol.
   virtual std::string foreign_protocol() const { return {}; }
 };
@@ -73,6 +103,9 @@ std::unique_ptr<WireProtocol> make_mysql_protocol();
 std::unique_ptr<WireProtocol> make_redis_protocol(bool has_queues = false);
 std::unique_ptr<WireProtocol> make_amqp_protocol();
 std::unique_ptr<WireProtocol> make_nats_protocol();
+std::unique_ptr<WireProtocol> make_s3_protocol();
+std::unique_ptr<WireProtocol> make_opensearch_protocol();
+std::unique_ptr<WireProtocol> make_mongodb_protocol();
 
 /// Returns whether the encoded properties of a message have the delivery mode 2.
 bool is_persistent_in_amqp(std::string_view properties);

@@ -26,7 +26,7 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
   if (!server) return stream;
 
   std::unique_ptr<Stream> intercepted = intercept_calls(interceptor_, *server, *std::move(stream));
-  if (server->protocol != Protocol::http) return intercepted;
+  if (!is_over_http(server->protocol)) return intercepted;
   return gateway_.open(std::move(intercepted));
 }
 

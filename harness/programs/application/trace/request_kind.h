@@ -44,6 +44,15 @@ inline constexpr RequestKind redis_write{Purpose::write, "before Redis write", "
 inline constexpr RequestKind redis_read{Purpose::lookup, "before Redis read", "after Redis read"};
 inline constexpr RequestKind http_write{Purpose::write, "before HTTP write", "after HTTP write"};
 inline constexpr RequestKind http_read{Purpose::lookup, "before HTTP read", "after HTTP read"};
+// S3's CompleteMultipartUpload, which commits the parts.
+inline constexpr RequestKind upload_completion{Purpose::write, "before upload completion",
+                                               "after upload completion"};
+inline constexpr RequestKind mongo_commit{Purpose::write, "before MongoDB commit",
+                                          "after MongoDB commit"};
+inline constexpr RequestKind mongo_write{Purpose::write, "before MongoDB write",
+                                         "after MongoDB write"};
+inline constexpr RequestKind mongo_read{Purpose::lookup, "before MongoDB read",
+                                        "after MongoDB read"};
 inline constexpr RequestKind tcp{Purpose::write, "before TCP request", "after TCP request"};
 
 // The requests to a queue in RabbitMQ, Redis or NATS. A message that the server pushes has only the
@@ -63,6 +72,10 @@ inline constexpr Probe restore_probe{"during restore",
 /// With this `form`, a lasting error hits only the writes to a server that name one input.
 inline constexpr std::string_view one_record_form = "one-record";
 
+/// The `error` of a fault at a write to MongoDB. The second one hits single documents.
+inline constexpr std::string_view mongo_not_primary = "not_writable_primary";
+inline constexpr std::string_view mongo_time_limit = "exceeded_time_limit";
+
 using RequestKinds = std::span<const RequestKind* const>;
 
 /// Returns the kinds above and those of the brokers, in order of importance.
@@ -71,7 +84,17 @@ std::vector<const RequestKind*> with_server_requests(RequestKinds of_brokers);
 const RequestKind* kind_with_probe(RequestKinds kinds, std::string_view name);
 
 inline bool is_http(const RequestKind& kind) {
-  return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read;
+  return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read ||
+         &kind == &request_kinds::upload_completion;
+}
+/// Such a request makes the earlier writes of its transaction take effect.
+inline bool is_commit(const RequestKind* kind) {
+  return kind == &request_kinds::sql_commit || kind == &request_kinds::upload_completion ||
+         kind == &request_kinds::mongo_commit;
+}
+inline bool can_refuse_record(const RequestKind& kind) {
+  return &kind == &request_kinds::sql_write || &kind == &request_kinds::http_write ||
+         &kind == &request_kinds::mongo_write;
 }
 inline bool is_of_queue(const RequestKind& kind) {
   return &kind == &request_kinds::delivery || &kind == &request_kinds::ack ||

@@ -144,6 +144,11 @@ struct ServerCall {
   bool is_idle = false;           // The call changed nothing and contains no id.
   bool is_one_way = false;        // It has no response, so `responded` is when it has left.
   bool handles_input = false;     // It delivers, keeps or acknowledges a message of the input.
+  Protocol protocol = Protocol::tcp;
+  std::string request_line{};  // Over HTTP, `text` without masks. It is compared, and never shown.
+  /// A bulk request can succeed although some of its items have failed. These are their inputs.
+  std::vector<std::size_t> failed_inputs{};
+  std::string item_error{};  // That of the first such item.
 
   /// Returns whether the call may write output.
   bool is_write() const {

@@ -82,7 +82,9 @@ class Choices:
         words = [self.guarantee, self.system, self.work, f"ack={self.ack}"]
         words += [self.write + "(idempotent)" * self.idempotent, self.errors]
         words += [f"reconnect={self.reconnect}", f"{self.timer_ms / 1000:g}s"]
-        words += [f"no-{name}" for name in ("confirms", "durable", "recovers") if not vars(self)[name]]
+        words += [
+            f"no-{name}" for name in ("confirms", "durable", "recovers") if not vars(self)[name]
+        ]
         return " ".join(words)
 
     def output(self):
@@ -114,7 +116,7 @@ def draw(source, server, flaws):
 
 
 def sample(seed, count, server):
-    """Every second program is correct. The others have one flaw each, and take the flaws in turn."""
+    """Every second program is correct. The others take the flaws in turn, one each."""
     source = random.Random(f"{server} {seed}")
     flaws = [flaw for flaw in FLAWS if flaw not in IMPOSSIBLE[server]]
     source.shuffle(flaws)

@@ -87,7 +87,7 @@ TEST_CASE(
     };
     const Expectation expectation = expecting(Guarantee::at_least_once);
     AppTrace trace = trace_with(expectation.program, {});
-    ClientTimeouts timeouts{seconds(1, 100), seconds(1, 600), seconds(0, 600), true};
+    ClientTimeouts timeouts{seconds(1, 100), seconds(1, 600), seconds(0, 600), {}, true};
     timeouts.shortest = std::min({timeouts.session, timeouts.rebalance, seconds(1, 100)});
     trace.client.timeouts = timeouts;
     const Time killed = Time(seconds(0, 100));

@@ -126,13 +126,18 @@ TEST_CASE("queues: a processing list holds a message until LREM, or until it is 
 TEST_CASE("queues: a hash holds popped messages only if the program also removes them from it") {
   QueueConversation with(Protocol::redis);
   for (const std::size_t input : {0U, 1U}) {
-    with.send(resp("BRPOP in 1") +
-              resp(fmt::format("HSET unacked {} [{}]", input, id_of_input(input))));
-    with.receive(resp("in " + id_of_input(input)) + ":1\r\n");
+    with.send(resp("BRPOP in 1"));
+    with.receive(resp("in " + id_of_input(input)));
+    with.send(resp(fmt::format("HSET unacked {} [{}]", input, id_of_input(input))));
+    with.receive(":1\r\n");
   }
   CHECK(with.states() == "aaw");
   with.send(resp("HDEL unacked 0"));
   CHECK(with.states() == "ahw");
+
+  // The server says that the request which was to keep the message has never arrived.
+  with.log.forget_parking(with.log.parkings().at(0).event.tag);
+  CHECK(with.states() == "aaw");
 }
 
 TEST_CASE(

@@ -23,6 +23,9 @@ class TreeBuilder {
   YamlNode build(const YAML::Node& node, int depth) {
     YamlNode built{.line = static_cast<std::size_t>(std::max(node.Mark().line, 0)) + 1};
     if (node.IsScalar()) built.text = node.Scalar();
+    built.is_null = node.IsNull();
+    if (node.Tag().size() > 1 && node.Tag().front() == '!') built.tag = node.Tag();
+    bytes_ += built.tag.size();
     bytes_ += depth > tree_depth_max ? tree_bytes_max : sizeof(YamlNode) + built.text.size();
     if (is_too_large()) return built;
 

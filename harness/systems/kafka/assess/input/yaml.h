@@ -19,6 +19,8 @@ struct YamlNode {
   std::string text{};
   std::vector<YamlNode> children{};
   std::size_t line = 0;  // Line numbers start at 1. The value 0 means that the node is absent.
+  bool is_null = false;
+  std::string tag{};  // For example "!reset". Empty without a tag of the file's own.
 
   /// Returns the child with this key, or an absent node.
   const YamlNode& operator[](std::string_view child_key) const;

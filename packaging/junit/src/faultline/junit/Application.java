@@ -73,7 +73,8 @@ public final class Application {
     var words = new ArrayList<>(List.of("app", "--json", "--no-github"));
     words.addAll(List.of("--out", newFolder.get().toString()));
     words.addAll(options);
-    words.add("--");
+    if (!command().isEmpty())
+      words.add("--");
     words.addAll(command());
 
     check(Call.run(words, environment),
@@ -94,7 +95,8 @@ public final class Application {
     var words = new ArrayList<>(List.of("run", savedFailure.toAbsolutePath().toString()));
     words.addAll(List.of("--json", "--no-github", "--no-shrink"));
     words.addAll(List.of("--out", newFolder.get().toString()));
-    words.addAll(List.of("--set", "program[0].command=" + command));
+    if (!command().isEmpty())
+      words.addAll(List.of("--set", "program[0].command=" + command));
     words.addAll(List.of("--set", "program[0].directory=" + directory));
 
     check(Call.run(words, environment), "");

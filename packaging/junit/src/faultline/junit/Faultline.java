@@ -33,6 +33,11 @@ public final class Faultline {
     return add(new Application(String.join(" ", words), null, words, this::newFolder));
   }
 
+  /** Describes the test of that name in faultline.toml. Further options override the file. */
+  public Application test(String name) {
+    return add(new Application(name, null, new String[0], this::newFolder)).options("--test", name);
+  }
+
   /** Starts real brokers, and waits until they serve. Each setting has the form KEY=VALUE. */
   public Cluster cluster(int brokers, String... settings) {
     var cluster = new Cluster(newFolder());

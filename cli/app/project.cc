@@ -1,0 +1,227 @@
+#include "cli/app/project.h"
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/shell_quote.h"
+#include "cli/app/app_scenario.h"
+#include "cli/common/interruption.h"
+#include "harness/campaign/files.h"
+#include "reports/json_text.h"
+
+namespace faultline::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The search ends at the root of a repository, because a file above it belongs to something else.
+std::optional<fs::path> find_project_file() {
+  std::error_code ignored;
+  for (fs::path folder = fs::current_path(ignored);; folder = folder.parent_path()) {
+    if (fs::exists(folder / harness::project_file_name, ignored))
+      return fs::proximate(folder, ignored).append(harness::project_file_name).lexically_normal();
+    if (fs::exists(folder / ".git", ignored) || folder == folder.parent_path()) return std::nullopt;
+  }
+}
+
+ExitCode refuse_project(const std::string& message, const AppOptions& options) {
+  fmt::print(stderr, "cannot test: {}\n", message);
+  if (options.json)
+    fmt::print("{}\n",
+               reports::json_text(
+                   {{"verdict", "cannot test"}, {"violated", false}, {"reason", message}}, 2));
+  return ExitCode::usage;
+}
+
+ExitCode run_with_own_folder(const ProjectChoice& choice, AppOptions& options) {
+  // The shards of a Slurm array share their working directory.
+  if (!options.shard.empty() && (!choice.is_given("--out") || options.places.contains("--out")))
+    options.out += "-" + options.shard.substr(0, options.shard.find('/'));
+  return test_app(options);
+}
+
+ExitCode execute_with_variables(const fs::path& folder, AppOptions& options) {
+  // Making the scenario sets the variables, also those for the passwords of servers.
+  if (const Result<harness::Scenario> made = fault_free_scenario(options); !made)
+    return refuse_project(options.with_place(made.error().detail), options);
+
+  std::vector<char*> words;
+  for (std::string& word : options.tested.command) words.push_back(word.data());
+  words.push_back(nullptr);
+  if (::chdir(folder.c_str()) == 0) ::execvp(words.front(), words.data());
+  return refuse_project("--exec: cannot start " + options.tested.command.front(), options);
+}
+
+/// Returns an empty text if the command line has variables of its own, which must not be printed.
+std::string exec_prefix_for(const std::string& name, const ProjectChoice& choice,
+                            const AppOptions& options) {
+  if (choice.is_given("--env") || choice.is_given("--with") || choice.is_given("--login"))
+    return {};
+  return fmt::format("{} app{}{} --exec -- ", options.program,
+                     choice.file.empty() ? "" : " --file " + shell_quote(choice.file),
+                     name.empty() ? "" : " --test " + name);
+}
+
+/// `suffix` keeps the files of several tests apart.
+ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& name,
+                          const std::string& suffix, const ProjectChoice& choice,
+                          AppOptions& options) {
+  const Result<harness::ProjectTest> test = file.test(name, shell_variables());
+  if (!test) return refuse_project(test.error().detail, options);
+
+  // The paths of the command line begin at the folder in which it was typed.
+  const bool changes_folder = !test->directory.empty();
+  for (const auto& [option, path] : {std::pair("--out", &options.out),
+                                     {"--save", &options.save},
+                                     {"--junit", &options.ci.junit},
+                                     {"--input", &options.tested.input}}) {
+    if (changes_folder && choice.is_given(option)) *path = fs::absolute(*path);
+  }
+  if (changes_folder && options.program.find('/') != std::string::npos)
+    options.program = fs::absolute(options.program).lexically_normal();
+  const fs::path typed_in = fs::current_path();
+  if (changes_folder && ::chdir(test->directory.c_str()) != 0)
+    return refuse_project("there is no folder " + test->directory.string(), options);
+
+  options.exec_prefix = exec_prefix_for(name, choice, options);
+  if (const Result<> applied = choice.apply(*test); !applied)
+    return refuse_project(applied.error().detail, options);
+  if (options.tested.command.empty())
+    return refuse_project(R"(the test has no command; add command = ["python3", "app.py"])",
+                          options);
+
+  if (choice.executes) return execute_with_variables(typed_in, options);
+
+  if (options.tested.writes.empty())
+    options.places.try_emplace("--writes", fmt::format("{}: `writes`", harness::project_file_name));
+  if (changes_folder) options.out = fs::absolute(options.out);
+  if (!suffix.empty()) options.out = (fs::path(options.out) / "").parent_path().string() + suffix;
+  for (std::string* path : {&options.save, &options.ci.junit}) {
+    if (!path->empty() && !harness::is_stream(*path))
+      path->insert(path->size() - fs::path(*path).extension().string().size(), suffix);
+  }
+  return run_with_own_folder(choice, options);
+}
+
+/// A test sets variables and keeps its baselines, so each of several gets a process of its own.
+/// With --json, `output` gets what it prints.
+ExitCode in_child_process(const std::function<ExitCode()>& run, std::string* output) {
+  const int captured = output != nullptr ? ::memfd_create("result", MFD_CLOEXEC) : -1;
+  static_cast<void>(std::fflush(nullptr));
+  const pid_t child = ::fork();
+  if (child < 0) return ExitCode::internal;
+  if (child == 0) {
+    ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+    if (captured >= 0) ::dup2(captured, STDOUT_FILENO);
+    const ExitCode code = run();
+    static_cast<void>(std::fflush(nullptr));
+    ::_exit(static_cast<int>(code));
+  }
+
+  const Interruption interruption;
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) ::kill(child, SIGINT);
+  if (captured >= 0) {
+    if (const auto text = harness::read_whole_input(fmt::format("/proc/self/fd/{}", captured)))
+      *output = *text;
+    ::close(captured);
+  }
+  const ExitCode code =
+      WIFEXITED(status) ? static_cast<ExitCode>(WEXITSTATUS(status)) : ExitCode::internal;
+  return interruption.requested() && code != ExitCode::safety_violated ? ExitCode::interrupted
+                                                                       : code;
+}
+
+/// Returns the status of the first test that has found a failure, or else the first other one.
+ExitCode run_tests_of_file(const harness::ProjectFile& file, const std::vector<std::string>& names,
+                           const ProjectChoice& choice, AppOptions& options) {
+  using Json = nlohmann::ordered_json;
+  const auto is_failure = [](ExitCode code) {
+    return code == ExitCode::safety_violated || code == ExitCode::liveness_violated;
+  };
+  Json all{{"exit_code", 0},
+           {"violated", false},
+           {"warnings", Json::array()},
+           {"tests", Json::object()}};
+  std::FILE* for_people = options.json ? stderr : stdout;
+  std::string summary;
+  ExitCode worst = ExitCode::ok;
+  for (const std::string& name : names) {
+    fmt::print(for_people, "test {}\n", name);
+    std::string output;
+    const ExitCode code =
+        in_child_process([&] { return run_test_of_file(file, name, "-" + name, choice, options); },
+                         options.json ? &output : nullptr);
+    fmt::print(for_people, "\n");
+    summary += fmt::format(
+        "test {}: {}\n", name,
+        code == ExitCode::ok ? "passed" : fmt::format("status {}", static_cast<int>(code)));
+    if (worst == ExitCode::ok || (is_failure(code) && !is_failure(worst))) worst = code;
+
+    const Json result = Json::parse(output, nullptr, false);
+    all["tests"][name] = result.is_object() ? result : Json::object();
+    for (const Json& warning : all["tests"][name].value("warnings", Json::array()))
+      all["warnings"].push_back(warning);
+    if (all["tests"][name].value("violated", false) && all["violated"] == false)
+      all.update(Json{{"violated", true}, {"failure", result.value("failure", Json::object())}});
+    if (code == ExitCode::interrupted) break;
+  }
+
+  fmt::print(for_people, "{}", summary);
+  all["exit_code"] = static_cast<int>(worst);
+  if (options.json) fmt::print("{}\n", reports::json_text(all, 2));
+  return worst;
+}
+
+}  // namespace
+
+const harness::Variables& shell_variables() {
+  static const harness::Variables variables = [] {
+    harness::Variables all;
+    for (char** entry = environ; *entry != nullptr; ++entry) {
+      const std::string text = *entry;
+      all.emplace(text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
+    }
+    return all;
+  }();
+  return variables;
+}
+
+ExitCode test_project(const ProjectChoice& choice, AppOptions& options) {
+  const bool has_command = !options.tested.command.empty();
+  const bool names_file = !choice.file.empty() || !choice.tests.empty() || choice.executes;
+  const bool is_whole_test =
+      has_command && (choice.is_given("--reads") || choice.is_given("--writes"));
+  const std::optional<fs::path> path = choice.file.empty() ? find_project_file() : choice.file;
+  if (!names_file && (is_whole_test || (has_command && !path)))
+    return run_with_own_folder(choice, options);
+  if (!path)
+    return refuse_project(fmt::format("there is no {} here, and COMMAND is required without one. "
+                                      "`{} init -- COMMAND` writes it",
+                                      harness::project_file_name, options.program),
+                          options);
+
+  const Result<std::string> text = harness::read_whole_input(*path);
+  const Result<harness::ProjectFile> file =
+      text ? harness::ProjectFile::parse(*path, *text, choice.options) : text.error();
+  if (!file) return refuse_project(file.error().detail, options);
+
+  const std::vector<std::string> known = file->test_names();
+  const std::vector<std::string> names = choice.tests.empty() ? known : choice.tests;
+  for (const std::string& name : names) {
+    if (std::ranges::count(known, name) == 0)
+      return refuse_project(file->test(name, {}).error().detail, options);
+  }
+  if (choice.executes && (names.size() > 1 || !has_command))
+    return refuse_project("--exec needs a command after --, and one --test", options);
+  return names.size() == 1 ? run_test_of_file(*file, names.front(), "", choice, options)
+                           : run_tests_of_file(*file, names, choice, options);
+}
+
+}  // namespace faultline::cli

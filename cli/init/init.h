@@ -1,0 +1,29 @@
+// `faultline init` writes faultline.toml. Its parts are in harness/programs/project.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct InitOptions {
+  std::string program;  // The name by which Faultline itself was invoked.
+  std::vector<std::string> command;
+  std::vector<std::string> compose_files;
+  std::string service;
+  std::vector<std::string> profiles;
+  std::vector<std::string> variables;  // NAME=VALUE
+  std::vector<std::string> with;
+  std::string sample;
+  std::string name;
+  bool no_compose = false;
+  bool no_watch = false;
+  bool print = false;
+  bool force = false;
+};
+
+ExitCode init_project(const InitOptions& options);
+
+}  // namespace faultline::cli

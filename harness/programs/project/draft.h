@@ -1,0 +1,34 @@
+// Draft is the faultline.toml that `init` is making. Each line can have a comment that says where
+// it comes from, and what is not known is a line that is commented out.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace faultline::harness {
+
+struct DraftLine {
+  std::string value;
+  std::string comment{};
+  bool is_active = true;
+};
+
+struct Draft {
+  std::string name;
+  std::vector<std::string> command;
+  std::vector<std::string> notes{};  // They open the file, and `init` prints them.
+  /// The key is that of the file, such as "with".
+  std::map<std::string, std::vector<DraftLine>> lists{};
+  std::map<std::string, DraftLine> texts{};
+  std::vector<std::pair<std::string, DraftLine>> environment{};
+
+  /// Returns whether the value is new in that list, where an inactive one counts too.
+  bool add(const std::string& key, DraftLine line);
+  /// Returns the values of the list that are not commented out.
+  std::vector<std::string> active(const std::string& key) const;
+};
+
+std::string draft_text(const Draft& draft);
+
+}  // namespace faultline::harness
