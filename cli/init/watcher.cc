@@ -185,8 +185,8 @@ class ProgramWatcher {
     const std::string scheme(harness::usual_scheme_at(address));
     if (scheme == "kafka") return draft_.add("broker_addresses", {address});
 
-    const std::string url =
-        (scheme.empty() ? address.ends_with(":443") ? "https" : "http" : scheme) + "://" + address;
+    const std::string web_scheme = address.ends_with(":443") ? "https" : "http";
+    const std::string url = (scheme.empty() ? web_scheme : scheme) + "://" + address;
     const Result<harness::Program> server = harness::preset_for(url);
     if (!server) return false;
     const Result<std::string> installed = path_with(server->package);

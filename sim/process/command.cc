@@ -94,6 +94,12 @@ void normalize_environment() {
 
 const char* inherited_value(const std::string& name) { return std::getenv(name.c_str()); }
 
+std::string own_executable() {
+  std::error_code ignored;
+  const std::string path = std::filesystem::read_symlink("/proc/self/exe", ignored);
+  return path.substr(0, path.rfind(" (deleted)"));
+}
+
 Result<> find_executable(const Command& command) {
   const std::string& name = command.arguments.front();
   const char* path = inherited_value("PATH");

@@ -20,6 +20,9 @@ void normalize_environment();
 /// Returns the value that a program would inherit for this variable, or nullptr.
 const char* inherited_value(const std::string& name);
 
+/// Returns the path of this program, also after a build has replaced the file.
+std::string own_executable();
+
 /// Returns the error of cannot_start() if execute() would not find the command.
 Result<> find_executable(const Command& command);
 

@@ -19,7 +19,18 @@ import subprocess
 import sys
 import tempfile
 
-EXEMPT = {"lib/runtime/asio", "sim/process", "harness/campaign", "harness/property", "cli/common"}
+EXEMPT = {
+    "lib/runtime/asio",
+    "sim/process",
+    "harness/campaign",
+    "harness/property",
+    "cli/common",
+    # It reads the user's repository before a run begins.
+    "harness/programs/project",
+    # These clients run as supervised processes, whose system calls the supervisor simulates.
+    "harness/programs/queue_client",
+    "harness/programs/mongodb",
+}
 
 # What is forbidden, by kind. C functions are whole symbols; C++ names are prefixes of demangled
 # ones.

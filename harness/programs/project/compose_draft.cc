@@ -70,7 +70,7 @@ class ComposeDrafter {
 
  private:
   static Image image_of(const ComposeService& service) {
-    const Image own = image_named(service.image);
+    Image own = image_named(service.image);
     if (service.dockerfile.empty()) return own;
     // The user chooses the name of an image that is built, so only its base says what it is.
     const std::string base = base_image_in(read_if_there(service.dockerfile).value_or(""));

@@ -52,7 +52,7 @@ std::string query_for_call(const ServerCall& call, const InputIds& ids) {
   const std::vector<std::string_view> words = list_items(call.text, " ");
   if (words.size() < 2) return {};
   const std::string verb(words[0]);
-  const std::string subject(words[1]);
+  std::string subject(words[1]);
   switch (call.protocol) {
     case Protocol::postgres:
     case Protocol::mysql: return query_of_sql(call.text);

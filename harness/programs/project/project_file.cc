@@ -223,7 +223,7 @@ Result<ProjectTest> ProjectFile::test(const std::string& name, const Variables& 
                           const std::string& text) -> Result<std::string> {
     if (!of_dotenv && has_variable(text)) return of_dotenv.error();
     std::set<std::string> unset;
-    const Result<std::string> value = interpolate(text, known, &unset);
+    Result<std::string> value = interpolate(text, known, &unset);
     if (value && unset.empty()) return value;
     return Error(
         Errc::invalid_argument,

@@ -153,8 +153,8 @@ Result<Variables> parse_env_file(const std::string& file, std::string_view text,
 
     const Result<std::string> filled = is_literal ? *value : interpolate(*value, visible);
     if (!filled) return problem(filled.error().detail);
-    if ((bytes += filled->size()) > 16 * value_bytes_max)
-      return problem("the values exceed 16 MiB");
+    bytes += filled->size();
+    if (bytes > 16 * value_bytes_max) return problem("the values exceed 16 MiB");
     own[name] = *filled;
     if (!known.contains(name)) visible[name] = *filled;
   }

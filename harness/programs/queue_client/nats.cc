@@ -1,12 +1,12 @@
 // The streams of NATS JetStream, through nats.c. The requests are those of JetStream's JSON API.
 #include <fmt/format.h>
 #include <nats/nats.h>
+#include <nettle/base64.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "base/text.h"
-#include "broker/security/sasl/text.h"
 #include "harness/programs/queue_client/connection.h"
 
 namespace faultline::harness {
@@ -53,6 +53,18 @@ std::vector<std::string> read_settings(std::span<const std::string> words, json&
     config[word.substr(0, equals)] = value.is_discarded() ? json(word.substr(equals + 1)) : value;
   }
   return others;
+}
+
+/// JetStream's API returns the payload of a stored message in base64.
+Result<std::string> payload_of(const json& message) {
+  const std::string text = message.value("data", "");
+  std::vector<std::uint8_t> bytes(BASE64_DECODE_LENGTH(text.size()));
+  std::size_t size = bytes.size();
+  base64_decode_ctx decoder{};
+  base64_decode_init(&decoder);
+  if (base64_decode_update(&decoder, &size, bytes.data(), text.size(), text.data()) == 0)
+    return Error(Errc::io_error, "NATS returned a message that is not in base64");
+  return std::string(reinterpret_cast<const char*>(bytes.data()), size);
 }
 
 class NatsConnection final : public QueueConnection {
@@ -131,7 +143,7 @@ class NatsConnection final : public QueueConnection {
               .body;
       if (!found.contains("message")) break;
       next = found["message"].value("seq", next + 1);
-      bodies.push_back(sasl::from_base64(found["message"].value("data", "")).value_or(""));
+      bodies.push_back(TRY(payload_of(found["message"])));
     }
     return bodies;
   }
