@@ -1,5 +1,5 @@
 // The known mistakes of programs that use RabbitMQ, Redis or NATS. The three systems allow the same
-// mistakes, and each has its own words and its own fix. docs/applications/queues.md lists them.
+// mistakes, and each has its own words and its own fix. Its page in docs/applications/ lists them.
 #pragma once
 
 #include "harness/programs/application/explain/mistakes.h"

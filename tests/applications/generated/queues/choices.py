@@ -20,7 +20,7 @@ VALUES = {
     "timer_ms": (5_000, 30_000, 600_000, 1_800_000),
     "guarantee": ("at-least-once", "exactly-once"),
 }
-# Each flaw has the mistakes of docs/applications/queues.md that describe it rightly.
+# Each flaw has the mistakes of its broker's page that describe it rightly.
 FLAWS = {
     "has no ack": ("rabbitmq-auto-ack", "redis-no-ack", "nats-no-ack"),
     "acks early": ("rabbitmq-early-ack", "redis-early-ack", "nats-early-ack"),
