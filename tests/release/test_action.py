@@ -95,6 +95,14 @@ class Action(unittest.TestCase):
         self.assertIn("never reached", page.read_text())
         self.assertEqual(json.loads((report / "result.json").read_text())["exit_code"], 1)
 
+    def test_the_default_arguments_run_the_project_file(self):
+        (self.workspace / "faultline.toml").write_text(
+            'command = ["python3", "app.py"]\nreads = ["orders"]\nwrites = ["invoices"]\n'
+        )
+        del self.use["with"]["arguments"]
+        self.step(1)
+        self.assertIn("never reached", self.summary)
+
     def test_a_scenario_that_holds_passes_in_its_working_directory(self):
         directory = {"working-directory": ROOT / "scenarios/disk"}
         self.step(0, arguments="run power-loss.toml \\\n --seeds 2", **directory)

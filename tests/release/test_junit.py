@@ -170,7 +170,7 @@ class Example(unittest.TestCase):
         self.assertEqual(self.outcomes["takesCommandsFromTwoThreads"], "passed")
 
     def test_the_settings_reach_the_application(self):
-        for name in ("inASearch", "inACommand", "inASavedFailure"):
+        for name in ("inASearch", "inACommand", "inAProjectFile", "inASavedFailure"):
             with self.subTest(name):
                 self.assertIn('received a=1 "b" <c>', self.outcomes[name])
 

@@ -139,6 +139,19 @@ class Wheel(unittest.TestCase):
         self.fix_application()
         self.assertIn("3 passed", self.pytest("failures", "test_app.py", status=0))
 
+    def test_the_tests_of_the_project_file_run(self):
+        (self.project / "faultline.toml").write_text(
+            'reads = ["orders"]\nwrites = ["invoices"]\nfaults = ["kill"]\n'
+            '[test.billing]\ncommand = ["python3", "app.py"]\n'
+            '[test.other]\ncommand = ["no-such-program"]\n'
+        )
+        self.assertRegex(self.run_test("faultline", "faultline.app()", status=1), CAUSE)
+
+        self.fix_application()
+        self.run_test("faultline", "faultline.app(test='billing', records=12)", status=0)
+        output = self.run_test("faultline", "faultline.app(test='other')", status=1)
+        self.assertIn("gave no verdict (exit status 2)", output)
+
     def test_a_call_without_a_verdict_fails(self):
         self.fix_application()
         topics = "reads='orders', writes='invoices', records=12"

@@ -29,6 +29,16 @@ class SettingsTest {
   }
 
   @Test
+  void inAProjectFile(Faultline faultline, @TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("faultline.toml"), """
+        [test.billing]
+        command = ["sh", "-c", 'echo received $MODE "$0"; exit 1', '"b" <c>']
+        writes = ["invoices"]
+        """);
+    faultline.test("billing").options("--file", file.toString()).env("MODE", "a=1").assertHeld();
+  }
+
+  @Test
   void inASavedFailure(Faultline faultline, @TempDir Path folder) throws Exception {
     String saved = Files.readString(Path.of("src/test/failures/kill.toml"));
     String withName = saved.replace("[[program]]", "[[program]]\npass_environment = ['MODE']");
