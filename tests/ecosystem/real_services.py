@@ -106,6 +106,14 @@ def compare_versions(program, folder, of_faulty, of_fixed, mistake):
     (folder / "faulty.txt").write_text(faulty["text"])
     expect(faulty.get("failure", {}).get("mistake") == mistake, faulty["text"])
 
+    # Only another process prepares the servers anew, and so shows whether that is deterministic.
+    passed = dict(word.split("=") for word in of_faulty if word.startswith("FAULTY="))
+    replay = [program, "run", faulty["failure"]["report"], "--allow-commands"]
+    replayed = subprocess.run(
+        replay, cwd=folder, env=os.environ | passed, capture_output=True, text=True, timeout=900
+    )
+    expect("this run matches the report" in replayed.stdout, replayed.stdout + replayed.stderr)
+
     correct = app(program, folder, *of_fixed)
     (folder / "correct.txt").write_text(correct["text"])
     expect(correct["status"] == 0 and correct["deterministic"], correct["text"])

@@ -155,6 +155,19 @@ print(round((counter() - before) / 1e9))
         self.assertEqual(supervised_text(sys.executable, "-c", script).stdout, "1000\n")
 
 
+class RandomDevice(unittest.TestCase):
+    @unittest.skipUnless(platform.machine() == "x86_64", "libstdc++ asks the kernel here")
+    def test_the_preloaded_vdso_makes_it_deterministic(self):
+        script = (
+            "import ctypes; draw = ctypes.CDLL(None)._ZNSt13random_device9_M_getvalEv\n"
+            "print(draw(), draw())"
+        )
+        command = "env", "LD_PRELOAD=/dev/shm/.vdso", sys.executable, "-c", script
+        first, second = (supervised_text(*command).stdout.split() for _ in range(2))
+        self.assertEqual(len(set(first)), 2)
+        self.assertEqual(first, second)
+
+
 class ProgramOf32Bits(unittest.TestCase):
     def setUp(self):
         """Writes a program for i386 or Arm that only exits. The layout is that of elf(5)."""

@@ -91,6 +91,9 @@ struct VdsoCode {
   std::uint32_t version_hash;
   std::string_view bytes;
   std::array<Function, 3> functions;
+  /// The offset of a function that returns four bytes from getrandom(2). It is 0 on a processor on
+  /// which libstdc++ asks the kernel anyway.
+  std::size_t random_offset = 0;
 };
 VdsoCode vdso_code();
 

@@ -16,16 +16,19 @@ namespace {
 constexpr std::size_t code_offset = 2048;
 static_assert(Vdso::data_offset == code_offset + 4096 && Vdso::read_time == 1100);
 
+// This is std::random_device::_M_getval().
+constexpr std::string_view random_device_symbol = "_ZNSt13random_device9_M_getvalEv";
+
 /// The smallest ELF shared object that glibc, musl and Go accept.
 struct VdsoImage {
   Elf64_Ehdr header;
-  Elf64_Phdr segments[2];
+  Elf64_Phdr segments[3];
   Elf64_Dyn dynamic[10];
-  Elf64_Sym symbols[4];
-  Elf32_Word hash[7];
+  Elf64_Sym symbols[5];
+  Elf32_Word hash[8];
   Elf64_Verdef version;
   Elf64_Verdaux version_name;
-  Elf64_Half versions[4];  // The version index of each symbol.
+  Elf64_Half versions[5];  // The version index of each symbol.
   char names[256];
 };
 static_assert(sizeof(VdsoImage) <= code_offset);
@@ -59,13 +62,15 @@ void write_image(char* memory) {
                  0,
                  sizeof(Elf64_Ehdr),
                  sizeof(Elf64_Phdr),
-                 2,
+                 3,
                  0,
                  0,
                  0},
-      .segments = {{PT_LOAD, PF_R | PF_X, 0, 0, 0, 4096, 4096, 4096},
+      // When glibc 2.34 loads the file as a library, it writes to the dynamic section.
+      .segments = {{PT_LOAD, PF_R | PF_W | PF_X, 0, 0, 0, 4096, 4096, 4096},
                    {PT_DYNAMIC, PF_R, dynamic, dynamic, dynamic, sizeof(VdsoImage::dynamic),
-                    sizeof(VdsoImage::dynamic), 8}},
+                    sizeof(VdsoImage::dynamic), 8},
+                   {PT_GNU_STACK, PF_R | PF_W, 0, 0, 0, 0, 0, 0}},
       .dynamic = {{DT_SONAME, {add_name("linux-vdso.so.1")}},
                   {DT_HASH, {offsetof(VdsoImage, hash)}},
                   {DT_STRTAB, {offsetof(VdsoImage, names)}},
@@ -79,12 +84,14 @@ void write_image(char* memory) {
       .symbols = {{},
                   symbol(code.functions[0]),
                   symbol(code.functions[1]),
-                  symbol(code.functions[2])},
+                  symbol(code.functions[2]),
+                  code.random_offset == 0 ? Elf64_Sym{}
+                                          : symbol({random_device_symbol, code.random_offset})},
       // The hash table has one bucket, whose chain holds all symbols.
-      .hash = {1, 4, 1, 0, 2, 3, 0},
+      .hash = {1, 5, 1, 0, 2, 3, 4, 0},
       .version = {VER_DEF_CURRENT, 0, 2, 1, code.version_hash, sizeof(Elf64_Verdef), 0},
       .version_name = {add_name(code.version), 0},
-      .versions = {0, 2, 2, 2},
+      .versions = {0, 2, 2, 2, VER_NDX_GLOBAL},
       .names = {}};
   names.copy(image->names, sizeof image->names);
   code.bytes.copy(memory + code_offset, code.bytes.size());

@@ -4,6 +4,9 @@
 // Without it, most of a runtime's system calls would be clock reads. The supervisor gives each
 // program this library instead of the kernel's. It is stored in a file that is mapped by the
 // supervisor and by all of the program's processes.
+//
+// A program can also name the file in LD_PRELOAD. Then libstdc++'s std::random_device calls
+// getrandom(2), and not the instruction rdseed or rdrand, which the supervisor cannot trap.
 #pragma once
 
 #include <cstdint>

@@ -10,10 +10,11 @@
 
 #include "sim/process/tracing/architecture.h"
 
-// These are the three functions of the vDSO. They find Vdso::Data 4096 bytes after their beginning.
+// These are the functions of the vDSO. They find Vdso::Data 4096 bytes after their beginning.
 asm(R"(
   .pushsection .rodata
   .globl faultline_vdso_clock_gettime, faultline_vdso_gettimeofday, faultline_vdso_time, faultline_vdso_end
+  .globl faultline_vdso_random
   .set .Lmonotonic, .Lbegin + 4096
   .set .Lwall_offset, .Lmonotonic + 8
   .set .Lreads_left, .Lmonotonic + 16
@@ -65,6 +66,16 @@ faultline_vdso_time:
   mov %rax, (%rdi)
 1:ret
 
+faultline_vdso_random:
+  push $0
+  mov %rsp, %rdi
+  mov $4, %esi
+  xor %edx, %edx
+  mov $318, %eax
+  syscall
+  pop %rax
+  ret
+
 .Lread_wall:
   addq $1100, .Lmonotonic(%rip)
   mov .Lmonotonic(%rip), %rax
@@ -82,7 +93,7 @@ faultline_vdso_end:
   .popsection
 )");
 extern "C" const char faultline_vdso_clock_gettime[], faultline_vdso_gettimeofday[],
-    faultline_vdso_time[], faultline_vdso_end[];
+    faultline_vdso_time[], faultline_vdso_random[], faultline_vdso_end[];
 
 namespace faultline::sim::process {
 
@@ -165,7 +176,8 @@ VdsoCode vdso_code() {
           .bytes = {faultline_vdso_clock_gettime, offset_of(faultline_vdso_end)},
           .functions = {{{"__vdso_clock_gettime", 0},
                          {"__vdso_gettimeofday", offset_of(faultline_vdso_gettimeofday)},
-                         {"__vdso_time", offset_of(faultline_vdso_time)}}}};
+                         {"__vdso_time", offset_of(faultline_vdso_time)}}},
+          .random_offset = offset_of(faultline_vdso_random)};
 }
 
 }  // namespace faultline::sim::process
