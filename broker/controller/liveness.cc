@@ -102,7 +102,7 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
 
   std::vector<TopicIdPartition> wanted;
   bool all_led = true;
-  for (const auto& [id, topic] : image_.topics()) {
+  for (const auto& [topic_id, topic] : image_.topics()) {
     for (const PartitionRecord& partition : topic.partitions) {
       all_led = all_led && partition.leader != no_broker;
       if (partition.leader != no_broker || !contains(partition.replicas, broker)) continue;

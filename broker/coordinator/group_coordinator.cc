@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "broker/metadata/topic_name.h"
+#include "broker/replica/replicas.h"
 
 namespace faultline::coordinator {
 namespace {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "broker/metadata/image.h"
 #include "broker/metadata/topic_name.h"
 
 namespace faultline::metadata {

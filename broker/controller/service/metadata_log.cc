@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "base/endpoint.h"
 #include "broker/metadata/well_formed.h"
 
 namespace faultline::control {

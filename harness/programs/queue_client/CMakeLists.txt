@@ -1,4 +1,4 @@
 faultline_component(queue_client harness/programs/queue_client COLD
-  DEPS base
+  DEPS programs
   PRIVATE_LIBS fmt::fmt nlohmann_json::nlohmann_json
-    PkgConfig::rabbitmq PkgConfig::hiredis PkgConfig::nats PkgConfig::nettle faultline::programs)
+    PkgConfig::rabbitmq PkgConfig::hiredis PkgConfig::nats PkgConfig::nettle)

@@ -5,6 +5,7 @@
 
 #include "base/bug.h"
 #include "base/check.h"
+#include "quorum/catalog/bugs.h"
 #include "quorum/node/trace_points.h"
 #include "quorum/node/waiters.h"
 

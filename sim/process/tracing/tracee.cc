@@ -11,6 +11,7 @@
 #include <climits>
 #include <csignal>
 #include <fstream>
+#include <utility>
 
 namespace faultline::sim::process {
 namespace {
