@@ -10,6 +10,8 @@
 namespace faultline::reports {
 namespace {
 
+constexpr std::size_t step_columns = 48;
+
 constexpr std::size_t chain_columns = 110;
 constexpr std::size_t bar_columns = 16;
 
@@ -115,7 +117,6 @@ std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
 }
 
 std::string history_text(const Explanation& explanation) {
-  constexpr std::size_t step_columns = 48;
   if (!explanation.history) return {};
   const RecordHistory& history = *explanation.history;
   const auto step = [](const std::vector<std::string>& steps, std::size_t index) {
@@ -128,8 +129,11 @@ std::string history_text(const Explanation& explanation) {
                                  history.subject, "in the baseline", step_columns);
   for (std::size_t index = 0; index < std::max(history.baseline.size(), history.run.size());
        ++index) {
-    text += fmt::format("  {:<{}}  {:<2} {}", step(history.baseline, index), step_columns,
-                        index == history.first_difference ? "!=" : "", step(history.run, index));
+    const bool differs = index == history.first_difference;
+    const std::string rest = differs ? hidden_difference(history) : "";
+    text +=
+        fmt::format("  {:<{}}  {:<2} {}", step(history.baseline, index), step_columns,
+                    differs ? "!=" : "", rest.empty() ? step(history.run, index) : step({rest}, 0));
     text.resize(text.find_last_not_of(' ') + 1);
     text += '\n';
   }
@@ -148,6 +152,16 @@ std::string stack_text(const Explanation& explanation) {
 }
 
 }  // namespace
+
+std::string hidden_difference(const RecordHistory& history) {
+  const std::size_t index = history.first_difference;
+  if (index >= std::min(history.baseline.size(), history.run.size())) return {};
+
+  const std::string& step = history.run[index];
+  const auto rest = std::ranges::mismatch(step, history.baseline[index]).in1;
+  const bool is_hidden = std::cmp_greater_equal(rest - step.begin(), step_columns - 3);
+  return is_hidden && rest != step.end() ? "..." + std::string(rest, step.end()) : "";
+}
 
 std::string_view need_text(PartExperiment::Need need) {
   constexpr std::array<std::string_view, 4> texts{"necessary", "one of", "not needed",

@@ -13,6 +13,9 @@ namespace faultline::reports {
 /// record, its stack trace and the fix follow. A chain that would have more than `lines_max` lines
 /// loses links in its middle, but keeps a program's faults and its first error.
 std::string chain_text(const Explanation& explanation, std::size_t lines_max = SIZE_MAX);
+/// If the two steps at the first difference begin alike for too long to see it, returns "..." and
+/// the rest of the run's step. Otherwise returns an empty string.
+std::string hidden_difference(const RecordHistory& history);
 /// Returns text such as "app.py:21 in main: consumer.commit(order)".
 std::string frame_text(const StackFrame& frame);
 /// The lines with which chain_text() ends; empty if there is no fix.

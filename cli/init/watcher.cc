@@ -329,8 +329,9 @@ class ProgramWatcher {
       if (is_named_like_dead_letters(output))
         draft_.add("dead_letter", {output, "By its name, this takes the records that fail."});
     }
-    if (draft_.lists["dead_letter"].empty() && !draft_.active("reads").empty())
-      draft_.add("dead_letter", {"TOPIC",
+    const std::vector<std::string> reads = draft_.active("reads");
+    if (draft_.lists["dead_letter"].empty() && !reads.empty())
+      draft_.add("dead_letter", {reads.front().substr(0, reads.front().find(':') + 1) + "NAME",
                                  "If the program has a place for records that fail, name it. "
                                  "Otherwise they count as lost.",
                                  false});

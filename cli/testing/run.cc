@@ -171,6 +171,10 @@ std::vector<reports::Row> comparison_with_report(const harness::Failure& page,
   if (page.hash == fmt::format("0x{:016x}", report.hash))
     return {{"replay",
              fmt::format("this run matches the report, event for event (hash {})", page.hash)}};
+  if (page.build == reports::assets::build)
+    return {{"replay",
+             "this run does NOT match the report, although this build wrote it. A program, its "
+             "files or its variables have changed, or it is not deterministic (--twice tells)"}};
   return {{"replay", "this run does NOT match the report, which was written by " + page.build},
           {"this program", std::string(reports::assets::build)}};
 }

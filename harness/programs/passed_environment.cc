@@ -44,10 +44,12 @@ Result<PassedEnvironment> PassedEnvironment::of(const std::vector<std::string>& 
   for (const std::string& name : names) {
     const char* value = sim::process::inherited_value(name);
     if (value == nullptr)
-      return Error(Errc::not_found,
-                   fmt::format("the program needs the variable {}, whose value is never stored. "
-                               "Set it in your environment, and run this command again",
-                               name));
+      return Error(
+          Errc::not_found,
+          fmt::format("the program needs the variable {}, whose value is never stored. "
+                      "Set it in your environment, and run this command again. For a test of "
+                      "faultline.toml, begin the command with `faultline app --exec --`",
+                      name));
 
     passed.assignments_.push_back(name + "=" + value);
     const std::vector<std::string_view> lines =

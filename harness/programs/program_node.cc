@@ -233,7 +233,9 @@ void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_vie
   if (hooks_.take_line && hooks_.take_line(*this, output, printed)) return;
   if (awaits_line_ && RE2::PartialMatch(line, program_.ready.line)) awaits_line_ = false;
 
-  const bool is_notable = hooks_.subjects.empty() && run_.events.has_listener() && is_warning(line);
+  // The warnings of an application's server are mostly housekeeping, and no cause of its failure.
+  const bool is_notable = hooks_.is_under_test && hooks_.subjects.empty() &&
+                          run_.events.has_listener() && is_warning(line);
   log_.add(run_, line, *start_, hooks_.subjects, is_notable ? Weight::routine : Weight::detail);
   if (is_server_ && is_fatal(line)) fatal_line_ = start_->last_lines.back();
 }

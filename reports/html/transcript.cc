@@ -121,9 +121,12 @@ std::string history_html(const Explanation& explanation) {
   for (std::size_t index = 0; index < std::max(history.baseline.size(), history.run.size());
        ++index) {
     const bool differs = index == history.first_difference;
-    html += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n", index + 1,
-                        cell(history.baseline, index), cell(history.run, index),
-                        differs ? "<mark>first difference</mark>" : "");
+    const std::string rest = differs ? hidden_difference(history) : "";
+    html += fmt::format(
+        "<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n", index + 1,
+        cell(history.baseline, index),
+        cell(history.run, index) + (rest.empty() ? "" : "<div>" + folded("span", rest) + "</div>"),
+        differs ? "<mark>first difference</mark>" : "");
   }
   return html;
 }

@@ -110,7 +110,8 @@ Result<> print_documents(MongoConnection& connection, std::string database,
   for (const char* batch = "firstBatch";; batch = "nextBatch") {
     MongoCommand cursor = TRY(connection.run(database, command)).body["cursor"];
     for (MongoCommand& document : cursor[batch]) {
-      const std::string id = document["_id"].dump();
+      std::string id = document["_id"].dump();
+      if (document["_id"].is_string()) id = id.substr(1, id.size() - 2);  // Escapes stay.
       document.erase("_id");
       fmt::print("{}\t{}\n", id, document.dump());
     }

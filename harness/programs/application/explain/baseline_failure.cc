@@ -87,6 +87,13 @@ std::string why_nothing(const Program& program, const AppTrace& seen) {
   if (!seen.written_before.empty()) return "The rows were the same before its start.";
   if (!seen.written.empty() && program.confirms.empty())
     return "It wrote only dead letters; use --input-template to change the format of its input.";
+  const auto stored = std::ranges::find_if(seen.calls, [](const ServerCall& call) {
+    return call.is_write() && call.has_taken_effect && !call.inputs.empty() &&
+           !is_commit(call.kind);
+  });
+  if (stored != seen.calls.end())
+    return fmt::format("It sent its input to {} in {}; check that --writes reads that.",
+                       stored->server, quoted_bytes(stored->text, 80));
   if (seen.input.empty()) return "If it needs input, name the topic with --reads.";
   return "If it needs a particular input format, use --input or --input-template. It must write "
          "within the time of --settle.";

@@ -58,7 +58,7 @@ std::span<const WarningInfo> warning_infos() {
       {Warning::aborted_input, program_rules::from_aborted,
        "it processed records of aborted transactions"},
       {Warning::blocked, program_rules::blocked,
-       "its input stayed uncommitted behind a bad or refused record, or after a change"},
+       "its input was stuck behind a bad or refused record, or after a change"},
   };
   return all;
 }

@@ -6,6 +6,7 @@
 
 #include "base/shell_quote.h"
 #include "harness/faults/words.h"
+#include "harness/programs/application/explain/history.h"
 #include "harness/programs/application/explain/library_errors.h"
 #include "harness/programs/application/explain/mistakes.h"
 #include "harness/programs/application/explain/queue_cause.h"
@@ -90,8 +91,11 @@ ExplainedWarning explain_aborted_input(const AppTrace& seen, const Expectation& 
 ExplainedWarning explain_blocked(const AppTrace& seen) {
   const Disturbance& disturbance = seen.disturbance;
   const auto is_waiting = [](const FedRecord& one) { return !one.is_acknowledged; };
+  const auto first = std::ranges::find_if(seen.input, is_waiting);
+  const bool is_queue = first != seen.input.end() && queue_log_of(seen, &*first) != nullptr;
   const std::string impact = counted(std::ranges::count_if(seen.input, is_waiting), "record") +
-                             " of its input stayed uncommitted";
+                             " of its input stayed " +
+                             (is_queue ? "unacknowledged" : "uncommitted");
   const bool is_unread =
       std::ranges::count(seen.client.unread_queues, disturbance.new_partition) > 0;
   if (is_unread)
@@ -101,7 +105,13 @@ ExplainedWarning explain_blocked(const AppTrace& seen) {
 
   Explanation cause = explain_stall(seen, seen.last_progress);
   if (!disturbance.bad_input) return {impact, cause};
-  return {impact + " after " + disturbance.bad_text, {cause.text, mistake_of_poison(seen).id}};
+
+  Explanation poison{cause.text, mistake_of_poison(seen).id};
+  const auto refused = std::ranges::find_if(seen.calls, [&](const ServerCall& call) {
+    return std::ranges::count(call.failed_inputs, *disturbance.bad_input) > 0;
+  });
+  if (refused != seen.calls.end()) poison.calls.push_back(&*refused);
+  return {impact + " after " + disturbance.bad_text, poison};
 }
 
 }  // namespace

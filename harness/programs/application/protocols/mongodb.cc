@@ -176,7 +176,8 @@ class MongoProtocol final : public WireProtocol {
     WireResponse response{.text = "ok", .key = std::to_string(message.response_to)};
     response.is_error = !body.empty() && mongo_number(body, "ok") != 1;
     if (response.is_error)
-      response.text = plain_text_of(body.value("errmsg", JsonValue("an error")));
+      response.text = plain_text_of(body.value("codeName", JsonValue("an error"))) + ": " +
+                      plain_text_of(body.value("errmsg", JsonValue("")));
     response.is_in_transaction = sent.is_staged && !response.is_error;
     response.has_changed_data = !response.is_error && !body.contains("cursor");
     if (!body.contains("writeErrors") || !body["writeErrors"].is_array()) return response;
