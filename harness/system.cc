@@ -23,11 +23,11 @@ std::vector<std::uint64_t> Deployment::abstract_states() const {
   return {state};
 }
 
-const Bug* Catalog::find_bug(std::string_view name) const {
-  return faultline::find_bug(bugs, name);
+const Bug* Catalog::find_bug(std::string_view wanted) const {
+  return faultline::find_bug(bugs, wanted);
 }
-const Probe* Catalog::find_probe(std::string_view name) const {
-  return faultline::find_probe(probes, name);
+const Probe* Catalog::find_probe(std::string_view wanted) const {
+  return faultline::find_probe(probes, wanted);
 }
 
 System::System(Catalog catalog) : catalog_(std::move(catalog)) {

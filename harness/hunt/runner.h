@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "checkers/impact.h"
 #include "harness/hunt/strategies.h"
 #include "reports/statistics.h"
 

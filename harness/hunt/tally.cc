@@ -80,8 +80,8 @@ void Tally::add_metrics(const Tally& other) {
 
 std::vector<std::string> Tally::never_reached() const {
   std::vector<std::string> names;
-  for (const auto& [probe, runs] : probes) {
-    if (runs == 0) names.push_back(probe);
+  for (const auto& [probe, count] : probes) {
+    if (count == 0) names.push_back(probe);
   }
   return names;
 }

@@ -7,6 +7,7 @@
 #include "harness/programs/application/deployment.h"
 #include "harness/programs/application/explain/explanation.h"
 #include "harness/programs/application/prepare.h"
+#include "harness/programs/application/records/applications.h"
 
 namespace faultline::harness {
 namespace {

@@ -424,7 +424,7 @@ const QueueLog* queue_log_of(const AppTrace& trace, const FedRecord* input) {
   return nullptr;
 }
 
-reports::RecordHistory side_by_side(std::string subject, const History& baseline,
+reports::RecordHistory side_by_side(std::string record, const History& baseline,
                                     const History& run) {
   const auto is_same = [](const Step& one, const Step& other) {
     return one.kind == other.kind && one.is_known == other.is_known;
@@ -432,7 +432,7 @@ reports::RecordHistory side_by_side(std::string subject, const History& baseline
   const auto differs = std::ranges::mismatch(baseline.steps(), run.steps(), is_same).in1;
   const auto same = static_cast<std::size_t>(differs - baseline.steps().begin());
 
-  reports::RecordHistory history{std::move(subject), {}, {}};
+  reports::RecordHistory history{std::move(record), {}, {}};
   add_texts(history.baseline, std::span(baseline.steps()).first(same));
   add_texts(history.run, std::span(run.steps()).first(same));
   const std::size_t rows = std::max(history.baseline.size(), history.run.size());

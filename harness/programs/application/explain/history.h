@@ -81,7 +81,7 @@ class History {
 const QueueLog* queue_log_of(const AppTrace& trace, const FedRecord* input);
 
 /// Returns both histories in words. A long one loses steps in its middle.
-reports::RecordHistory side_by_side(std::string subject, const History& baseline,
+reports::RecordHistory side_by_side(std::string record, const History& baseline,
                                     const History& run);
 
 }  // namespace faultline::harness

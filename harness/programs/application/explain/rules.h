@@ -4,6 +4,7 @@
 #include <span>
 #include <string_view>
 
+#include "checkers/examined.h"
 #include "checkers/rules.h"
 #include "harness/programs/program.h"
 

@@ -11,19 +11,19 @@ Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Inte
       std::ranges::count(seen.starts, seen.starts[start].node, &ProgramStart::node) > 1;
 }
 
-RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& subject) const {
+RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& target) const {
   // The steps of one piece of work follow each other more closely than this.
   constexpr Duration pause_min = 200ms;
   RequestContext context = situation_;
   context.is_terminating = seen.starts[start].terminated.has_value();
-  context.path = subject + " | " + situation_.path +
+  context.path = target + " | " + situation_.path +
                  (run.world.now() - last_transfer_ >= pause_min ? " | pause" : "");
   if (kind.purpose != Purpose::write && kind.purpose != Purpose::lookup) context.path.clear();
   return context;
 }
 
-void Interceptor::note_transfer(const RequestKind& kind, const std::string& subject) {
-  situation_.path = std::string(kind.after.name) + " " + subject;
+void Interceptor::note_transfer(const RequestKind& kind, const std::string& target) {
+  situation_.path = std::string(kind.after.name) + " " + target;
   last_transfer_ = run.world.now();
 }
 

@@ -63,10 +63,10 @@ class Interceptor {
   /// cancelled.
   Result<Reached> reach(const Probe& probe, std::int32_t server_id, RequestContext context);
 
-  /// Returns the context of a request that is sent now. `subject` is its statement or its topics.
-  RequestContext context_of(const RequestKind& kind, const std::string& subject) const;
+  /// Returns the context of a request that is sent now. `target` is its statement or its topics.
+  RequestContext context_of(const RequestKind& kind, const std::string& target) const;
   /// Notes the response to a request that has moved data.
-  void note_transfer(const RequestKind& kind, const std::string& subject);
+  void note_transfer(const RequestKind& kind, const std::string& target);
   void note_failure(const RequestKind& kind, bool was_refused);
 
   std::uint64_t next_occurrence(const Probe& probe) const;

@@ -287,9 +287,9 @@ std::vector<const QueueLog*> queue_logs_of(const AppTrace& trace) {
   return logs;
 }
 
-bool matches_subject(std::string_view pattern, std::string_view subject) {
+bool matches_subject(std::string_view pattern, std::string_view name) {
   const std::vector<std::string_view> wanted = list_items(pattern, ".");
-  const std::vector<std::string_view> tokens = list_items(subject, ".");
+  const std::vector<std::string_view> tokens = list_items(name, ".");
   for (std::size_t index = 0; index < std::min(wanted.size(), tokens.size()); ++index) {
     if (wanted[index] == ">") return true;
     if (wanted[index] != "*" && wanted[index] != tokens[index]) return false;

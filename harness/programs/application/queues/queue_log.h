@@ -119,6 +119,6 @@ class QueueLog final : public BrokerLog {
 /// Returns the log of each queue server.
 std::vector<const QueueLog*> queue_logs_of(const AppTrace& trace);
 /// Returns whether a pattern of NATS, with its wildcards * and >, has the subject.
-bool matches_subject(std::string_view pattern, std::string_view subject);
+bool matches_subject(std::string_view pattern, std::string_view name);
 
 }  // namespace faultline::harness

@@ -169,7 +169,7 @@ std::vector<checkers::Finding> CommitMonitor::check_view(
 
 // The minimum ISR size comes from the scenario, not from the broker's own view.
 std::vector<checkers::Finding> CommitMonitor::check_minimum(
-    const checkers::Subject& subject, std::span<const RunningReplica> running) {
+    const checkers::Subject& watched, std::span<const RunningReplica> running) {
   std::vector<checkers::Finding> findings;
   if (!minimum_is_fixed_) return findings;
   for (const auto& [server, partition] : running) {
@@ -183,7 +183,7 @@ std::vector<checkers::Finding> CommitMonitor::check_minimum(
     const auto minimum =
         static_cast<std::size_t>(state_.min_insync_replicas(partition->topic_partition().topic));
     state_.run.count(rule_sets::watermarks);
-    for (checkers::Finding& finding : minimum_watch_.observe(subject, marks, minimum))
+    for (checkers::Finding& finding : minimum_watch_.observe(watched, marks, minimum))
       findings.push_back(std::move(finding));
   }
   return findings;

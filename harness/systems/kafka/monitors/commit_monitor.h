@@ -70,7 +70,7 @@ class CommitMonitor {
   std::vector<checkers::Finding> check_view(
       const checkers::PartitionView& decided, std::span<const RunningReplica> running,
       const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers);
-  std::vector<checkers::Finding> check_minimum(const checkers::Subject& subject,
+  std::vector<checkers::Finding> check_minimum(const checkers::Subject& watched,
                                                std::span<const RunningReplica> running);
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 

@@ -9,6 +9,7 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/repair/durable_extents.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
@@ -163,8 +164,8 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
     const bool is_next = kind == Target::Kind::next_controller;
     topology.roles.push_back({std::string(word),
                               is_next || kind == Target::Kind::active_controller ? voters : brokers,
-                              is_next, [&scenario, kind = kind](std::string_view name) {
-                                return why_vacant(scenario, kind, name);
+                              is_next, [&scenario, role = kind](std::string_view name) {
+                                return why_vacant(scenario, role, name);
                               }});
   }
   return topology;

@@ -226,10 +226,10 @@ void Member::spend(const Range<Duration>& time) {
 
 bool Member::can_pay() const {
   if (!state_.stopping) return false;
-  const client::Offsets& required = state_.groups.required.at(spec_.name);
+  const client::Offsets& owed = state_.groups.required.at(spec_.name);
   return std::ranges::any_of(consumer_->positions(), [&](const auto& position) {
-    const auto found = required.find(position.first);
-    return found != required.end() && position.second >= found->second;
+    const auto found = owed.find(position.first);
+    return found != owed.end() && position.second >= found->second;
   });
 }
 
