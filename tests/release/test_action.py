@@ -86,7 +86,7 @@ class Action(unittest.TestCase):
 
     def test_a_failure_has_its_table_in_the_summary_and_its_report_in_the_artifact(self):
         self.assertIn("\n::error", self.step(1))
-        self.assertRegex(self.summary, r"kill +the program is killed +\d+ +\d+ lost")
+        self.assertRegex(self.summary, r"kill +the program is killed +\d+ +\d+ of \d+ +\d+ lost")
         self.assertIn("-&gt; app-0 was killed", self.summary)
         self.assertNotIn("::error", self.summary)
 
