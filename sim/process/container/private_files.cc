@@ -31,6 +31,7 @@ constexpr std::pair<const char*, std::string_view> fixed_files[] = {
      "kB\nSwapFree: 0 kB\n"},
     {"/proc/stat", "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime 1699913600\n"},
     {"/proc/uptime", "86400.00 0.00\n"},
+    {"/proc/vmstat", "pgfault 0\npgmajfault 0\npswpin 0\npswpout 0\n"},
     {"/proc/sys/kernel/random/boot_id", "00000000-0000-4000-8000-000000000000\n"},
     {"/sys/devices/system/cpu/online", "0\n"},
     {"/sys/devices/system/cpu/possible", "0\n"},
