@@ -45,7 +45,7 @@ class MongoConnection {
     command["$db"] = database;
     const std::string request = encode_mongo_message({++last_id_, 0, command});
     if (request.empty()) return Error(Errc::invalid_argument, "this is no valid Extended JSON");
-    const Error broken(Errc::connection_reset, "the server has closed the connection");
+    Error broken(Errc::connection_reset, "the server has closed the connection");
     if (::send(socket_, request.data(), request.size(), MSG_NOSIGNAL) != std::ssize(request))
       return broken;
 

@@ -166,7 +166,7 @@ class RedisConnection final : public QueueConnection {
 
   Result<std::string> type_of(const QueueRequest& request) {
     TRY(select(request));
-    const std::string type = text_of(TRY(ask({"TYPE", request.name})).get());
+    std::string type = text_of(TRY(ask({"TYPE", request.name})).get());
     if (type == "none" || type == "list" || type == "stream") return type;
     return queue_error("the key is a " + type +
                        ", and no list or stream. Name a command that reads it, such as "

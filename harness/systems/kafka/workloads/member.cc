@@ -226,10 +226,10 @@ void Member::spend(const Range<Duration>& time) {
 
 bool Member::can_pay() const {
   if (!state_.stopping) return false;
-  const client::Offsets& owed = state_.groups.required.at(spec_.name);
+  const client::Offsets& expected = state_.groups.required.at(spec_.name);
   return std::ranges::any_of(consumer_->positions(), [&](const auto& position) {
-    const auto found = owed.find(position.first);
-    return found != owed.end() && position.second >= found->second;
+    const auto found = expected.find(position.first);
+    return found != expected.end() && position.second >= found->second;
   });
 }
 
