@@ -1,5 +1,8 @@
 #include "harness/scenario/toml_parser.h"
 
+// Version 3.3 asserts that the name in a header such as `[!` is well formed, although its next
+// lines report that as a syntax error.
+#define TOML_ASSERT(condition) static_cast<void>(0)
 #include <toml++/toml.h>
 
 #include <algorithm>
