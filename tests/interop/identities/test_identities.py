@@ -5,7 +5,6 @@ FAULTLINE_PREVIOUS names an older program. With it, the directories and the back
 program's.
 """
 
-import contextlib
 import json
 import os
 import pathlib
@@ -23,12 +22,19 @@ from scraping import eventually, get
 NODES = (1, 2, 3)
 
 
-def free_ports(count):
-    with contextlib.ExitStack() as stack:
-        sockets = [
-            stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)
-        ]
-        return [str(one.getsockname()[1]) for one in sockets]
+def reserve_port(test):
+    """A port that a server can bind, and that the kernel gives to no connection during `test`."""
+    reservation = test.enterContext(socket.socket())
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(("127.0.0.1", 0))
+    return str(reservation.getsockname()[1])
+
+
+def take_over(port):
+    """Listens on the port of a killed server. With io_uring, the kernel releases that port some
+    milliseconds after the process has ended."""
+    address = ("127.0.0.1", int(port))
+    return eventually(f"port {port} to be released", lambda: socket.create_server(address))
 
 
 class Site:
@@ -46,7 +52,7 @@ class Site:
         shutil.copytree(self.home, home, dirs_exist_ok=True, ignore=ignored)
 
         old = sorted({port for node in moved for port in self.ports(node)})
-        new = dict(zip(old, free_ports(len(old))))
+        new = {port: reserve_port(self.test) for port in old}
 
         def changed(text):
             text = text.replace(str(self.home), str(home))
@@ -155,9 +161,8 @@ class Identities:
         self.live.wait_until_healthy()
         self.live.kill(*NODES)
         moved = self.live.copy()
-        old = []
-        for port in (port for node in NODES for port in self.live.ports(node)):
-            old.append(self.enterContext(socket.create_server(("127.0.0.1", int(port)))))
+        ports = [port for node in NODES for port in self.live.ports(node)]
+        old = [self.enterContext(take_over(port)) for port in ports]
 
         moved.start(1, 2)
         moved.start(3)
@@ -198,7 +203,7 @@ class Brokers(Identities, unittest.TestCase):
 
     def confirm_move(self, copy):
         move = ("quorum", "move", 3, "-b", self.live.address(1, 2), "--listener")
-        refused = faultline(*move, f"127.0.0.1:{free_ports(1)[0]}")
+        refused = faultline(*move, f"127.0.0.1:{reserve_port(self)}")
         self.assertEqual(refused.returncode, 1)
         self.assertIn("node 3 does not answer at", refused.stderr)
         self.succeed(*move, copy.quorum_address(3))
