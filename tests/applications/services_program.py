@@ -221,7 +221,7 @@ class Servers(InFolder):
             ((*POSTGRES, *ROWS, "--setup", "psql -c 'drop table none'"), "ERROR:"),
             ((*IN_AND_OUT, "--with", "absent.toml"), "apt install redis-server"),
             ((*IN_AND_OUT, "--with", "postgress"), "did you mean 'postgres'"),
-            (("--reads", "in", *ROWS), "--with adds one"),
+            (("--reads", "in", *ROWS), "add --with postgres"),
             (IN_AND_OUT, "--with postgres://store:PORT"),
         ):
             with self.subTest(message):
