@@ -86,18 +86,18 @@ MongoMessage decode_mongo_message(std::string_view bytes, MongoJson form) {
 std::string encode_mongo_message(const MongoMessage& message) {
   const std::string json =
       message.body.dump(-1, ' ', false, MongoDocument::error_handler_t::replace);
-  const std::unique_ptr<bson_t, decltype(&bson_destroy)> document(
-      bson_new_from_json(reinterpret_cast<const std::uint8_t*>(json.data()), std::ssize(json),
-                         nullptr),
-      bson_destroy);
-  if (document == nullptr) return {};
+  bson_t document;
+  if (!bson_init_from_json(&document, json.data(), std::ssize(json), nullptr)) return {};
+  std::uint32_t size = 0;
+  const std::unique_ptr<std::uint8_t, decltype(&bson_free)> body(
+      bson_destroy_with_steal(&document, true, &size), bson_free);
 
-  const std::uint32_t words[] = {static_cast<std::uint32_t>(mongo_header_bytes) + 5 + document->len,
+  const std::uint32_t words[] = {static_cast<std::uint32_t>(mongo_header_bytes) + 5 + size,
                                  static_cast<std::uint32_t>(message.id),
                                  static_cast<std::uint32_t>(message.response_to), op_msg, 0};
   std::string bytes(reinterpret_cast<const char*>(words), sizeof words);
   bytes += '\0';
-  return bytes.append(reinterpret_cast<const char*>(bson_get_data(document.get())), document->len);
+  return bytes.append(reinterpret_cast<const char*>(body.get()), size);
 }
 
 std::int64_t mongo_number(const MongoDocument& document, const char* member) {
