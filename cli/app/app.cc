@@ -128,6 +128,29 @@ harness::AppSearch search_in_terminal(const AppOptions& options, const harness::
        .on_progress = show});
 }
 
+/// Creates the report's folder for the time of a test, and removes it if it stays empty. A program
+/// can see that folder: Python lists its working directory, and one more name there moves its
+/// objects. So the search must see the same names as the replay of its report does.
+class ReportFolder {
+ public:
+  explicit ReportFolder(const std::string& folder) {
+    // If the folder cannot be made, that is reported when there is a report to write.
+    std::error_code ignored;
+    std::filesystem::path path;
+    for (const std::filesystem::path& part : std::filesystem::absolute(folder, ignored)) {
+      if (std::filesystem::create_directory(path /= part, ignored)) created_.push_back(path);
+    }
+  }
+  ReportFolder(const ReportFolder&) = delete;
+  ReportFolder& operator=(const ReportFolder&) = delete;
+  ~ReportFolder() {
+    for (; !created_.empty(); created_.pop_back()) ::rmdir(created_.back().c_str());
+  }
+
+ private:
+  std::vector<std::filesystem::path> created_;
+};
+
 class AppTest {
  public:
   explicit AppTest(const AppOptions& options) : options_(options), result_{options} {}
@@ -135,6 +158,7 @@ class AppTest {
   ExitCode run() {
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
     sim::process::use_copies(!options_.no_copies);
+    const ReportFolder report_folder(options_.out);
     const harness::BaselineCheck searched = search();
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\033[K");
     if (!searched) return give_up(searched.error());

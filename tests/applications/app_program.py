@@ -691,6 +691,12 @@ class App(InFolder):
             (["random"], []),
         )
 
+    def test_seeds_repeat_because_the_search_sees_the_folder_of_the_report(self):
+        program = "import os; assert os.listdir('out') == ['report']" + PRODUCER % "pass"
+        options = ("--writes", "out", "--faults", "kill", "--runs", 1, "--out", "out/report")
+        self.app(0, *options, "--", PYTHON, "-c", program)
+        self.assertFalse((self.folder / "out").exists())
+
     def test_seeds_repeat_in_python_and_c(self):
         for example in (EXAMPLE, runtimes.c(None)):
             app(

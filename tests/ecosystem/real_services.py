@@ -103,7 +103,6 @@ def both_versions_on_store(name, program, folder):
 
 def compare_versions(program, folder, of_faulty, of_fixed, mistake):
     faulty = app(program, folder, *of_faulty)
-    (folder / "faulty.txt").write_text(faulty["text"])
     expect(faulty.get("failure", {}).get("mistake") == mistake, faulty["text"])
 
     # Only another process prepares the servers anew, and so shows whether that is deterministic.
@@ -112,6 +111,7 @@ def compare_versions(program, folder, of_faulty, of_fixed, mistake):
     replayed = subprocess.run(
         replay, cwd=folder, env=os.environ | passed, capture_output=True, text=True, timeout=900
     )
+    (folder / "faulty.txt").write_text(faulty["text"])  # The replay must not see a new file.
     expect("this run matches the report" in replayed.stdout, replayed.stdout + replayed.stderr)
 
     correct = app(program, folder, *of_fixed)
