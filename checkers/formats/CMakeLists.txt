@@ -2,7 +2,7 @@ faultline_component(formats checkers/formats
   SUBFOLDERS . convert read write
   DEPS base checkers linearizability isolation messaging)
 faultline_fuzzer(history_jsonl ${PROJECT_SOURCE_DIR}/tests/fuzz/history_jsonl.cc
-  DEPS formats
+  DEPS formats log_checker
   SEEDS history)
 foreach(format edn json log porcupine sessions)
   faultline_fuzzer(history_${format} ${PROJECT_SOURCE_DIR}/tests/fuzz/history_${format}.cc
