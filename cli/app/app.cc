@@ -138,7 +138,8 @@ class ReportFolder {
     std::error_code ignored;
     std::filesystem::path path;
     for (const std::filesystem::path& part : std::filesystem::absolute(folder, ignored)) {
-      if (std::filesystem::create_directory(path /= part, ignored)) created_.push_back(path);
+      path /= part;
+      if (std::filesystem::create_directory(path, ignored)) created_.push_back(path);
     }
   }
   ReportFolder(const ReportFolder&) = delete;
