@@ -2,13 +2,26 @@
 // rejection may be temporary, the change is proposed again until the request times out.
 #pragma once
 
+#include <fmt/format.h>
+
+#include <string>
+
 #include "broker/controller/service/decisions.h"
 
 namespace faultline::control {
 
-/// Converts the core's rejection into an error that Kafka's clients know.
-inline ApiError api_error_of(raft::Rejection rejection) {
-  switch (rejection) {
+/// Returns a text such as "no response from node 2, node 3", or "" if all voters have responded.
+inline std::string silence_in(const raft::ProposalOutcome& outcome) {
+  std::string text;
+  for (const raft::NodeId node : outcome.silent)
+    text += fmt::format("{} node {}", text.empty() ? "no response from" : ",", node.value());
+  return text;
+}
+
+/// Converts the core's rejection into an error that Kafka's clients know. They repeat a request
+/// that has timed out, and would hide the reason until their own timeout.
+inline ApiError api_error_of(const raft::ProposalOutcome& outcome) {
+  switch (outcome.rejection) {
     case raft::Rejection::none:
     case raft::Rejection::not_leader:
     case raft::Rejection::transferring:
@@ -30,26 +43,36 @@ inline ApiError api_error_of(raft::Rejection rejection) {
     case raft::Rejection::last_voter: return {ErrorCode::invalid_request, "it is the only voter"};
     case raft::Rejection::none_would_lead:
       return {ErrorCode::invalid_request,
-              "the voters that would stay are no controllers, and would never lead"};
+              outcome.silent.empty()
+                  ? "the voters that would stay are no controllers, and would never lead"
+                  : silence_in(outcome) +
+                        ", and the other voters that would stay are no "
+                        "controllers, so the quorum would have no leader"};
+    case raft::Rejection::awaiting_responses:
+      return {ErrorCode::request_timed_out, "the leader waits for the voters to respond"};
     case raft::Rejection::majority_silent:
-      return {
-          ErrorCode::request_timed_out,
-          "too few of the voters that would stay are heard of: remove those that are gone first"};
+      return {ErrorCode::invalid_request,
+              silence_in(outcome) +
+                  ", so the quorum would have no majority after this change; "
+                  "first start the voters that are down, or remove them"};
+    case raft::Rejection::new_voter_silent:
+      return {ErrorCode::invalid_request,
+              silence_in(outcome) + "; a node must run and reach the leader to become a voter"};
   }
-  return {ErrorCode::unknown_server_error, std::string(raft::to_string(rejection))};
+  return {ErrorCode::unknown_server_error, std::string(raft::to_string(outcome.rejection))};
 }
 
 template <class Propose>
 Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
-  constexpr Duration pause = 20ms;  // A new voter that is alive responds within this time.
+  constexpr Duration pause = 20ms;  // A voter that is alive usually responds within this time.
   for (;;) {
     const raft::ProposalOutcome outcome = TRY(Outcome<raft::ProposalOutcome>(propose()));
     if (outcome.rejection == raft::Rejection::none) return wait_committed(outcome.last, deadline);
-    ApiError rejection = api_error_of(outcome.rejection);
+    ApiError rejection = api_error_of(outcome);
     const bool may_pass = rejection.code == ErrorCode::request_timed_out;
     // A permanent error is based on this node's voter set, which may be stale if it no longer
-    // leads.
-    if (!may_pass) TRY(confirm_leadership(deadline));
+    // leads. Silence is a fact either way, and may be the reason why no majority would confirm.
+    if (!may_pass && outcome.silent.empty()) TRY(confirm_leadership(deadline));
     const Time next = after(env_.clock.now(), pause);
     if (!may_pass || next > deadline || !sleep_until(next)) return rejection;
   }

@@ -76,7 +76,8 @@ class Node {
   /// Appends commands, if this node leads. They are committed if they are applied with the same
   /// term: see wait_applied().
   raft::ProposalOutcome propose(std::vector<Slice> commands);
-  /// Call check_address() before either of these two functions.
+  /// Call check_address() before add_voter() and move_voter(). Repeat add_voter() and
+  /// remove_voter() while they return raft::Rejection::awaiting_responses.
   raft::ProposalOutcome add_voter(raft::Voter voter);
   raft::ProposalOutcome move_voter(const raft::Voter& moved);
   raft::ProposalOutcome remove_voter(const raft::ReplicaKey& voter);

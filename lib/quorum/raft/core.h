@@ -256,9 +256,11 @@ class Core {
   void change_voters(VoterSet voters);
   void track_voters();
   const VoterSet& replaced_up_to(Index index) const;
-  bool majority_responds(const VoterSet& voters) const;
-  bool any_may_lead(const VoterSet& voters) const;
-  bool has_responded_since_asked(const ReplicaKey& key, Progress& peer);
+  void change_voters_once_confirmed(const ReplicaKey& changed, VoterSet voters);
+  PendingChange ask_for_responses(const VoterSet& voters);
+  bool has_responded(const Voter& voter, const PendingChange& change) const;
+  Rejection check_responses(const ReplicaKey& changed, const VoterSet& voters,
+                            const PendingChange& change) const;
   Time quorum_lost_at(const Leader& leader) const;
   void forget_silent_observers(Leader& leader);
   void on(const AddVoter& add);

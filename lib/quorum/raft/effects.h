@@ -49,14 +49,18 @@ enum class Rejection : std::uint8_t {
   transferring,        // Leadership is being handed over.
   change_in_progress,  // The last change of voters is not committed.
   term_not_committed,  // No entry of this term is committed yet.
-  not_caught_up,       // The new voter lacks entries or does not respond.
+  not_caught_up,       // The new voter lacks entries.
   /// The new voter would never lead. With a majority of such voters, there would be no leader.
   votes_only,
   already_voter,
   not_a_voter,
   last_voter,       // A quorum without voters could never elect a leader.
   none_would_lead,  // The remaining voters never lead.
-  majority_silent,  // Too few of the remaining voters are responsive to form a majority.
+  /// The leader has asked the new set of voters to respond. Repeat the request, well within an
+  /// election timeout.
+  awaiting_responses,
+  majority_silent,   // No majority of the new set has responded since the request.
+  new_voter_silent,  // The new voter has not responded since the request.
 };
 
 std::string_view to_string(Rejection rejection);
@@ -67,6 +71,7 @@ struct ProposalOutcome {
   Rejection rejection = Rejection::none;
   Position first;  // The position of the first new entry, if there are new entries.
   Position last;
+  std::vector<NodeId> silent{};  // If a change of voters is refused: those that did not respond.
 };
 
 struct ReadOutcome {

@@ -41,7 +41,8 @@ struct SnapshotTaken {
   Index discard_to;
 };
 
-/// Promotes a caught-up observer to a voter. Outcome: Effects::proposal.
+/// Promotes a caught-up observer to a voter. Outcome: Effects::proposal. The caller repeats this
+/// input, or RemoveVoter, while the outcome is Rejection::awaiting_responses.
 struct AddVoter {
   Voter voter;
 };

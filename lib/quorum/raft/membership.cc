@@ -5,6 +5,10 @@
 // their majorities may not overlap. So there is only one change at a time, and none before an entry
 // of the leader's own term is committed. Otherwise an earlier leader's change could still come back
 // (Ongaro, raft-dev, 2015).
+//
+// A new voter set takes effect at once. If a majority of it does not run, no leader can be elected
+// to correct the mistake. A voter that has just crashed still looks responsive, so the leader
+// counts only responses to messages that it has sent after the request.
 #include <algorithm>
 
 #include "base/check.h"
@@ -38,6 +42,7 @@ Rejection Core::may_change_voters() const {
 void Core::change_voters(VoterSet voters) {
   const Index first = next_after(log_.last().index);
   reachable(probes::voters_change);
+  std::get<Leader>(role_).changes.clear();
   append(VotersChanged{std::move(voters)});
   track_voters();
   appended_since(first);
@@ -53,32 +58,11 @@ void Core::on(const AddVoter& add) {
   if (peer != peers.end() && peer->second.votes_only) return outcome(Rejection::votes_only);
   // A new voter that lags would block commits until it has caught up (thesis 4.2.1).
   const bool caught_up = peer != peers.end() && peer->second.match >= commit_;
-  if (!caught_up || !has_responded_since_asked(peer->first, peer->second))
-    return outcome(Rejection::not_caught_up);
-  change_voters(voters().with(add.voter));
-}
-
-/// Returns whether the observer has responded since its promotion was requested, and probes it if
-/// necessary. This avoids promoting a node that has just died. As one of only two voters, it would
-/// block all commits, including its own removal.
-bool Core::has_responded_since_asked(const ReplicaKey& key, Progress& peer) {
+  if (!caught_up) return outcome(Rejection::not_caught_up);
   // This is the second part of the known bug. It skips the wait, because a leader that waits would
   // rarely change the voters before it has committed in its term.
-  if (bug(bugs::raft_single_server_change)) return true;
-
-  const bool responded = peer.to_vote_since != 0 && peer.read_round >= peer.to_vote_since;
-  const bool was_lately = now_ < after(peer.to_vote_asked, config_.election_timeout);
-  if (responded && was_lately) {
-    peer.to_vote_since = 0;
-    return true;
-  }
-
-  if (!was_lately || peer.to_vote_since == 0) {
-    peer.to_vote_since = ++std::get<Leader>(role_).read_round;
-    peer.to_vote_asked = now_;
-    send_to(key, peer, Send::heartbeat);
-  }
-  return false;
+  if (bug(bugs::raft_single_server_change)) return change_voters(voters().with(add.voter));
+  change_voters_once_confirmed(add.voter.key, voters().with(add.voter));
 }
 
 void Core::on(const RemoveVoter& remove) {
@@ -86,12 +70,72 @@ void Core::on(const RemoveVoter& remove) {
   if (rejection != Rejection::none) return outcome(rejection);
   if (!voters().contains(remove.voter)) return outcome(Rejection::not_a_voter);
   if (voters().size() == 1) return outcome(Rejection::last_voter);
-  // The new voter set takes effect at once. If a majority of it does not respond, no leader can be
-  // elected to correct the mistake.
   const VoterSet left = voters().without(remove.voter);
-  if (!majority_responds(left)) return outcome(Rejection::majority_silent);
-  if (!any_may_lead(left)) return outcome(Rejection::none_would_lead);
-  change_voters(left);
+  // The known bug does not wait before a removal either, and trusts recent responses.
+  if (bug(bugs::raft_single_server_change)) {
+    const bool responded = left.reached_by_majority(
+                               [this](const Voter& voter) { return responds(voter) ? 1 : 0; }) > 0;
+    return responded ? change_voters(left) : outcome(Rejection::not_caught_up);
+  }
+  change_voters_once_confirmed(remove.voter, left);
+}
+
+/// Changes to `voters`, which `changed` joins or leaves, if they have responded since the first
+/// request for this change. Refuses the change if they have not within an election timeout.
+void Core::change_voters_once_confirmed(const ReplicaKey& changed, VoterSet voters) {
+  auto& changes = std::get<Leader>(role_).changes;
+  const auto [pending, is_new] = changes.try_emplace(changed);
+  PendingChange& change = pending->second;
+  // A caller has abandoned that request, and its responses are too old for this one.
+  const bool is_outdated = !is_new && now_ >= change.deadline &&
+                           check_responses(changed, voters, change) == Rejection::none;
+  if (is_new || is_outdated) change = ask_for_responses(voters);
+
+  const Rejection rejection = check_responses(changed, voters, change);
+  if (rejection == Rejection::none) return change_voters(std::move(voters));
+
+  std::vector<NodeId> silent;
+  for (const Voter& voter : voters) {
+    if (!has_responded(voter, change)) silent.push_back(voter.key.node);
+  }
+  if (!silent.empty() && now_ < change.deadline) return outcome(Rejection::awaiting_responses);
+  changes.erase(pending);
+  effects_.proposal =
+      ProposalOutcome{.rejection = rejection, .first = {}, .last = {}, .silent = std::move(silent)};
+}
+
+PendingChange Core::ask_for_responses(const VoterSet& voters) {
+  auto& leader = std::get<Leader>(role_);
+  ++leader.read_round;
+  // The present voters are asked too, because reads that are waiting now need this round.
+  for (auto& [key, peer] : leader.peers) {
+    if (voters.contains(key) || this->voters().contains(key)) send_to(key, peer, Send::heartbeat);
+  }
+  return {.read_round = leader.read_round, .deadline = after(now_, config_.election_timeout)};
+}
+
+bool Core::has_responded(const Voter& voter, const PendingChange& change) const {
+  if (voter.key == self_) return true;
+  const Progress& peer = std::get<Leader>(role_).peers.at(voter.key);
+  return peer.match > Index() && peer.read_round >= change.read_round;
+}
+
+/// Returns why the responses so far do not allow the change, or Rejection::none.
+Rejection Core::check_responses(const ReplicaKey& changed, const VoterSet& voters,
+                                const PendingChange& change) const {
+  const auto& peers = std::get<Leader>(role_).peers;
+  std::size_t responded = 0;
+  bool any_may_lead = false;
+  for (const Voter& voter : voters) {
+    if (!has_responded(voter, change)) continue;
+    ++responded;
+    any_may_lead = any_may_lead || voter.key == self_ || !peers.at(voter.key).votes_only;
+  }
+
+  const Voter* const added = voters.find(changed);
+  if (added != nullptr && !has_responded(*added, change)) return Rejection::new_voter_silent;
+  if (responded < voters.majority()) return Rejection::majority_silent;
+  return any_may_lead ? Rejection::none : Rejection::none_would_lead;
 }
 
 void Core::on(const ChangeAddresses& change) {
@@ -130,20 +174,6 @@ bool Core::responds(const Voter& voter) const {
   return peer.match > Index() && now_ < after(peer.heard, config_.election_timeout);
 }
 
-bool Core::majority_responds(const VoterSet& voters) const {
-  const auto responding =
-      std::ranges::count_if(voters, [this](const Voter& voter) { return responds(voter); });
-  return static_cast<std::size_t>(responding) >= voters.majority();
-}
-
-/// Returns whether any responsive node in `voters` may become the leader.
-bool Core::any_may_lead(const VoterSet& voters) const {
-  const auto& peers = std::get<Leader>(role_).peers;
-  return std::ranges::any_of(voters, [&](const Voter& voter) {
-    return voter.key == self_ || (responds(voter) && !peers.at(voter.key).votes_only);
-  });
-}
-
 /// Makes the leader replicate to every voter. A removed voter becomes an observer, so it still
 /// learns of its removal.
 void Core::track_voters() {
@@ -173,6 +203,9 @@ void Core::forget_silent_observers(Leader& leader) {
   std::erase_if(leader.peers, [this](const auto& entry) {
     return !voters().contains(entry.first) &&
            now_ >= after(entry.second.heard, config_.observer_timeout());
+  });
+  std::erase_if(leader.changes, [&](const auto& change) {
+    return change.first != self_ && !leader.peers.contains(change.first);
   });
 }
 

@@ -73,6 +73,8 @@ std::string_view to_string(Rejection rejection) {
     case Rejection::votes_only: return "votes_only";
     case Rejection::none_would_lead: return "none_would_lead";
     case Rejection::majority_silent: return "majority_silent";
+    case Rejection::new_voter_silent: return "new_voter_silent";
+    case Rejection::awaiting_responses: return "awaiting_responses";
     case Rejection::already_voter: return "already_voter";
     case Rejection::not_a_voter: return "not_a_voter";
     case Rejection::last_voter: return "last_voter";

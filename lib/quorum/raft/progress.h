@@ -40,10 +40,6 @@ struct Progress {
   Time heard{};             // The time of the node's last response in this term.
   bool votes_only = false;  // This flag is copied from the node's last response.
   std::uint64_t read_round = 0;
-  /// The read round that began when the node was first asked to become a voter, or 0 if it was not
-  /// asked.
-  std::uint64_t to_vote_since = 0;
-  Time to_vote_asked{};  // The time at which the round `to_vote_since` began.
   /// If the node has rejected previously acknowledged entries, this is the read round that began at
   /// that point. Otherwise it is 0.
   std::uint64_t doubted_since = 0;

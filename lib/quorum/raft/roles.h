@@ -54,12 +54,19 @@ struct PendingReads {
   Index index;  // The read index of the current round.
 };
 
+/// A request to add or remove a voter. It waits for responses that were sent after it arrived.
+struct PendingChange {
+  std::uint64_t read_round = 0;  // The round that began when the request arrived.
+  Time deadline{};
+};
+
 struct Leader {
   Index first;  // The index of this term's first entry.
   std::map<ReplicaKey, Progress> peers;
   Time heartbeat_at{};
   std::optional<Transfer> transfer;
   PendingReads reads;
+  std::map<ReplicaKey, PendingChange> changes;  // The key is the node that is to join or leave.
   std::uint64_t read_round = 0;
 };
 

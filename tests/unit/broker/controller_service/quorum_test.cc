@@ -247,6 +247,30 @@ TEST_CASE("control: controllers can be added to and removed from the voters") {
   cluster.topic(client, "a", {11});
 }
 
+TEST_CASE(
+    "control: right after a crash, the removal of a running voter is refused with the reason") {
+  Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
+  cluster.settle();
+  const std::int32_t leader = cluster.active()->id();
+  Cluster::Process& dead = cluster.process(leader % 3 + 1);
+  const Cluster::Process& alive = cluster.process(dead.id() % 3 + 1);
+  const auto remove = [&](const Cluster::Process& voter) {
+    return cluster.ask(cluster.process(11),
+                       protocol::RemoveRaftVoterRequest{
+                           {}, voter.id(), quorum::wire::uuid_of(voter.key.directory)});
+  };
+
+  cluster.world().kill(dead.sim);
+  const Time asked_at = cluster.world().now();
+  const protocol::RemoveRaftVoterResponse response = remove(alive);
+  CHECK(response.error_code == ErrorCode::invalid_request);
+  CHECK(response.error_message.value_or("").starts_with("no response from node " +
+                                                        std::to_string(dead.id())));
+  CHECK(cluster.world().now() < asked_at + 2s);
+  CHECK(remove(dead).error_code == ErrorCode::none);
+  cluster.topic(cluster.process(11), "a", {11});
+}
+
 TEST_CASE("control: a process without the controller role cannot become a voter") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();

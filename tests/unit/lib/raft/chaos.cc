@@ -225,12 +225,7 @@ class Chaos {
   }
 
   void add_voter(int leader, int node) {
-    if (!world_.up(leader)) return;
-    const ProposalOutcome outcome = world_.ask(leader, AddVoter{world_.voter(node)});
-    changed(outcome);
-    if (outcome.rejection != Rejection::not_caught_up) return;
-    world_.run_for(5ms);  // The leader must first hear from the node.
-    if (world_.up(leader)) changed(world_.ask(leader, AddVoter{world_.voter(node)}));
+    if (world_.up(leader)) change_voters(leader, AddVoter{world_.voter(node)});
   }
 
   void remove_voter(int leader, int node) {
@@ -242,11 +237,18 @@ class Chaos {
     // Keep a majority of the voters alive, or no progress could be expected.
     if (key == world_.node(node).key && !live_majority(world_.core(leader).voters().without(key)))
       return;
-    changed(world_.ask(leader, RemoveVoter{key}));
+    change_voters(leader, RemoveVoter{key});
   }
 
-  void changed(const ProposalOutcome& outcome) {
-    result_.voter_changes += outcome.rejection == Rejection::none ? 1 : 0;
+  void change_voters(int leader, const Input& change) {
+    Rejection rejection = world_.ask(leader, change).rejection;
+    const bool lags =
+        std::holds_alternative<AddVoter>(change) && rejection == Rejection::not_caught_up;
+    if (lags || rejection == Rejection::awaiting_responses) {
+      world_.run_for(5ms);  // The leader must first hear from the voters.
+      if (world_.up(leader)) rejection = world_.ask(leader, change).rejection;
+    }
+    result_.voter_changes += rejection == Rejection::none ? 1 : 0;
   }
 
   bool live_majority(const VoterSet& set) {

@@ -48,6 +48,17 @@ Rejection let_vote(World& world, int leader, int node) {
   return world.ask(leader, AddVoter{world.voter(node)}).rejection;
 }
 
+/// Asks for a removal, and lets the voters respond. The next request then decides.
+void ask_to_remove(World& world, int leader, const ReplicaKey& voter) {
+  REQUIRE(refused(world.ask(leader, RemoveVoter{voter}), Rejection::awaiting_responses));
+  world.run_for(20ms);
+}
+
+Rejection take_vote(World& world, int leader, const ReplicaKey& voter) {
+  ask_to_remove(world, leader, voter);
+  return world.ask(leader, RemoveVoter{voter}).rejection;
+}
+
 }  // namespace
 
 TEST_CASE(
@@ -195,7 +206,7 @@ TEST_CASE(
     "does") {
   World world({.seed = 9});
   const int first = commit_some(world, 1);
-  CHECK(refused(world.ask(first, RemoveVoter{world.node(first).key}), Rejection::none));
+  CHECK(take_vote(world, first, world.node(first).key) == Rejection::none);
   CHECK(world.core(first).leads());
   world.run_for(100ms);
   CHECK_FALSE(world.core(first).leads());
@@ -212,6 +223,7 @@ TEST_CASE(
   World world({.seed = 10, .voters = 2});
   const int first = commit_some(world, 1);
   const int second = other_than(first);
+  ask_to_remove(world, first, world.node(first).key);
   world.cut(first, second);
   CHECK(refused(world.ask(first, RemoveVoter{world.node(first).key}), Rejection::none));
   world.run_for(20ms);
@@ -222,10 +234,35 @@ TEST_CASE(
   REQUIRE_SOUND(world);
 }
 
+TEST_CASE("KIP-853: right after any crashes, a voter is removed only if a majority would run") {
+  for (const int voters : {3, 4, 5}) {
+    for (unsigned crashed = 0; crashed < 1U << voters; ++crashed) {
+      for (int removed = 0; removed < voters; ++removed) {
+        CAPTURE(voters);
+        CAPTURE(crashed);
+        CAPTURE(removed);
+        World world({.seed = 18, .voters = voters});
+        const int leader = commit_some(world, 1);
+        if (((crashed >> leader) & 1U) != 0) break;
+        world.run_for(20ms);
+
+        int running = 0;  // The voters of the new set that run.
+        for (int node = 0; node < voters; ++node) {
+          if (((crashed >> node) & 1U) != 0) world.crash(node);
+          if (world.up(node) && node != removed) ++running;
+        }
+        const Rejection rejection = take_vote(world, leader, world.node(removed).key);
+        CHECK((rejection == Rejection::none) == (running > (voters - 1) / 2));
+      }
+    }
+  }
+}
+
 TEST_CASE("thesis 4.1: a change of voters that is truncated is undone") {
   World world({.seed = 11});
   const int first = commit_some(world, 2);
   const VoterSet before = world.core(first).voters();
+  ask_to_remove(world, first, world.node(other_than(first)).key);
   world.isolate(first);
   CHECK(refused(world.ask(first, RemoveVoter{world.node(other_than(first)).key}), Rejection::none));
   CHECK(world.core(first).voters().size() == 2);
@@ -289,7 +326,7 @@ TEST_CASE(
   CHECK_FALSE(world.core(wiped).is_voter());
   CHECK(all_have(world, world.oracle().committed_end()));
   CHECK(refused(world.ask(leader, AddVoter{world.voter(wiped)}), Rejection::already_voter));
-  CHECK(refused(world.ask(leader, RemoveVoter{old}), Rejection::none));
+  CHECK(take_vote(world, leader, old) == Rejection::none);
   world.run_for(50ms);
   CHECK(let_vote(world, leader, wiped) == Rejection::none);
   world.run_for(50ms);
@@ -308,8 +345,7 @@ TEST_CASE(
     REQUIRE(leader >= 0);
     const bool joins = node > 2;
     REQUIRE((joins ? let_vote(world, leader, node)
-                   : world.ask(leader, RemoveVoter{world.node(node).key}).rejection) ==
-            Rejection::none);
+                   : take_vote(world, leader, world.node(node).key)) == Rejection::none);
     world.run_for(200ms);
   }
   for (const int node : {0, 1, 2}) world.crash(node);

@@ -204,7 +204,9 @@ TEST_CASE("KIP-853: a node that cannot lead is not made a voter") {
   talk.hear(2, term, AppendAccepted{.received = end, .durable = end, .read_round = 0});
   talk.hear(9, term, Observe{.last = at(0, 1)});
   for (const bool votes_only : {true, false}) {
-    for (const std::uint64_t read_round : {std::uint64_t{0}, std::uint64_t{1}}) {
+    for (int request = 0; request < 2; ++request) {
+      const std::uint64_t read_round = std::get<Leader>(talk.core().role()).read_round;
+      talk.hear(2, term, AppendAccepted{.received = end, .durable = end, .read_round = read_round});
       talk.hear(
           9, term,
           AppendAccepted{

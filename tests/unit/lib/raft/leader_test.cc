@@ -29,6 +29,16 @@ Rejection asked(Talk& talk, Input input) {
   return talk.last().proposal->rejection;
 }
 
+/// Lets `node` respond to the leader's latest message, with the whole log.
+void respond(Talk& talk, int node, bool votes_only = false) {
+  const Index end = talk.core().log().last().index;
+  talk.hear(node, talk.core().term().value(),
+            AppendAccepted{.received = end,
+                           .durable = end,
+                           .read_round = std::get<Leader>(talk.core().role()).read_round,
+                           .votes_only = votes_only});
+}
+
 }  // namespace
 
 TEST_CASE(
@@ -52,16 +62,17 @@ TEST_CASE(
   CHECK(asked(talk, add) == Rejection::not_caught_up);
   talk.hear(9, term, accepted(2));
   // The observer may have died, so it is probed.
-  CHECK(asked(talk, add) == Rejection::not_caught_up);
+  CHECK(asked(talk, add) == Rejection::awaiting_responses);
+  respond(talk, 2);
   talk.hear(9, term, accepted(2));
-  CHECK(asked(talk, add) == Rejection::not_caught_up);  // The response predates the probe.
-  AppendAccepted response = accepted(2);
-  response.read_round = 1;
-  talk.hear(9, term, response);
+  CHECK(asked(talk, add) == Rejection::awaiting_responses);  // The response predates the probe.
   talk.pass(1s);
-  CHECK(asked(talk, add) == Rejection::not_caught_up);
-  response.read_round = 2;
-  talk.hear(9, term, response);
+  CHECK(asked(talk, add) == Rejection::new_voter_silent);
+
+  CHECK(asked(talk, add) == Rejection::awaiting_responses);
+  respond(talk, 9);
+  CHECK(asked(talk, add) == Rejection::awaiting_responses);  // Two of four are no majority.
+  respond(talk, 2);
   CHECK(asked(talk, add) == Rejection::none);
 }
 
@@ -71,7 +82,10 @@ TEST_CASE(
   Talk talk(1, {});
   const int term = lead(talk);
   CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Rejection::none);
-  talk.hear(3, term, accepted(2));
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::awaiting_responses);
+  for (const int voter : {2, 3})
+    talk.hear(voter, term,
+              AppendAccepted{.received = Index(2), .durable = Index(2), .read_round = 1});
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
   talk.synced();
   for (const int voter : {2, 3}) talk.hear(voter, term, accepted(3));
@@ -81,26 +95,45 @@ TEST_CASE(
   CHECK_FALSE(talk.core().leads());
 }
 
-TEST_CASE("KIP-853: a voter is not removed while the remaining voters are silent") {
+TEST_CASE("KIP-853: a voter is not removed unless the others have responded since the request") {
   Talk talk(1, {});
   const int term = lead(talk);
-  // Voter 3 has not responded since the election.
-  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);
-  talk.hear(3, term, accepted(2));
+  respond(talk, 3);  // Voter 3 crashes right after this response.
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::awaiting_responses);
+  talk.hear(3, term, accepted(2));  // This response was already in the network.
+  respond(talk, 2);
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::awaiting_responses);
   talk.pass(1s);
-  talk.hear(2, term, accepted(2));  // Voter 3 has stopped responding.
   CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);
+  CHECK(talk.last().proposal->silent == std::vector{NodeId(3)});
+
+  CHECK(asked(talk, RemoveVoter{key(3)}) == Rejection::awaiting_responses);
+  respond(talk, 2);
   CHECK(asked(talk, RemoveVoter{key(3)}) == Rejection::none);
+}
+
+TEST_CASE("KIP-853: the responses to an abandoned request do not count for a later one") {
+  Talk talk(1, {});
+  lead(talk);
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::awaiting_responses);
+  respond(talk, 3);
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::awaiting_responses);
+  talk.pass(1s);
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::awaiting_responses);
+  respond(talk, 3);
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::none);
 }
 
 TEST_CASE("KIP-853: the last voter that can lead is not removed") {
   Talk talk(1, {});
-  const int term = lead(talk);
-  AppendAccepted votes_only = accepted(2);
-  votes_only.votes_only = true;
-  for (const int voter : {2, 3}) talk.hear(voter, term, votes_only);
+  lead(talk);
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::awaiting_responses);
+  for (const int voter : {2, 3}) respond(talk, voter, /*votes_only=*/true);
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none_would_lead);
-  talk.hear(3, term, accepted(2));  // Voter 3 has restarted, and can now lead.
+
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::awaiting_responses);
+  respond(talk, 2, /*votes_only=*/true);
+  respond(talk, 3);  // Voter 3 has restarted, and can now lead.
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
 }
 
@@ -108,17 +141,20 @@ TEST_CASE("KIP-853: an absent voter does not count as a possible leader") {
   Talk talk(1, {});
   const int term = lead(talk);
   talk.hear(4, term, Observe{.last = at(0, 1)});
-  talk.hear(4, term, accepted(2));
-  CHECK(asked(talk, AddVoter{{key(4), ""}}) == Rejection::not_caught_up);
-  talk.hear(4, term, AppendAccepted{.received = Index(2), .durable = Index(2), .read_round = 1});
+  respond(talk, 4);
+  CHECK(asked(talk, AddVoter{{key(4), ""}}) == Rejection::awaiting_responses);
+  for (const int voter : {2, 4}) respond(talk, voter);
   CHECK(asked(talk, AddVoter{{key(4), ""}}) == Rejection::none);
   talk.synced();
+  for (const int voter : {2, 3, 4}) respond(talk, voter, /*votes_only=*/voter != 4);
+
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::awaiting_responses);
+  for (const int voter : {2, 3}) respond(talk, voter, /*votes_only=*/true);
   talk.pass(1s);
-  AppendAccepted votes_only = accepted(3);
-  votes_only.votes_only = true;
-  for (const int voter : {2, 3}) talk.hear(voter, term, votes_only);
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none_would_lead);
-  talk.hear(4, term, accepted(3));
+
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::awaiting_responses);
+  for (const int voter : {2, 4}) respond(talk, voter, /*votes_only=*/voter != 4);
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
 }
 
