@@ -62,6 +62,9 @@ class Cluster {
   /// topics. Suspends.
   ClientResult<Metadata> describe(std::optional<std::vector<std::string>> topics, Time deadline);
 
+  /// Returns the connection to broker `id`, and opens it if necessary. Suspends.
+  ClientResult<std::shared_ptr<Connection>> connection(std::int32_t id, Lane lane, Time deadline);
+
   /// Sends the request once to broker `id`. Errors: as Connection::call, and the errors of opening
   /// a connection (definite).
   template <class Request>
@@ -137,7 +140,6 @@ class Cluster {
   Duration retry_delay(std::uint32_t failures) { return retry_.delay(failures); }
 
  private:
-  ClientResult<std::shared_ptr<Connection>> connection(std::int32_t id, Lane lane, Time deadline);
   ClientResult<Endpoint> endpoint_of(std::int32_t id) const;
   std::vector<std::int32_t> candidates(std::optional<std::int32_t> avoided) const;
   /// Any broker but `avoided`, if there is another one.

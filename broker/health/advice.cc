@@ -1,7 +1,10 @@
 #include "broker/health/advice.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 #include <set>
 
@@ -75,6 +78,22 @@ TopicFacts facts_of(const Observation& seen, const std::string& name,
   return facts;
 }
 
+/// Adds one piece of advice for all nodes whose settings differ from the voters in the same way.
+void add_differences(const client::QuorumDescription& quorum, std::vector<Advice>& all) {
+  std::map<std::string, std::vector<std::int32_t>> nodes_with;
+  for (const auto& difference : quorum.differences)
+    nodes_with[difference.what].push_back(difference.node_id);
+  for (const auto& [what, nodes] : nodes_with) {
+    all.push_back(
+        {"different_voters",
+         fmt::format("on node{} {}, {}", nodes.size() == 1 ? "" : "s", fmt::join(nodes, ", "),
+                     what),
+         "correct the file, which needs no restart; if the file is right, change the voters with "
+         "`faultline quorum add`, `remove` or `move`",
+         {}});
+  }
+}
+
 }  // namespace
 
 std::vector<Advice> advise(const Observation& seen) {
@@ -99,6 +118,7 @@ std::vector<Advice> advise(const Observation& seen) {
                    "run three controllers, and make them voters with `faultline quorum add`",
                    {}});
   }
+  if (seen.quorum) add_differences(*seen.quorum, all);
   return all;
 }
 

@@ -23,6 +23,9 @@ constexpr std::int64_t full_percent = 2;
 constexpr std::int64_t voter_silence_ms_max = 5'000;
 constexpr std::int64_t voter_lag_max = 1'000;
 
+constexpr std::string_view advertised_fix =
+    "give each broker its own address in advertised.listeners, and restart those that you change";
+
 /// Returns text such as "1 partition" or "2 partitions".
 std::string counted(std::size_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
@@ -31,6 +34,44 @@ std::string counted(std::size_t count, std::string_view noun) {
 /// Returns text such as "broker 2" or "brokers 2, 3".
 std::string brokers_named(const std::vector<std::int32_t>& ids) {
   return fmt::format("broker{} {}", ids.size() == 1 ? "" : "s", fmt::join(ids, ", "));
+}
+
+bool has_reported(const client::QuorumDescription& quorum, raft::NodeProblem::Kind kind,
+                  std::int32_t node) {
+  return std::ranges::any_of(quorum.problems, [&](const auto& reported) {
+    return reported.node_id == node && static_cast<raft::NodeProblem::Kind>(reported.kind) == kind;
+  });
+}
+
+/// Returns whether the voter's node follows the leader with another directory than the voter's.
+bool has_new_directory(const client::QuorumDescription& quorum, std::int32_t node) {
+  const auto voter = std::ranges::find(quorum.voters, node, &client::QuorumReplica::id);
+  if (voter == quorum.voters.end()) return false;
+  return std::ranges::any_of(quorum.observers, [&](const client::QuorumReplica& observer) {
+    return observer.id == node && observer.directory != voter->directory &&
+           observer.last_fetch_ms > voter->last_fetch_ms;
+  });
+}
+
+std::string fix_for_lagging_voter(const Observation& seen, std::int32_t node) {
+  if (has_new_directory(*seen.quorum, node)) {
+    return fmt::format(
+        "move the vote to the new directory: `faultline quorum remove {0}`, `faultline quorum add "
+        "{0} --listener HOST:PORT`",
+        node);
+  }
+  if (contains(seen.quorum->running_nodes, node))
+    return fmt::format("wait for node {}, and stop no other node; if this lasts, check its disk",
+                       node);
+  if (seen.directories.contains(node)) {
+    return fmt::format(
+        "node {} runs: read its log, and check the network between it and node {}, the leader",
+        node, seen.quorum->leader);
+  }
+  return fmt::format(
+      "start node {0}, or check its network and disk; if it is gone permanently: `faultline quorum "
+      "remove {0}`",
+      node);
 }
 
 void check_quorum(const Observation& seen, Problems& problems) {
@@ -56,15 +97,15 @@ void check_quorum(const Observation& seen, Problems& problems) {
   }
 
   for (const client::QuorumReplica& voter : quorum.voters) {
-    const bool awaits_move = std::ranges::any_of(quorum.problems, [&](const auto& reported) {
-      const auto kind = static_cast<raft::NodeProblem::Kind>(reported.kind);
-      return reported.node_id == voter.id && kind == raft::NodeProblem::Kind::unconfirmed_move;
-    });
+    const bool awaits_move =
+        has_reported(quorum, raft::NodeProblem::Kind::unconfirmed_move, voter.id);
     if (awaits_move || contains(quorum.other_history, voter.id)) continue;
     const std::int64_t silence_ms = voter.last_fetch_ms < 0 ? 0 : now_ms - voter.last_fetch_ms;
     const std::int64_t lag = quorum.high_watermark - voter.log_end_offset;
     std::string what;
-    if (voter.log_end_offset < 0) {
+    if (has_new_directory(quorum, voter.id)) {
+      what = "runs on a new data directory, which does not vote yet";
+    } else if (voter.log_end_offset < 0) {
       what = "has not reached the leader";
     } else if (silence_ms > voter_silence_ms_max) {
       what = fmt::format("has been silent for {} s", silence_ms / 1000);
@@ -79,43 +120,51 @@ void check_quorum(const Observation& seen, Problems& problems) {
     problems.push_back({"lagging_voter",
                         Severity::warning,
                         fmt::format("voter {} of the metadata quorum {}", voter.id, what),
-                        fmt::format("start node {0}, or check its network and disk; if it is gone "
-                                    "permanently: `faultline quorum remove {0}`",
-                                    voter.id),
+                        fix_for_lagging_voter(seen, voter.id),
                         {voter.id},
                         {}});
   }
 }
 
-std::string fix_for(raft::NodeProblem::Kind kind, std::int32_t node) {
+std::string fix_for(const Observation& seen, raft::NodeProblem::Kind kind, std::int32_t node) {
   const std::string move = fmt::format("`faultline quorum move {} --listener HOST:PORT`", node);
   switch (kind) {
-    case raft::NodeProblem::Kind::lagging_voter:
-      return fmt::format(
-          "wait for node {0}, and stop no other node; if its directory is new: `faultline quorum "
-          "remove {0}`, `faultline quorum add {0} --listener HOST:PORT`",
-          node);
+    case raft::NodeProblem::Kind::lagging_voter: return fix_for_lagging_voter(seen, node);
     case raft::NodeProblem::Kind::stale_address:
       return "check DNS and the firewall; if the address is wrong: " + move;
     case raft::NodeProblem::Kind::second_process:
       return "stop the process that is a copy or has a wrong node.id";
     case raft::NodeProblem::Kind::unconfirmed_move:
       return "if it is a copy, stop it; if the node has moved: " + move;
+    case raft::NodeProblem::Kind::wrong_advertised_address: return std::string(advertised_fix);
+    case raft::NodeProblem::Kind::unresolved_name:
+      return "restart no node yet; repair DNS, or if the voter has a new name: " + move;
+    case raft::NodeProblem::Kind::sole_voter:
+      return "start the other controllers and run `faultline quorum add NODE --listener "
+             "HOST:PORT`; if they are gone for good, take them out of that setting";
+    case raft::NodeProblem::Kind::no_quorum_in_settings:
+      return fmt::format(
+          "list the voters in controller.quorum.bootstrap.servers before node {} restarts", node);
+    case raft::NodeProblem::Kind::different_voters: break;  // advise() reports these.
   }
   return "read the log of the quorum's leader";
 }
 
 /// Adds the problems that only the quorum's leader can see, unless check_quorum() has said more.
-void check_leaders_view(const client::QuorumDescription& quorum, Problems& problems) {
+void check_leaders_view(const Observation& seen, Problems& problems) {
+  using Kind = raft::NodeProblem::Kind;
+  const client::QuorumDescription& quorum = *seen.quorum;
   for (const auto& reported : quorum.problems) {
-    const auto kind = static_cast<raft::NodeProblem::Kind>(reported.kind);
-    const bool is_known = std::ranges::any_of(
-        problems, [&](const Problem& known) { return contains(known.nodes, reported.node_id); });
-    if (is_known && kind == raft::NodeProblem::Kind::lagging_voter) continue;
+    const auto kind = static_cast<Kind>(reported.kind);
+    const bool is_known = std::ranges::any_of(problems, [&](const Problem& known) {
+      if (kind == Kind::sole_voter) return known.id == to_string(kind);
+      return kind == Kind::lagging_voter && contains(known.nodes, reported.node_id);
+    });
+    if (is_known) continue;
     problems.push_back({to_string(kind),
                         Severity::warning,
                         reported.what,
-                        fix_for(kind, reported.node_id),
+                        fix_for(seen, kind, reported.node_id),
                         {reported.node_id},
                         {}});
   }
@@ -146,6 +195,23 @@ void check_sole_voter(const client::QuorumDescription& quorum, Problems& problem
        {}});
 }
 
+/// `problems` has the problems of the quorum, which may be why the broker is absent.
+std::string fix_for_absent_broker(const Observation& seen, std::int32_t id,
+                                  const Problems& problems) {
+  const bool has_known_cause = std::ranges::any_of(problems, [&](const Problem& known) {
+    const bool keeps_node_out = known.id == "other_history" || known.id == "unconfirmed_move" ||
+                                known.id == "wrong_advertised_address";
+    return keeps_node_out && contains(known.nodes, id);
+  });
+  if (has_known_cause) return fmt::format("fix the problem of node {} above", id);
+  if (seen.quorum && contains(seen.quorum->running_nodes, id))
+    return "it runs: wait until it has caught up; if this lasts, read its log and its /ready";
+  return fmt::format(
+      "start it, or read its log; if it is gone permanently: `faultline reassign drain {0}`, "
+      "`faultline unregister {0}`",
+      id);
+}
+
 void check_brokers(const Observation& seen, Problems& problems) {
   for (const auto& [id, error] : seen.unreachable) {
     problems.push_back(
@@ -154,6 +220,17 @@ void check_brokers(const Observation& seen, Problems& problems) {
          fmt::format("broker {} is advertised to clients at {}, but does not respond: {}", id,
                      to_string(seen.brokers.at(id)), error),
          "check that it runs, and that clients can reach the address in its advertised.listeners",
+         {id},
+         {}});
+  }
+
+  for (const auto& [id, responder] : seen.wrong_responders) {
+    problems.push_back(
+        {"wrong_advertised_address",
+         Severity::critical,
+         fmt::format("broker {} is advertised to clients at {}, but {} responds there", id,
+                     to_string(seen.brokers.at(id)), responder),
+         std::string(advertised_fix),
          {id},
          {}});
   }
@@ -187,9 +264,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
                         Severity::warning,
                         fmt::format("broker {} is {}; it has {}", id,
                                     is_fenced ? "fenced" : "missing", counted(replicas, "replica")),
-                        fmt::format("start it, or read its log; if it is gone permanently: "
-                                    "`faultline reassign drain {0}`, `faultline unregister {0}`",
-                                    id),
+                        fix_for_absent_broker(seen, id, problems),
                         {id},
                         {}});
   }
@@ -338,6 +413,11 @@ struct Affected {
   std::vector<TopicPartition> partitions;
   std::set<std::int32_t> brokers;
 
+  bool all_brokers_respond(const Observation& seen) const {
+    return std::ranges::all_of(brokers,
+                               [&](std::int32_t id) { return seen.directories.contains(id); });
+  }
+
   /// `fix` contains a placeholder for the brokers.
   void report(std::string_view id, Severity severity, std::string_view state, std::string_view fix,
               Problems& problems) const {
@@ -380,8 +460,11 @@ void check_partitions(const Observation& seen, Problems& problems) {
 
   offline.report("offline_partitions", Severity::critical,
                  "without a leader: clients can neither read nor write",
-                 "bring back the replicas on {}; as a last resort `faultline leaders elect "
-                 "--unclean` may lose records",
+                 offline.all_brokers_respond(seen)
+                     ? "check log.dirs and the disks of {}, and read the log there; as a last "
+                       "resort `faultline leaders elect --unclean` may lose records"
+                     : "bring back the replicas on {}; as a last resort `faultline leaders elect "
+                       "--unclean` may lose records",
                  problems);
   below_minimum.report("under_min_isr", Severity::critical,
                        "below min.insync.replicas: writes with acks=all are refused",
@@ -389,7 +472,10 @@ void check_partitions(const Observation& seen, Problems& problems) {
                        problems);
   under_replicated.report(
       "under_replicated", Severity::warning, "with replicas that are not in sync",
-      "bring back the replicas on {}, and stop no other broker until they have caught up",
+      under_replicated.all_brokers_respond(seen)
+          ? "stop no broker until the replicas on {} have caught up; if this lasts, read the log "
+            "there"
+          : "bring back the replicas on {}, and stop no other broker until they have caught up",
       problems);
 }
 
@@ -416,9 +502,9 @@ std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;
   if (seen.quorum) {
     check_quorum(seen, problems);
-    check_leaders_view(*seen.quorum, problems);
-    check_two_voters(*seen.quorum, problems);
     check_sole_voter(*seen.quorum, problems);
+    check_leaders_view(seen, problems);
+    check_two_voters(*seen.quorum, problems);
   }
   check_brokers(seen, problems);
   check_directories(seen, problems);

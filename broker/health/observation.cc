@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "broker/client/responder.h"
 #include "broker/protocol/messages/describe_configs.h"
 #include "broker/protocol/messages/metadata.h"
 #include "runtime/sync.h"
@@ -13,6 +14,7 @@ namespace {
 using client::ClientError;
 
 constexpr const char* min_isr_key = "min.insync.replicas";
+constexpr const char* responders_check = "who responds at the advertised addresses";
 constexpr const char* unclean_key = "unclean.leader.election.enable";
 // An idle voter of Apache Kafka fetches every 500 ms.
 constexpr Duration voter_wait_max = 1500ms;
@@ -34,7 +36,7 @@ class Observer {
     seen_.brokers = admin_.cluster().metadata().brokers;
     ask_for_fenced();
     for (const auto& [id, address] : seen_.brokers) ask_for_directories(id);
-    for (const auto& [id, directories] : seen_.directories) compare_addresses(id);
+    for (const auto& [id, address] : seen_.brokers) check_responder(id);
     ask_for_quorum();
     wait_for_voters();
     ask_for_settings();
@@ -54,6 +56,7 @@ class Observer {
   void ask_for_fenced() {
     const auto cluster = admin_.describe_cluster(deadline_());
     if (!checked("fenced brokers", cluster)) return;
+    cluster_id_ = cluster->cluster_id;
     for (const auto& [id, broker] : cluster->brokers) {
       if (broker.rack && !broker.rack->empty()) seen_.racks[id] = *broker.rack;
       if (!broker.is_fenced) continue;
@@ -74,13 +77,50 @@ class Observer {
     }
   }
 
+  void check_responder(std::int32_t broker) {
+    if (seen_.unreachable.contains(broker)) return;
+    const client::ClientResult<client::Responder> responder = identify(broker);
+    if (!checked(responders_check, responder)) return;
+    if (!responder->node_id)
+      seen_.not_checked.try_emplace(responders_check, "a broker does not show its id");
+
+    if (responder->node_id.value_or(broker) != broker) {
+      seen_.wrong_responders[broker] = "node " + std::to_string(*responder->node_id);
+    } else {
+      compare_metadata(broker);
+    }
+    if (!seen_.wrong_responders.contains(broker)) return;
+    // These describe the process that has responded instead.
+    seen_.directories.erase(broker);
+    seen_.full_limits.erase(broker);
+    seen_.open_quorum_ports.erase(broker);
+  }
+
+  client::ClientResult<client::Responder> identify(std::int32_t broker) {
+    std::vector<std::int32_t> ids(seen_.fenced.begin(), seen_.fenced.end());
+    for (const auto& [id, address] : seen_.brokers) ids.push_back(id);
+    const Time deadline = deadline_();
+    const auto connection =
+        TRY(admin_.cluster().connection(broker, client::Lane::normal, deadline));
+    return client::identify_responder(*connection, ids, deadline);
+  }
+
   // A restored copy that still advertises its original's address sends clients to the live cluster.
   // Both have the same cluster id, but they know the other brokers at different addresses.
-  void compare_addresses(std::int32_t broker) {
+  void compare_metadata(std::int32_t broker) {
     protocol::MetadataRequest request;
     request.topics.emplace();
     const auto response = admin_.cluster().call(broker, request, {.deadline = deadline_()});
+    if (!response && response.error().transport == Errc::unsupported) {
+      seen_.wrong_responders[broker] = "a controller's listener";  // It does not serve Metadata.
+      return;
+    }
     if (!checked("the addresses of the brokers", response)) return;
+    if (!cluster_id_.empty() && response->cluster_id.value_or(cluster_id_) != cluster_id_) {
+      seen_.wrong_responders[broker] = "a broker of cluster " + *response->cluster_id;
+      return;
+    }
+
     for (const auto& other : response->brokers) {
       const Endpoint address{other.host, static_cast<std::uint16_t>(other.port)};
       const auto listed = seen_.brokers.find(other.node_id);
@@ -168,7 +208,7 @@ class Observer {
   // The search for hanging transactions needs responses from every leader and every coordinator.
   void ask_for_hanging() {
     std::set<TopicPartition> partitions;
-    bool all_respond = seen_.unreachable.empty();
+    bool all_respond = seen_.unreachable.empty() && seen_.wrong_responders.empty();
     for (const auto& [name, topic] : seen_.topics) {
       for (const auto& [index, partition] : topic.partitions) {
         partitions.insert({name, index});
@@ -186,6 +226,7 @@ class Observer {
 
   client::Admin& admin_;
   const std::function<Time()>& deadline_;
+  std::string cluster_id_;  // This is empty if it is not known.
   Observation seen_;
 };
 

@@ -22,6 +22,8 @@ struct Observation {
   std::set<std::int32_t> fenced;
   /// The error for each broker in `brokers` that did not respond.
   std::map<std::int32_t, std::string> unreachable;
+  /// For each broker in `brokers` at whose address another process responds: who that is.
+  std::map<std::int32_t, std::string> wrong_responders;
   /// For each broker that disagrees with `brokers`: a broker that it knows at another address.
   std::map<std::int32_t, std::pair<std::int32_t, Endpoint>> disagreements;
   std::map<std::int32_t, std::vector<client::LogDirDescription>> directories;

@@ -1,5 +1,8 @@
 #include "broker/monitor/monitor.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -7,6 +10,9 @@ namespace {
 
 constexpr TracePoint node_started{"node.started", TraceLevel::notice};
 constexpr TracePoint node_stopping{"node.stopping", TraceLevel::notice};
+
+// The quorum's leader gets a node's findings with the next heartbeat, which is about as frequent.
+constexpr Duration publish_interval = 100ms;
 
 /// Returns whether the node's id is a voter with another directory.
 bool has_lost_its_vote(const raft::Core& core) {
@@ -16,14 +22,21 @@ bool has_lost_its_vote(const raft::Core& core) {
 }  // namespace
 
 BrokerMonitor::BrokerMonitor(Env& env, const BrokerConfig& config)
-    : env_(env), config_(config), quorum_(env), cluster_(env), node_(env), endpoint_(env) {}
+    : env_(env),
+      config_(config),
+      quorum_(env),
+      cluster_(env),
+      node_(env),
+      advertised_(env),
+      next_start_(env, config),
+      endpoint_(env) {}
 
 Result<> BrokerMonitor::listen() {
   const std::optional<Endpoint> address = TRY(config_.metrics_endpoint());
   return address ? endpoint_.listen(*address) : Result<>();
 }
 
-Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
+Result<> BrokerMonitor::run(Broker& broker, Event& stop, const ReadSettings& read_settings) {
   env_.trace.emit(node_started, {{"node", broker.node_id()},
                                  {"roles", config_.process_roles},
                                  {"cluster", broker.cluster_id()}});
@@ -49,6 +62,10 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
   Companions parts(env_.tasks);
   parts.start("quorum reporter", [&] { return quorum_.run(broker.quorum()); });
   parts.start("cluster reporter", [&] { return cluster_.run(broker); });
+  if (config_.has_broker_role())
+    parts.start("advertised addresses", [&] { return advertised_.run(broker); });
+  parts.start("next start", [&] { return next_start_.run(broker.quorum().core(), read_settings); });
+  parts.start("findings", [&] { return publish_findings(broker); });
   parts.start("metrics", [&] { return endpoint_.serve(server); });
 
   TRY(stop.wait());
@@ -56,13 +73,24 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
   return parts.wait();
 }
 
+Result<> BrokerMonitor::publish_findings(Broker& broker) {
+  for (;;) {
+    std::vector<raft::NodeProblem> found = advertised_.findings(broker);
+    std::ranges::move(next_start_.findings(broker.quorum().core()), std::back_inserter(found));
+    broker.quorum().publish_findings(std::move(found));
+    TRY(sleep_until(after(env_.clock.now(), publish_interval)));
+  }
+}
+
 // A broker stays ready while the quorum has no leader, because all brokers keep serving their
-// partitions. But it is not ready if it has found a conflicting quorum history.
+// partitions. A broker that reaches no other node cannot tell that state from being cut off.
 std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) const {
   if (stop.is_set()) return "the server is stopping";
   const std::string conflict = broker.quorum().history_conflict();
   if (!conflict.empty()) return conflict + ". Fix: " + std::string(raft::history_fix);
   if (std::string refusal = broker.quorum().refusal(); !refusal.empty()) return refusal;
+  if (const std::string taken = advertised_.conflict(); !taken.empty())
+    return taken + ". Fix: correct advertised.listeners, and restart this broker";
   if (!cluster_.has_caught_up()) return "the node has not caught up with the metadata";
   if (config_.has_controller_role() && has_lost_its_vote(broker.quorum().core()))
     return "the node does not vote yet, because its data directory is new. Fix: `faultline "
@@ -71,6 +99,13 @@ std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) cons
     return quorum::live_leader(broker.quorum().core(), env_.clock.now())
                ? ""
                : "the metadata quorum has no leader";
+
+  // The controller adds less than two heartbeat intervals to a session.
+  const std::chrono::milliseconds session(config_.broker_session_timeout_ms +
+                                          2 * config_.broker_heartbeat_interval_ms);
+  if (broker.quorum().time_without_leader_of_others() > session)
+    return "the broker is fenced: other nodes have a controller, which it has not reached for "
+           "longer than its session";
   return broker.lifecycle().fenced() || !broker.image().active(broker.node_id())
              ? "the broker is fenced"
              : "";

@@ -1,14 +1,16 @@
 // BrokerMonitor: provides everything that a broker or controller shows to its operator. It serves
-// the metrics.listener endpoint, and logs the changes of the cluster and the quorum. See
-// docs/internals/decisions/0033-monitoring.md.
+// the metrics.listener endpoint, logs the changes of the cluster and the quorum, and checks the
+// node's settings for an operator's mistakes. See docs/internals/decisions/0033-monitoring.md.
 //
 // The monitor is created before the Broker and outlives it, because /health must respond while the
 // logs are being recovered or closed. Without metrics.listener and BrokerConfig::reports_changes
 // the monitor does nothing, so it adds neither time nor events to a simulated run.
 #pragma once
 
+#include "broker/monitor/advertised_addresses.h"
 #include "broker/monitor/cluster_reporter.h"
 #include "broker/monitor/metrics.h"
+#include "broker/monitor/next_start.h"
 #include "monitor/endpoint.h"
 #include "quorum/node/reporter.h"
 
@@ -25,10 +27,11 @@ class BrokerMonitor {
   bool is_wanted() const { return config_.reports_changes || !config_.metrics_listener.empty(); }
   /// Watches `broker` until the calling fiber is cancelled. Call this function only once. Requires:
   /// this object outlives `broker`. Errors: cancelled.
-  Result<> run(Broker& broker, Event& stop);
+  Result<> run(Broker& broker, Event& stop, const ReadSettings& read_settings);
 
  private:
   std::string why_not_ready(Broker& broker, const Event& stop) const;
+  Result<> publish_findings(Broker& broker);
   void write_metrics(monitor::MetricsPage& page, Broker& broker);
 
   Env& env_;
@@ -36,6 +39,8 @@ class BrokerMonitor {
   quorum::Reporter quorum_;
   ClusterReporter cluster_;
   NodeMetrics node_;
+  AdvertisedAddresses advertised_;
+  NextStart next_start_;
   monitor::HttpEndpoint endpoint_;
 };
 

@@ -92,6 +92,10 @@ class Broker {
   const BrokerConfig& config() const { return config_; }
   const std::string& cluster_id() const { return directory_->cluster_id(); }
   std::int32_t node_id() const { return config_.node_id; }
+  /// Returns a random number that differs for each start of a node.
+  std::int64_t process_id() const {
+    return static_cast<std::int64_t>(quorum_->config().raft.incarnation.low);
+  }
   /// Returns the settings with the overrides from the metadata applied. The reference stays valid,
   /// and shows later changes.
   const BrokerConfig& config_in_force() const { return in_force_; }
@@ -102,6 +106,7 @@ class Broker {
   void bound_to(std::size_t listener, const Endpoint& local) {
     if (listeners_[listener].advertised.port == 0)
       listeners_[listener].advertised.port = local.port;
+    listeners_[listener].bound.port = local.port;
   }
   ListenerTls& tls() { return tls_; }
   /// Returns nullptr if authorizer.class.name is not set.
@@ -127,6 +132,7 @@ class Broker {
   Outcome<std::int64_t> new_producer_id();
   coordinator::GroupCoordinator& groups() { return *groups_; }
   coordinator::TransactionCoordinator& transactions() { return *transactions_; }
+  Lifecycle& lifecycle() { return *lifecycle_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
   const Uuid& directory_id() const { return directory_->directory_id(); }
   /// The data directories: their paths, their space, and which of them are offline.

@@ -127,7 +127,7 @@ Result<bool> Lifecycle::heartbeat() {
   request.broker_epoch = epoch_;
   told_applied_ = reports_.applied();
   request.current_metadata_offset = told_applied_;
-  request.want_fence = failure.has_value();
+  request.want_fence = failure.has_value() || stays_fenced_;
   request.want_shut_down = leaving_ && !failure;
   request.is_cordoned = reports_.is_cordoned();
   for (const TopicIdPartition& wanted : log_ends_wanted_) {
@@ -182,7 +182,8 @@ Result<bool> Lifecycle::heartbeat() {
     return log && !log->former_end;
   });
 
-  const bool eager = fenced_ || can_report_log_end || (leaving_ && !may_go_.is_set());
+  const bool awaits_unfencing = fenced_ && !stays_fenced_;
+  const bool eager = awaits_unfencing || can_report_log_end || (leaving_ && !may_go_.is_set());
   TRY(wait_for_next(eager ? std::min(eager_pause, times_.interval) : times_.interval));
   return true;
 }

@@ -15,6 +15,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -76,6 +77,11 @@ class Lifecycle {
   /// Call it when BrokerReports::disk_failure has an error, or must_register holds. The controller
   /// is told at once, so that other brokers soon become leaders.
   void report_failure() { hurry_.set(); }
+  /// While this is set, the broker asks the controller to fence it, so that it leads nothing and
+  /// clients are not sent to it.
+  void stay_fenced(bool is_wanted) {
+    if (std::exchange(stays_fenced_, is_wanted) != is_wanted) hurry_.set();
+  }
   /// Records the quorum's current term. The controller of a new term gets a heartbeat at once.
   void follow_term(raft::Term term);
   /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller
@@ -111,6 +117,7 @@ class Lifecycle {
   metadata::BrokerEpoch epoch_ = metadata::no_broker_epoch;
   raft::Term term_;
   bool fenced_ = true;
+  bool stays_fenced_ = false;
   bool leaving_ = false;
   Time heard_{};  // The time of the last response from a controller.
   /// The number of applied records that the last heartbeat reported.

@@ -49,6 +49,10 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
             TRY(decode_charged(header, body, caller, broker.image(), RequestSlot(request)));
         ApiVersionsResponse response = describe(served, broker.image(), header.api_version);
         response.history_conflict = broker.quorum().history_conflict();
+        if (request.wants_identity) {
+          response.node_id = broker.node_id();
+          response.process_id = broker.process_id();
+        }
         return reply_to(caller, header, std::move(response));
       });
 }

@@ -24,6 +24,8 @@ struct BrokerWatch {
   std::function<void()> on_going = {};
   /// If set, the cluster key can be replaced while the broker runs.
   quorum::ReadKey read_key = {};
+  /// If set, `faultline health` checks the settings that the next start would load.
+  std::function<Result<BrokerConfig>()> read_settings = {};
   /// Runs beside the broker, and is cancelled and joined before the broker closes. If it returns,
   /// the broker ends.
   std::function<Result<>(Broker&)> companion;

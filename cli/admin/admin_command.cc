@@ -41,6 +41,12 @@ ExitCode administer(
       return session.usage(error.transport.detail);
     if (error.is_transport() && error.transport == Errc::unsupported)
       return session.fail("the broker does not support this: " + error.transport.detail);
+    // Brokers have responded, so a timeout is no sign of missing TLS or of a missing login.
+    const bool has_timed_out = error.is_transport() && error.transport == Errc::timed_out;
+    if (has_timed_out && !admin.cluster().metadata().brokers.empty()) {
+      static_cast<void>(session.fail(to_string(error)));
+      return exit_code_of(error);
+    }
     return session.fail(error);
   });
 }

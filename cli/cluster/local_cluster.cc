@@ -182,6 +182,7 @@ std::vector<Endpoint> LocalCluster::zookeeper_addresses() const {
 Result<std::int32_t> LocalCluster::add_node(bool is_controller) {
   const std::int32_t id = TRY(make_node(is_controller));
   TRY(save());
+  if (is_controller) TRY(update_properties());
   return id;
 }
 
@@ -212,7 +213,18 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
 
 Result<> LocalCluster::forget_node(std::int32_t id) {
   state_.nodes.erase(id);
-  return save();
+  TRY(save());
+  return update_properties();
+}
+
+/// Writes the present controllers into the files of the nodes that have been started, because
+/// `faultline health` compares those files with the voters.
+Result<> LocalCluster::update_properties() const {
+  for (const auto& [id, node] : state_.nodes) {
+    const std::string file = path_of(id) + "/server.properties";
+    if (std::filesystem::exists(file)) TRY(write_small_file(file, properties_of(node)));
+  }
+  return {};
 }
 
 std::string LocalCluster::properties_of(const ClusterNode& node) const {

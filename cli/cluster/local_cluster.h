@@ -95,6 +95,7 @@ class LocalCluster {
   std::string path_of(std::int32_t id) const { return directory_ + "/node-" + std::to_string(id); }
   Result<std::int32_t> make_node(bool is_controller);
   std::string properties_of(const ClusterNode& node) const;
+  Result<> update_properties() const;
   /// Errors: invalid_argument if the settings conflict.
   Result<std::string> checked_properties_of(const ClusterNode& node) const;
   /// Errors: invalid_argument.

@@ -8,6 +8,7 @@
 #include <array>
 #include <climits>
 #include <cstdio>
+#include <filesystem>
 
 #include "broker/config/budgets.h"
 #include "broker/config/data_directories.h"
@@ -25,7 +26,8 @@ std::string machine_name() {
   return ::gethostname(name.data(), name.size()) == 0 ? name.data() : "localhost";
 }
 
-Result<BrokerConfig> configure(const BrokerOptions& options) {
+/// Returns the settings of the file and of the command line.
+Result<BrokerConfig> read_broker_settings(const BrokerOptions& options) {
   BrokerConfig config;
   if (!options.config.empty())
     TRY(read_properties(config, options.config, TRY(read_file(options.config))));
@@ -38,6 +40,11 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
 
   if (!options.listen.empty()) config.listeners = options.listen;
   config.host_name = machine_name();
+  return config;
+}
+
+Result<BrokerConfig> configure(const BrokerOptions& options) {
+  BrokerConfig config = TRY(read_broker_settings(options));
   config.reports_changes = true;
 
   config.log_dirs = TRY(absolute_paths(options.data.empty() ? config.log_dirs : options.data));
@@ -62,8 +69,13 @@ void print_limits(const BrokerConfig& config) {
              (memory.traffic + memory.state) >> 20, memory.traffic >> 20);
 }
 
-Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config, Event& stop) {
+Result<> serve(RealWorld& world, Env& env, const BrokerOptions& options, const BrokerConfig& config,
+               Event& stop) {
   BrokerWatch watch;
+  // A pipe can be read only once.
+  std::error_code ignored;
+  if (std::filesystem::is_regular_file(options.config, ignored))
+    watch.read_settings = [&] { return read_broker_settings(options); };
   watch.read_key = [&] {
     return read_key_file(key_file_in(std::string(data_directories(config).front())));
   };
@@ -114,7 +126,7 @@ ExitCode broker(const BrokerOptions& options) {
                          .trace_format = *log_format};
 
   const Result<> ended = run_until_signal(real, [&](RealWorld& world, Env& env, Event& stop) {
-    return serve(world, env, *config, stop);
+    return serve(world, env, options, *config, stop);
   });
   if (ended) return ExitCode::ok;
   if (ended.error() == Errc::locked)

@@ -25,11 +25,7 @@ Result<NameCache::Addresses> NameCache::resolve(const std::string& name, Time de
   // Known bug: each attempt begins with no knowledge of the earlier lookups.
   if (bug(bugs::late_lookup_discarded)) entries_.erase(name);
 
-  const std::shared_ptr<Entry> entry = entry_of(name);
-  if (!entry->asked_at) {
-    entry->asked_at = now;
-    tasks_.spawn_root("name lookup", [this, name, entry] { look_up(name, *entry); });
-  }
+  const std::shared_ptr<Entry> entry = begin_lookup(name);
 
   // Leave at least half of the caller's time for the connection.
   const Time asked_at = *entry->asked_at;
@@ -41,8 +37,25 @@ Result<NameCache::Addresses> NameCache::resolve(const std::string& name, Time de
   if (!answered) report_slow(name, *entry, clock_.now() - asked_at);
 
   if (!entry->last_good.empty()) return entry->last_good;
-  if (answered) return entry->last_error;
+  if (answered) return entry->last_lookup.error();
   return Error(Errc::timed_out, "no answer from DNS for " + name);
+}
+
+Result<> NameCache::check(const std::string& name) {
+  if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
+  const std::shared_ptr<Entry> entry = begin_lookup(name);
+  TRY(entry->answered.wait());
+  return entry->last_lookup;
+}
+
+/// Starts a lookup of the name, unless one is running.
+std::shared_ptr<NameCache::Entry> NameCache::begin_lookup(const std::string& name) {
+  std::shared_ptr<Entry> entry = entry_of(name);
+  if (!entry->asked_at) {
+    entry->asked_at = clock_.now();
+    tasks_.spawn_root("name lookup", [this, name, entry] { look_up(name, *entry); });
+  }
+  return entry;
 }
 
 std::shared_ptr<NameCache::Entry> NameCache::entry_of(const std::string& name) {
@@ -55,10 +68,10 @@ std::shared_ptr<NameCache::Entry> NameCache::entry_of(const std::string& name) {
 void NameCache::look_up(const std::string& name, Entry& entry) {
   Result<Addresses> answer = lookup_(name);
   const Duration took = clock_.now() - *std::exchange(entry.asked_at, std::nullopt);
+  entry.last_lookup = answer ? Result<>() : answer.error();
   entry.answered.notify_all();
 
   if (!answer) {
-    entry.last_error = answer.error();
     if (answer.error() == Errc::cancelled) return;
     if (std::exchange(entry.reported, Reported::failed) == Reported::failed) return;
     trace_.emit(lookup_failed,

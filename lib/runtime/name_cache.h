@@ -43,18 +43,21 @@ class NameCache {
   /// Suspends. Errors, only if the name has never been resolved: timed_out, or the lookup's error.
   /// Also: cancelled.
   Result<Addresses> resolve(const std::string& name, Time deadline);
+  /// Waits for a fresh answer, however long it takes. Errors: the lookup's, cancelled.
+  Result<> check(const std::string& name);
 
  private:
   enum class Reported : std::uint8_t { nothing, slow, failed };
   struct Entry {
     Addresses last_good;
-    Error last_error;
+    Result<> last_lookup;
     std::optional<Time> asked_at;  // The start of the lookup that is running, if there is one.
     Condition answered;
     Reported reported = Reported::nothing;
   };
 
   std::shared_ptr<Entry> entry_of(const std::string& name);
+  std::shared_ptr<Entry> begin_lookup(const std::string& name);
   void look_up(const std::string& name, Entry& entry);
   void report_slow(const std::string& name, Entry& entry, Duration waited);
 

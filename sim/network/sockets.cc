@@ -134,6 +134,10 @@ Result<Endpoint> SimNetwork::resolve(const Endpoint& endpoint, Time deadline) {
   return Endpoint{TRY(names_->resolve(endpoint.host, deadline)).front(), endpoint.port};
 }
 
+Result<> SimNetwork::check_name(const std::string& host) {
+  return internet_.dns_records.contains(host) ? names_->check(host) : Result<>();
+}
+
 Result<NameCache::Addresses> SimNetwork::look_up(const std::string& name, const Clock& clock) {
   const DnsOptions dns = host_.dns;
   TRY(sleep_until(after(clock.now(), dns.latency)));

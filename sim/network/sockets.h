@@ -8,6 +8,7 @@
 #include <string>
 
 #include "runtime/name_cache.h"
+#include "runtime/name_checker.h"
 #include "runtime/network.h"
 #include "runtime/sync.h"
 #include "sim/network/internet.h"
@@ -59,7 +60,7 @@ class SimListener final : public Listener {
   WaitQueue acceptors_;
 };
 
-class SimNetwork final : public Network {
+class SimNetwork final : public Network, public NameChecker {
  public:
   SimNetwork(Internet& internet, Host& host) : internet_(internet), host_(host) {}
 
@@ -70,6 +71,7 @@ class SimNetwork final : public Network {
   Result<std::unique_ptr<Stream>> connect(const Endpoint& named, Time deadline) override;
   Result<> send_datagram(const Datagram& datagram) override;
   Result<Datagram> receive_datagram() override;
+  Result<> check_name(const std::string& host) override;
 
  private:
   Result<Endpoint> resolve(const Endpoint& endpoint, Time deadline);

@@ -145,6 +145,14 @@ class SingleBroker(WithDirectories):
         self.restart(give_up)
         self.write("lost")
 
+    def test_a_directory_that_is_left_out_of_log_dirs_is_not_called_damaged(self):
+        self.start_with_topics("ab", ["kept", "waits"])
+        self.broker.data = self.paths("a")
+        self.restart()
+        waiting = next(line for line in self.broker.process.stderr if "log_waits" in line)
+        self.assertIn("left out of log.dirs", waiting)
+        self.assertNotRegex(waiting, "damaged|salvage")
+
     def test_the_whole_copy_stays_although_an_old_one_was_taken_in_its_absence(self):
         self.start_with_topics("abc", "uv")
         self.restart(lambda: shutil.copytree(self.root / "b/v-0", self.root / "old"))

@@ -158,6 +158,10 @@ struct QuorumDescription {
   std::vector<std::int32_t> non_voting_controllers{};
   /// What the leader knows against stopping another node. Apache Kafka reports nothing here.
   std::vector<protocol::DescribeQuorumResponse::Problem> problems{};
+  /// Settings that differ from the voters, but do not stand against stopping another node.
+  std::vector<protocol::DescribeQuorumResponse::Problem> differences{};
+  /// The nodes that the leader has just heard from. Apache Kafka and older versions report none.
+  std::vector<std::int32_t> running_nodes{};
 };
 
 struct QuorumVoter {

@@ -55,6 +55,8 @@ ClientResult<QuorumDescription> Admin::describe_quorum(Time deadline) {
     quorum.other_history = said.other_history;
     quorum.non_voting_controllers = said.non_voting_controllers;
     quorum.problems = said.problems;
+    quorum.differences = said.differences;
+    quorum.running_nodes = said.running_nodes;
     for (const auto& node : said.nodes) {
       if (!node.listeners.empty())
         quorum.endpoints[node.node_id] = {node.listeners.front().host, node.listeners.front().port};

@@ -89,10 +89,15 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   leader = &std::get<raft::Leader>(core.role());
 
   DescribeQuorumResponse response;
-  for (const raft::NodeProblem& problem : *problems) {
-    response.problems.push_back(
-        {static_cast<std::int8_t>(problem.kind), problem.node.value(), problem.what});
+  for (const std::vector<raft::NodeProblem>& found : {*problems, node_.findings()}) {
+    for (const raft::NodeProblem& problem : found) {
+      const bool is_difference = problem.kind == raft::NodeProblem::Kind::different_voters;
+      (is_difference ? response.differences : response.problems)
+          .push_back({static_cast<std::int8_t>(problem.kind), problem.node.value(), problem.what});
+    }
   }
+  for (const raft::NodeId node : node_.running_nodes())
+    response.running_nodes.push_back(node.value());
 
   // Describe the quorum only once, however often the request asks for it, because the response
   // names every broker.

@@ -18,13 +18,15 @@ struct ApiVersionsRequest {
 
   std::string client_software_name;
   std::string client_software_version;
+  bool wants_identity = false;  // A Faultline extension: the response says which process sends it.
 
   bool operator==(const ApiVersionsRequest&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("client_software_name", &Self::client_software_name, since(3)),
-                      field("client_software_version", &Self::client_software_version, since(3)));
+                      field("client_software_version", &Self::client_software_version, since(3)),
+                      field("wants_identity", &Self::wants_identity, tagged(own_tags, 3)));
   }
 };
 
@@ -84,6 +86,9 @@ struct ApiVersionsResponse {
   /// The value of quorum::Node::history_conflict() (a Faultline extension). A node excluded by such
   /// a conflict serves only ApiVersions.
   std::string history_conflict;
+  // These Faultline extensions are set if the request has `wants_identity`.
+  std::int32_t node_id = -1;
+  std::int64_t process_id = 0;  // A random number that differs for each start of a node.
 
   bool operator==(const ApiVersionsResponse&) const = default;
 
@@ -96,7 +101,9 @@ struct ApiVersionsResponse {
         field("finalized_features_epoch", &Self::finalized_features_epoch, tagged(1, 3)),
         field("finalized_features", &Self::finalized_features, tagged(2, 3)),
         field("zk_migration_ready", &Self::zk_migration_ready, tagged(3, 3)),
-        field("history_conflict", &Self::history_conflict, tagged(own_tags, 3)));
+        field("history_conflict", &Self::history_conflict, tagged(own_tags, 3)),
+        field("node_id", &Self::node_id, tagged(own_tags + 1, 3)),
+        field("process_id", &Self::process_id, tagged(own_tags + 2, 3)));
   }
 };
 

@@ -164,6 +164,10 @@ struct DescribeQuorumResponse {
   std::vector<std::int32_t> non_voting_controllers;
   /// What the leader knows against stopping another node (a Faultline extension).
   std::vector<Problem> problems;
+  /// Differences that do not stand against stopping another node (a Faultline extension).
+  std::vector<Problem> differences;
+  /// The leader and the nodes that it has just heard from (a Faultline extension).
+  std::vector<std::int32_t> running_nodes;
 
   bool operator==(const DescribeQuorumResponse&) const = default;
 
@@ -175,7 +179,9 @@ struct DescribeQuorumResponse {
         field("nodes", &Self::nodes, since(2)),
         field("other_history", &Self::other_history, tagged(own_tags, 0)),
         field("non_voting_controllers", &Self::non_voting_controllers, tagged(own_tags + 1, 0)),
-        field("problems", &Self::problems, tagged(own_tags + 2, 0)));
+        field("problems", &Self::problems, tagged(own_tags + 2, 0)),
+        field("differences", &Self::differences, tagged(own_tags + 3, 0)),
+        field("running_nodes", &Self::running_nodes, tagged(own_tags + 4, 0)));
   }
 };
 

@@ -27,6 +27,15 @@ constexpr TracePoint log_cut{"replicas.log_cut", TraceLevel::warning};
 constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};
 constexpr TracePoint log_waits{"replicas.log_waits", TraceLevel::error};
 
+constexpr std::string_view damaged_log_reason =
+    "the log is damaged, and no other replica has what it lacks";
+constexpr std::string_view missing_log_reason =
+    "the log is in none of the directories of log.dirs, and no other replica leads";
+constexpr std::string_view missing_log_fix =
+    "if a directory was left out of log.dirs or is not mounted, put it back and restart the "
+    "broker; otherwise start the other replicas; if none has the records, see 'When an operator "
+    "is needed' in docs/broker/fault-model.md";
+
 constexpr Duration restore_pause = 1s;
 // Each attempt reads a whole segment. While a log waits to be restored, these reads take at most a
 // tenth of the time.
@@ -148,10 +157,10 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     return drop_damaged(id, slot);
 
   if (damage.attempts == attempts_before_giving_up) {
-    env_.trace.emit(log_waits,
-                    {{"partition", to_string(target.name)},
-                     {"why", "the log is damaged, and no other replica has what it lacks"},
-                     {"fix", salvage_fix}});
+    const bool is_missing = directory_.directories().home_of(id) == nullptr;
+    env_.trace.emit(log_waits, {{"partition", to_string(target.name)},
+                                {"why", is_missing ? missing_log_reason : damaged_log_reason},
+                                {"fix", is_missing ? missing_log_fix : salvage_fix}});
   }
   return wait_for_other_target(slot, pause);
 }

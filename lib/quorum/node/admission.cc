@@ -212,7 +212,11 @@ void Node::report_duplicate(const raft::Message& message) {
 
 std::string Node::refusal() const {
   if (!own_refusal_ || live_leader(core_, env_.clock.now())) return {};
-  return "other nodes refuse this one: " + own_refusal_->first;
+  const bool may_await_move = core_.is_voter() && process_.location != raft::Location::at_home;
+  const raft::NodeProblem problem{may_await_move ? raft::NodeProblem::Kind::unconfirmed_move
+                                                 : raft::NodeProblem::Kind::second_process,
+                                  config_.self.node, own_refusal_->first};
+  return fmt::format("other nodes refuse this one: {}. Fix: {}", problem.what, fix_of(problem));
 }
 
 void Node::forget_old_refusals() {

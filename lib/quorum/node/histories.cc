@@ -150,10 +150,12 @@ const Slice& Node::introduction() {
   if (!introduction_.empty() && introduced_commit_ == history.commit) return introduction_;
 
   const raft::Message message{core_.self(), core_.self(), core_.term(), raft::Introduction{}};
+  raft::Process process = process_;
+  process.findings.clear();  // Only the quorum's leader needs them.
   const Slice frame = concatenate(message_frame({.cluster_id = config_.cluster_id,
                                                  .message = message,
                                                  .history = history,
-                                                 .process = process_}));
+                                                 .process = std::move(process)}));
   introduction_ = frame.from(codec::frame_length_bytes);
   introduced_commit_ = history.commit;
   return introduction_;

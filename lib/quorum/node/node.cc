@@ -178,6 +178,7 @@ void Node::received(ClusterMessage received) {
   if (const std::optional<raft::ReplicaKey> leader = leader_named_in(received.message)) {
     if (const Result<Endpoint> endpoint = parse_endpoint(received.leader_endpoint))
       hint_ = Hint{*leader, *endpoint, is_from_member};
+    note_reported_leader(*leader, received.message.term);
   }
   step(raft::Received{std::move(received.message)});
 }
@@ -236,6 +237,10 @@ void Node::notice_view() {
   const View now = view();
   if (now == view_) return;
   view_ = now;
+  if (now.leader) {
+    reported_leader_.reset();
+    cut_off_for_ = {};
+  }
   emit_event(env_.trace, LeaderChanged{now.term.value(), now.leader ? now.leader->node.value() : -1,
                                        core_.leads()});
   if (core_.leads()) ask_for_histories();

@@ -10,8 +10,8 @@
 // Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots),
 // admission.cc (processes that are refused), screening.cc (messages that are refused), addresses.cc
 // (voters that move or cannot be reached), histories.cc (nodes of another history), departure.cc
-// (processes that have ended), forwarding.cc, transport.h. The core's side of the contract:
-// quorum/raft/core.h.
+// (processes that have ended), findings.cc (what servers tell the operator), forwarding.cc,
+// transport.h. The core's side of the contract: quorum/raft/core.h.
 #pragma once
 
 #include <cstdint>
@@ -151,11 +151,23 @@ class Node {
   /// it after read_index(), which waits only for a majority. Suspends for at most half an election
   /// timeout. Errors: unsupported (does not lead); cancelled.
   Result<std::vector<raft::NodeProblem>> problems_after(std::uint64_t earlier_round);
-  /// Returns why other nodes refuse this process, or an empty string if it has a leader or they do
-  /// not.
+  /// Returns why other nodes refuse this process and what to do, or an empty string if it has a
+  /// leader or they do not.
   std::string refusal() const;
   /// Whether this process runs at another address than its log or its directory has for it.
   bool has_moved() const { return process_.location == raft::Location::moved; }
+
+  // --- what servers tell the operator ---
+
+  /// Replaces what this node's server has found. The leader gets it with the next message.
+  void publish_findings(std::vector<raft::NodeProblem> findings);
+  /// Returns what the servers of all running nodes have published. Requires: this node leads.
+  std::vector<raft::NodeProblem> findings() const;
+  /// Returns this node and those that it has just heard from. Requires: this node leads.
+  std::set<raft::NodeId> running_nodes() const;
+  /// Returns for how long, at least, a leader has led without this node since this node last had
+  /// one. Only other nodes can tell, so the result is zero if this node reaches none of them.
+  Duration time_without_leader_of_others() const { return cut_off_for_; }
 
   // --- other histories (quorum/raft/history.h) ---
 
@@ -211,6 +223,12 @@ class Node {
     raft::ReplicaKey leader;
     Endpoint endpoint;
     bool is_from_member = false;  // Whether its sender runs at a voter's address.
+  };
+
+  /// A leader that other nodes hear, while this node has none.
+  struct ReportedLeader {
+    View view;
+    Time first_reported;
   };
 
   /// The process that this node takes for a peer.
@@ -281,6 +299,9 @@ class Node {
   void hand_over_if_unreachable();
   std::vector<raft::NodeProblem> problems(std::uint64_t read_round) const;
 
+  // findings.cc
+  void note_reported_leader(const raft::ReplicaKey& leader, raft::Term term);
+
   // forwarding.cc
   void take_forward(const raft::ReplicaKey& from, const raft::Forward& forward);
 
@@ -330,6 +351,8 @@ class Node {
   std::uint64_t persisted_ = 0;
   View view_;  // The view that was last traced.
   std::optional<Hint> hint_;
+  std::optional<ReportedLeader> reported_leader_;
+  Duration cut_off_for_{};
   std::vector<Slice> incoming_;  // The chunks of a snapshot that is being received.
 
   // The state for identifying processes.

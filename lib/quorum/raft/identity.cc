@@ -102,6 +102,11 @@ std::string_view to_string(NodeProblem::Kind kind) {
     case NodeProblem::Kind::stale_address: return "stale_address";
     case NodeProblem::Kind::second_process: return "second_process";
     case NodeProblem::Kind::unconfirmed_move: return "unconfirmed_move";
+    case NodeProblem::Kind::wrong_advertised_address: return "wrong_advertised_address";
+    case NodeProblem::Kind::unresolved_name: return "unresolved_name";
+    case NodeProblem::Kind::sole_voter: return "sole_voter";
+    case NodeProblem::Kind::no_quorum_in_settings: return "no_quorum_in_settings";
+    case NodeProblem::Kind::different_voters: return "different_voters";
   }
   return "quorum_problem";  // A newer program may send other kinds.
 }

@@ -7,10 +7,12 @@
 // Decision: docs/internals/decisions/0042-one-identity-one-process.md.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "quorum/raft/types.h"
 
@@ -23,10 +25,21 @@ enum class Location : std::uint8_t {
   moved,  // The directory was moved or copied, or the address in its log is wrong.
 };
 
-/// A reason why an operator must not stop another node now.
+/// Something that an operator must know before stopping another node.
 struct NodeProblem {
   /// The values are part of the wire format.
-  enum class Kind : std::uint8_t { lagging_voter, stale_address, second_process, unconfirmed_move };
+  enum class Kind : std::uint8_t {
+    lagging_voter,
+    stale_address,
+    second_process,
+    unconfirmed_move,
+    // A server finds the following kinds itself (Process::findings).
+    wrong_advertised_address,
+    unresolved_name,  // `node` is the voter that has the name.
+    sole_voter,
+    no_quorum_in_settings,
+    different_voters,  // This is the only kind that allows stopping a node.
+  };
 
   Kind kind = Kind::lagging_voter;
   NodeId node;
@@ -49,6 +62,9 @@ struct Process {
   Term unreachable_leader;
   /// One of the processes that this process refuses now. The leader reports it.
   std::optional<NodeProblem> refused{};
+  /// What the node's server has found wrong with its own settings. The leader reports it.
+  std::vector<NodeProblem> findings{};
+  static constexpr std::size_t findings_max = 32;
 
   bool operator==(const Process&) const = default;
 };

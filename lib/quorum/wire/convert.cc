@@ -298,6 +298,10 @@ Inquiry to_wire(const raft::Inquiry& body) { return {.envelope = {}, .address = 
 
 Process to_wire(const raft::Process& process) {
   const raft::NodeProblem refused = process.refused.value_or(raft::NodeProblem());
+  std::vector<Finding> findings;
+  findings.reserve(process.findings.size());
+  for (const raft::NodeProblem& found : process.findings)
+    findings.push_back({static_cast<std::int8_t>(found.kind), found.node.value(), found.what});
   return {to_wire(process.incarnation),
           process.listeners,
           process.address,
@@ -305,7 +309,8 @@ Process to_wire(const raft::Process& process) {
           process.unreachable_leader.value(),
           static_cast<std::int8_t>(refused.kind),
           refused.node.value(),
-          refused.what};
+          refused.what,
+          std::move(findings)};
 }
 
 Result<raft::Process> from_wire(const Process& process) {
@@ -322,6 +327,13 @@ Result<raft::Process> from_wire(const Process& process) {
   if (!process.refused_why.empty()) {
     result.refused = {static_cast<raft::NodeProblem::Kind>(process.refused_kind),
                       raft::NodeId(process.refused_node), TRY(text_from_wire(process.refused_why))};
+  }
+
+  if (process.findings.size() > raft::Process::findings_max) return broken("too many findings");
+  for (const Finding& found : process.findings) {
+    std::string what = TRY(text_from_wire(found.what));
+    result.findings.push_back({static_cast<raft::NodeProblem::Kind>(found.kind),
+                               raft::NodeId(found.node), std::move(what)});
   }
   return result;
 }

@@ -110,6 +110,20 @@ struct History {
   }
 };
 
+struct Finding {
+  std::int8_t kind = 0;  // A value of raft::NodeProblem::Kind.
+  std::int32_t node = 0;
+  std::string what;
+
+  bool operator==(const Finding&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("kind", &Self::kind), field("node", &Self::node),
+                      field("what", &Self::what));
+  }
+};
+
 struct Process {
   Uuid incarnation;
   std::string listeners;
@@ -119,6 +133,7 @@ struct Process {
   std::int8_t refused_kind = 0;  // A value of raft::NodeProblem::Kind.
   std::int32_t refused_node = 0;
   std::string refused_why{};  // This is empty if the process refuses no other.
+  std::vector<Finding> findings{};
 
   bool operator==(const Process&) const = default;
 
@@ -129,7 +144,7 @@ struct Process {
         field("address", &Self::address), field("location", &Self::location),
         field("unreachable_leader", &Self::unreachable_leader),
         field("refused_kind", &Self::refused_kind), field("refused_node", &Self::refused_node),
-        field("refused_why", &Self::refused_why));
+        field("refused_why", &Self::refused_why), field("findings", &Self::findings, tagged(0, 0)));
   }
 };
 

@@ -40,6 +40,10 @@ Result<std::vector<SocketAddress>> RealNetwork::resolve(const Endpoint& endpoint
   return addresses;
 }
 
+Result<> RealNetwork::check_name(const std::string& host) {
+  return numeric_address({host, 0}).empty() ? names_.check(host) : Result<>();
+}
+
 Result<std::unique_ptr<Listener>> RealNetwork::listen_with_retries(const SocketAddress& address) {
   const Time give_up = after(machine_now(), bind_timeout);
   for (;;) {

@@ -8,16 +8,18 @@
 #include "runtime/asio/file_lane.h"
 #include "runtime/asio/reactor.h"
 #include "runtime/name_cache.h"
+#include "runtime/name_checker.h"
 #include "runtime/network.h"
 
 namespace faultline {
 
-class RealNetwork final : public Network {
+class RealNetwork final : public Network, public NameChecker {
  public:
   RealNetwork(Reactor& reactor, Completions& completions, const Clock& clock, Trace& trace);
 
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+  Result<> check_name(const std::string& host) override;
 
  private:
   Result<std::vector<SocketAddress>> resolve(const Endpoint& endpoint, Time deadline);

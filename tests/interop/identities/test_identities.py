@@ -202,6 +202,7 @@ class Brokers(Identities, unittest.TestCase):
         site.start(*NODES)
 
     def confirm_move(self, copy):
+        self.assertIn("faultline quorum move", copy.ready(3)[1])
         move = ("quorum", "move", 3, "-b", self.live.address(1, 2), "--listener")
         refused = faultline(*move, f"127.0.0.1:{reserve_port(self)}")
         self.assertEqual(refused.returncode, 1)
@@ -213,8 +214,18 @@ class Brokers(Identities, unittest.TestCase):
         with open(rehearsal.settings(3), "a") as settings:
             settings.write(f"advertised.listeners=PLAINTEXT://{self.live.address(3)}\n")
         self.live.start(*NODES)
-        rehearsal.start(*NODES)
-        eventually("the problem", lambda: "foreign_broker" in rehearsal.problems())
+        rehearsal.launch(*NODES)
+        eventually("the problem", lambda: "wrong_advertised_address" in rehearsal.problems(1, 2))
+        self.assertIn("another process, with the node id 3", rehearsal.ready(3)[1])
+
+    def test_health_reads_the_settings_of_the_next_start(self):
+        self.live.start(*NODES)
+        settings = self.live.settings(3)
+        running = settings.read_text()
+        settings.write_text(re.sub(r"controller\.quorum\.bootstrap\.servers=.*\n", "", running))
+        eventually("the problem", lambda: "no_quorum_in_settings" in self.live.problems())
+        settings.write_text(running)
+        self.live.wait_until_healthy()
 
     def test_a_new_disk_is_not_ready_until_it_votes(self):
         self.live.start(1, 2)

@@ -1,1 +1,1 @@
-faultline_test(broker_monitor DEPS broker_monitor health)
+faultline_test(broker_monitor DEPS broker_monitor health server client sim)

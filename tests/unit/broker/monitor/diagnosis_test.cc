@@ -115,3 +115,38 @@ TEST_CASE(
   seen.directories[3].emplace_back();
   CHECK(problems_in(seen) == "full_directory 2; offline_directory 3; nearly_full_directory 1; ");
 }
+
+TEST_CASE("health: a node that runs is not to be started") {
+  health::Observation seen = healthy_cluster();
+  seen.quorum->voters[1].last_fetch_ms = 90'000;
+  const auto fix = [&] { return health::diagnose(seen).back().fix; };
+  CHECK(fix().starts_with("node 2 runs"));
+  seen.directories.erase(2);
+  CHECK(fix().starts_with("start node 2"));
+
+  SECTION("a voter with a new disk") {
+    seen.quorum->observers = {{.id = 2, .directory = Uuid::of(7, 7), .last_fetch_ms = 100'000}};
+    CHECK(problems_in(seen) == "lagging_voter 2; ");
+    CHECK(fix().starts_with("move the vote"));
+  }
+  SECTION("a voter that copies the log") {
+    seen.quorum->voters[1].log_end_offset = 0;
+    seen.quorum->running_nodes = {1, 2, 3};
+    CHECK(fix().starts_with("wait for node 2"));
+  }
+  SECTION("replicas on brokers that respond") {
+    seen.topics["t"].partitions[0].isr = {1, 2};
+    CHECK(fix().starts_with("stop no broker until"));
+    seen.topics["t"].partitions[0].isr = {1, 3};
+    CHECK(fix().starts_with("bring back"));
+  }
+  SECTION("a fenced broker") {
+    seen.brokers.erase(2);
+    seen.fenced = {2};
+    CHECK(fix().starts_with("start it"));
+    seen.quorum->running_nodes = {1, 2, 3};
+    CHECK(fix().starts_with("it runs"));
+    seen.quorum->other_history = {2};
+    CHECK(fix() == "fix the problem of node 2 above");
+  }
+}

@@ -55,6 +55,8 @@ class ClusterWorld {
     return ready;
   }
   sim::NodeId node(std::int32_t id) { return member_of(id).node; }
+  /// Returns the settings of the broker's next start. Change them only while it is down.
+  BrokerConfig& config(std::int32_t id) { return member_of(id).config; }
   /// Requires: the broker serves clients.
   Broker& broker(std::int32_t id) { return *member_of(id).running; }
 

@@ -88,6 +88,7 @@ TEST_CASE("quorum node: a voter at a new address joins only when its move is con
   cluster.world().run_for(3s);
   CHECK(!cluster.follows(moved));
   CHECK(cluster.problems() == std::vector{Kind::unconfirmed_move, Kind::lagging_voter});
+  CHECK(cluster.machine(moved).node->refusal().find("if the node has moved") != std::string::npos);
   CHECK(!is_confirmable(cluster.follower));
   CHECK(!is_confirmable(cluster.leading));
   REQUIRE(is_confirmable(moved));

@@ -96,6 +96,7 @@ TEST_CASE("quorum wire: the sender's process survives a round trip, unless it is
   ClusterMessage sent{"cluster", Arbitrary(1).message(0)};
   sent.process = {raft::Incarnation::of(1, 2), "a:1", "b:2", raft::Location::moved, raft::Term(3)};
   sent.process->refused = {raft::NodeProblem::Kind::second_process, raft::NodeId(4), "why"};
+  sent.process->findings = {{raft::NodeProblem::Kind::unresolved_name, raft::NodeId(2), "what"}};
   const auto received = [&] {
     return decode_message(concatenate(message_frame(sent)).from(codec::frame_length_bytes));
   };
@@ -103,6 +104,7 @@ TEST_CASE("quorum wire: the sender's process survives a round trip, unless it is
 
   SECTION("no incarnation") { sent.process->incarnation = {}; }
   SECTION("a long address") { sent.process->address.assign(5000, 'x'); }
+  SECTION("many findings") { sent.process->findings.resize(raft::Process::findings_max + 1); }
   SECTION("an unknown location") { sent.process->location = static_cast<raft::Location>(9); }
   CHECK(received().error() == Errc::malformed);
 }

@@ -1,0 +1,126 @@
+#include "broker/monitor/next_start.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "runtime/name_checker.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+namespace {
+
+using FindingKind = raft::NodeProblem::Kind;
+
+constexpr Duration settings_read_interval = 1s;
+constexpr Duration name_check_interval = 2s;
+constexpr const char* bootstrap_key = "controller.quorum.bootstrap.servers";
+
+/// Returns phrases such as "lacks voter 4".
+std::vector<std::string> differences_from(const raft::VoterSet& voters,
+                                          const std::map<std::int32_t, Endpoint>& listed) {
+  std::vector<std::string> differences;
+  for (const raft::Voter& voter : voters) {
+    const std::int32_t id = voter.key.node.value();
+    const Result<Endpoint> logged = parse_endpoint(voter.endpoint);
+    if (!listed.contains(id)) {
+      differences.push_back(fmt::format("lacks voter {}", id));
+    } else if (logged && *logged != listed.at(id)) {
+      differences.push_back(fmt::format("has voter {} at {}, but the log has {}", id,
+                                        to_string(listed.at(id)), voter.endpoint));
+    }
+  }
+  for (const auto& [id, address] : listed) {
+    if (voters.find(raft::NodeId(id)) == nullptr)
+      differences.push_back(fmt::format("lists node {}, which does not vote", id));
+  }
+  return differences;
+}
+
+}  // namespace
+
+std::vector<raft::NodeProblem> compare_with_voters(const BrokerConfig& settings,
+                                                   const raft::VoterSet& voters) {
+  const raft::NodeId self(settings.node_id);
+  const Result<std::map<std::int32_t, Endpoint>> listed = settings.bootstrap_servers();
+  if (voters.empty() || !listed) return {};
+
+  if (settings.is_alone()) {
+    if (voters.size() == 1 && voters.find(self) != nullptr) return {};
+    return {{FindingKind::no_quorum_in_settings, self,
+             fmt::format("the settings of node {} describe a cluster of one, but the quorum has "
+                         "other voters",
+                         self.value())}};
+  }
+
+  // The settings of a mere broker do not say how many controllers are wanted.
+  if (voters.size() == 1 && listed->size() > 1 && settings.has_controller_role()) {
+    return {{FindingKind::sole_voter, self,
+             fmt::format("node {} is the only voter of the metadata quorum, but {} of node {} "
+                         "lists {} controllers",
+                         voters.begin()->key.node.value(), bootstrap_key, self.value(),
+                         listed->size())}};
+  }
+
+  const std::vector<std::string> differences = differences_from(voters, *listed);
+  if (differences.empty()) return {};
+  return {{FindingKind::different_voters, self,
+           fmt::format("{} {}", bootstrap_key, fmt::join(differences, "; "))}};
+}
+
+Result<> NextStart::run(const raft::Core& core, const ReadSettings& read) {
+  if (running_.is_alone()) return sleep_until(no_deadline);  // It dials no voter.
+  TaskGroup reading(env_.tasks);
+  if (read) reading.spawn("settings", [&] { static_cast<void>(follow_settings(read)); });
+  return follow_names(core);
+}
+
+Result<> NextStart::follow_settings(const ReadSettings& read) {
+  for (;;) {
+    Result<BrokerConfig> settings = read();
+    can_read_settings_ = settings && settings->bootstrap_servers();
+    next_ = can_read_settings_ ? *std::move(settings) : running_;
+    next_.node_id = running_.node_id;
+    TRY(sleep_until(after(env_.clock.now(), settings_read_interval)));
+  }
+}
+
+Result<> NextStart::follow_names(const raft::Core& core) {
+  for (;;) {
+    std::map<std::string, std::string> unresolved;
+    for (const raft::Voter& voter : raft::VoterSet(core.voters())) {
+      const Result<Endpoint> address = parse_endpoint(voter.endpoint);
+      const Result<> resolved = address ? check_name(env_.network, address->host) : Result<>();
+      if (!resolved && resolved.error() == Errc::cancelled) return resolved;
+      if (!resolved) unresolved[voter.endpoint] = resolved.error().detail;
+    }
+    unresolved_ = std::move(unresolved);
+    TRY(sleep_until(after(env_.clock.now(), name_check_interval)));
+  }
+}
+
+std::vector<raft::NodeProblem> NextStart::findings(const raft::Core& core) const {
+  std::vector<raft::NodeProblem> found = compare_with_voters(next_, core.voters());
+  // The file may be meant for the next version, so this is no reason to stop an upgrade. The error
+  // is left out, because it may quote a password.
+  if (!can_read_settings_) {
+    found.insert(found.begin(),
+                 {FindingKind::different_voters, core.self().node,
+                  "the running program cannot load the settings file as it is now, so its voters "
+                  "are not known"});
+  }
+
+  for (const raft::Voter& voter : core.voters()) {
+    const auto error = unresolved_.find(voter.endpoint);
+    if (error == unresolved_.end()) continue;
+    found.push_back({FindingKind::unresolved_name, voter.key.node,
+                     fmt::format("the quorum's log has voter {} at {}, which node {} cannot "
+                                 "resolve ({}): a node that restarts will not find it",
+                                 voter.key.node.value(), voter.endpoint, core.self().node.value(),
+                                 error->second)});
+  }
+  return found;
+}
+
+}  // namespace faultline

@@ -1,0 +1,52 @@
+// NextStart: looks for what would go wrong at this node's next start, while the node still runs.
+//
+// A running node hides two things. It reaches a host whose name has left DNS at its last good
+// address. And it has read its settings once, so it does not notice what they say now about the
+// voters. The quorum's log decides who votes and where, so settings that merely differ from the log
+// are harmless until a node starts with an empty directory.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "broker/config/broker_config.h"
+#include "quorum/raft/core.h"
+#include "quorum/raft/identity.h"
+#include "runtime/env.h"
+
+namespace faultline {
+
+/// Returns the settings that a start would load now. Does not suspend.
+using ReadSettings = std::function<Result<BrokerConfig>()>;
+
+/// Compares a node's settings with the voters in its log. This is a pure function.
+std::vector<raft::NodeProblem> compare_with_voters(const BrokerConfig& settings,
+                                                   const raft::VoterSet& voters);
+
+class NextStart {
+ public:
+  /// `running` has the settings of this process, and must outlive this object.
+  NextStart(Env& env, const BrokerConfig& running) : env_(env), running_(running), next_(running) {}
+
+  /// Reads the settings and resolves the voters' names again and again. Without `read`, the next
+  /// start has the running settings. Errors: cancelled.
+  Result<> run(const raft::Core& core, const ReadSettings& read);
+  std::vector<raft::NodeProblem> findings(const raft::Core& core) const;
+
+ private:
+  Result<> follow_settings(const ReadSettings& read);
+  Result<> follow_names(const raft::Core& core);
+
+  // These members never change.
+  Env& env_;
+  const BrokerConfig& running_;
+
+  // These members change, and exist only in memory.
+  BrokerConfig next_;
+  bool can_read_settings_ = true;
+  std::map<std::string, std::string> unresolved_;  // The lookup's error for each voter's address.
+};
+
+}  // namespace faultline
