@@ -59,16 +59,40 @@ constexpr auto reported_problems = std::to_array<ReportedProblem>({
      "`reconfig`"},
     {"full_limit", health::Severity::critical,
      "delete znodes or close sessions, add space, or raise the limit"},
+    {"unusable_store", health::Severity::warning,
+     "repair these files before you stop that server; it needs no restart"},
 });
 
-void add_reported_problems(const std::string& summary, std::vector<health::Problem>& problems) {
-  constexpr std::string_view key = "Problem: ";
+// The risks that a Faultline server reports in lines such as "Risk: ID SENTENCE", and their fixes.
+constexpr auto reported_risks = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"different_store", "correct these files; if they are right, restart that server"},
+});
+
+/// Returns the id and the sentence of each line that begins with `key`.
+std::vector<std::pair<std::string_view, std::string>> reports_in(const std::string& summary,
+                                                                 std::string_view key) {
+  std::vector<std::pair<std::string_view, std::string>> reports;
   for (std::string_view line : list_items(summary, "\n")) {
     if (!line.starts_with(key)) continue;
     line.remove_prefix(key.size());
     const std::string_view id = line.substr(0, line.find(' '));
-    const std::string what(line.substr(std::min(id.size() + 1, line.size())));
+    reports.emplace_back(id, line.substr(std::min(id.size() + 1, line.size())));
+  }
+  return reports;
+}
 
+void add_reported_risks(const std::string& summary, std::vector<health::Advice>& advice) {
+  for (const auto& [id, what] : reports_in(summary, "Risk: ")) {
+    health::Advice risk{"server_risk", what, "read the server's log", {}};
+    for (const auto& [known, fix] : reported_risks) {
+      if (known == id) risk = {known, what, std::string(fix), {}};
+    }
+    advice.push_back(std::move(risk));
+  }
+}
+
+void add_reported_problems(const std::string& summary, std::vector<health::Problem>& problems) {
+  for (const auto& [id, what] : reports_in(summary, "Problem: ")) {
     const auto known = std::ranges::find(reported_problems, id, &ReportedProblem::id);
     const ReportedProblem kind =
         known != reported_problems.end()
@@ -119,6 +143,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
         count && (!voters || mode == "leader"))
       voters = count;
     if (!conflict) add_reported_problems(*summaries[i], reported);
+    add_reported_risks(*summaries[i], seen.advice);
     if (!mode && !conflict)
       reported.push_back(server_problem("server_not_serving", address + " serves no clients",
                                         "its /ready and its log say why"));

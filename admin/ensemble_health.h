@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "broker/health/advice.h"
 #include "broker/health/diagnosis.h"
 #include "runtime/env.h"
 
@@ -14,6 +15,7 @@ struct EnsembleHealth {
   std::size_t reached = 0;  // The number of servers that have responded.
   std::size_t serving = 0;
   std::vector<health::Problem> problems;  // Critical problems come first.
+  std::vector<health::Advice> advice;     // These differences do not stop a rolling change.
 };
 
 /// Asks all servers at once. Suspends.

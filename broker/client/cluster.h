@@ -42,6 +42,7 @@ class Cluster {
   /// random streams of two clients on the same node.
   Cluster(const Env& env, ClusterConfig config, std::string_view name);
 
+  const ClusterConfig& config() const { return config_; }
   const Metadata& metadata() const { return metadata_; }
 
   /// The leader, if it is known and its metadata are not stale.

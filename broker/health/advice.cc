@@ -8,6 +8,8 @@
 #include <optional>
 #include <set>
 
+#include "broker/health/tls_stores.h"
+
 namespace faultline::health {
 namespace {
 
@@ -119,6 +121,7 @@ std::vector<Advice> advise(const Observation& seen) {
                    {}});
   }
   if (seen.quorum) add_differences(*seen.quorum, all);
+  add_different_stores(seen, all);
   return all;
 }
 

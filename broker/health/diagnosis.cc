@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "broker/health/tls_stores.h"
 #include "broker/replica/replication/partition_state.h"
 #include "quorum/raft/identity.h"
 #include "quorum/raft/other_histories.h"
@@ -513,6 +514,7 @@ std::vector<Problem> diagnose(const Observation& seen) {
   check_partitions(seen, problems);
   check_transactions(seen, problems);
   check_quorum_ports(seen, problems);
+  check_tls(seen, problems);
 
   Problems ordered;
   for (const Severity severity : {Severity::critical, Severity::warning})

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "broker/client/responder.h"
+#include "broker/health/tls_stores.h"
 #include "broker/protocol/messages/describe_configs.h"
 #include "broker/protocol/messages/metadata.h"
 #include "runtime/sync.h"
@@ -42,6 +43,7 @@ class Observer {
     ask_for_settings();
     ask_for_reassignments();
     ask_for_hanging();
+    ask_for_tls(admin_.cluster(), deadline_, seen_);
     return std::move(seen_);
   }
 

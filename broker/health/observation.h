@@ -13,6 +13,7 @@
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_transactions.h"
+#include "broker/protocol/messages/tls_check.h"
 
 namespace faultline::health {
 
@@ -31,6 +32,7 @@ struct Observation {
   std::map<std::int32_t, std::vector<std::string>> full_directories;
   std::map<std::int32_t, std::vector<protocol::FullLimit>> full_limits;
   std::set<std::int32_t> open_quorum_ports;
+  std::vector<protocol::TlsFinding> tls_findings;
   /// The leader in this description is -1 if no leader has responded.
   std::optional<client::QuorumDescription> quorum;
   /// The voters that the leader has not heard from since this observation began.

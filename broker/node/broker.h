@@ -31,6 +31,7 @@
 #include "broker/node/meters.h"
 #include "broker/node/peer_connections.h"
 #include "broker/node/producer_ids.h"
+#include "broker/node/tls_check.h"
 #include "broker/replica/replicas.h"
 #include "quorum/node/node.h"
 #include "reserve/disk_reserve.h"
@@ -109,6 +110,7 @@ class Broker {
     listeners_[listener].bound.port = local.port;
   }
   ListenerTls& tls() { return tls_; }
+  TlsCheck& tls_check() { return tls_check_; }
   /// Returns nullptr if authorizer.class.name is not set.
   const acl::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
   Loggers& loggers() { return loggers_; }
@@ -178,6 +180,7 @@ class Broker {
   std::unique_ptr<Meters> meters_;
   control::MetadataLog metadata_;
   ListenerTls tls_{env_, config_, metadata_.image()};
+  TlsCheck tls_check_{env_, *this};
   std::unique_ptr<quorum::Node> quorum_;
   std::unique_ptr<control::ControllerService> service_;
   std::unique_ptr<control::ControllerChannel> channel_;

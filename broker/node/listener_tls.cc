@@ -9,6 +9,7 @@ namespace {
 
 constexpr TracePoint plaintext_allowed{"tls.plaintext_allowed", TraceLevel::warning};
 constexpr TracePoint connect_refused{"tls.connect_failed", TraceLevel::warning};
+constexpr TracePoint unfit_certificate{"tls.unfit_certificate", TraceLevel::warning};
 constexpr TracePoint quorum_port_open{"auth.quorum_port_open", TraceLevel::warning};
 
 Error listener_error(const std::string& listener, const Error& error) {
@@ -31,36 +32,73 @@ void overlay(tls::Properties& properties, const Entries& entries, const std::str
   }
 }
 
+/// Sets what a new certificate of `listener` must be good for.
+Result<> set_uses(const BrokerConfig& config, const std::string& listener,
+                  tls::Settings& settings) {
+  if (listener == controller_listener_name(config) && !config.is_alone()) {
+    settings.is_between_nodes = true;
+    const std::map<std::int32_t, Endpoint> voters = TRY(config.bootstrap_servers());
+    const auto own = voters.find(config.node_id);
+    if (own != voters.end() && config.has_controller_role() && settings.verifies_host)
+      settings.own_hosts = {own->second.host};
+    return {};
+  }
+
+  const std::vector<ListenerConfig> listeners = TRY(client_listeners(config));
+  settings.is_between_nodes = !config.is_alone() && listener == listeners.front().name;
+  for (const ListenerConfig& each : listeners) {
+    if (each.name == listener) settings.own_hosts = {each.advertised.host};
+  }
+  return {};
+}
+
 }  // namespace
 
-Result<tls::Settings> ListenerTls::settings_of(const std::string& listener,
-                                               const metadata::ConfigValues& values) const {
+Result<std::map<std::string, tls::Role>> listeners_with_tls(const BrokerConfig& config) {
+  std::map<std::string, tls::Role> listeners;
+  if (config.has_broker_role()) {
+    for (const ListenerConfig& listener : TRY(client_listeners(config))) {
+      if (protocol::uses_tls(listener.security)) listeners[listener.name] = tls::Role::server;
+    }
+  }
+
+  const std::string name = controller_listener_name(config);
+  if (!config.is_alone() && protocol::uses_tls(TRY(security_protocol_of(config, name))))
+    listeners[name] = config.has_controller_role() ? tls::Role::server : tls::Role::client;
+  return listeners;
+}
+
+Result<tls::Settings> tls_settings_of(const BrokerConfig& config, const std::string& listener,
+                                      const metadata::ConfigValues& values) {
   const std::string prefix = "listener.name." + in_lower_case(listener) + ".";
-  tls::Properties properties(config_.security.begin(), config_.security.end());
+  tls::Properties properties(config.security.begin(), config.security.end());
   // KIP-684: older brokers ignored the unprefixed key on a SASL listener, so their clients have no
   // certificates.
-  if (protocol::uses_sasl(TRY(security_protocol_of(config_, listener))))
+  if (protocol::uses_sasl(TRY(security_protocol_of(config, listener))))
     properties.erase("ssl.client.auth");
-  overlay(properties, config_.security, prefix, false);
+  overlay(properties, config.security, prefix, false);
   overlay(properties, values, prefix, true);
 
   tls::Settings settings = TRY(tls::settings_of(properties));
-  settings.is_between_nodes =
-      !config_.is_alone() &&
-      (listener == inter_broker_listener_ || listener == controller_listener_name(config_));
+  TRY(set_uses(config, listener, settings));
   return settings;
 }
 
 Result<> ListenerTls::add(const std::string& listener, tls::Role role) {
-  if (!protocol::uses_tls(TRY(security_protocol_of(config_, listener)))) {
-    plain_listeners_.insert(listener);
-    return {};
-  }
-
-  const Result<tls::Settings> settings = settings_of(listener, {});
+  const Result<tls::Settings> settings = tls_settings_of(config_, listener, {});
   if (!settings) return listener_error(listener, settings.error());
   Result<std::unique_ptr<tls::Context>> context = tls::Context::open(env_, role, *settings);
   if (!context) return listener_error(listener, context.error());
+
+  // The node starts all the same: the other nodes may have other trust stores, and a running node
+  // loads the repaired files by itself.
+  if (const std::string why = (*context)->own_defect();
+      settings->is_between_nodes && !why.empty()) {
+    env_.trace.emit(unfit_certificate, {{"listener", listener},
+                                        {"files", tls::files_of(*settings)},
+                                        {"why", why},
+                                        {"effect", "other nodes may refuse this one"}});
+  }
   contexts_[listener] = *std::move(context);
   if (settings->allows_plaintext)
     env_.trace.emit(
@@ -73,11 +111,12 @@ Result<> ListenerTls::open() {
   if (config_.has_broker_role()) {
     const std::vector<ListenerConfig> listeners = TRY(client_listeners(config_));
     inter_broker_listener_ = listeners.front().name;
-    for (const ListenerConfig& listener : listeners) TRY(add(listener.name, tls::Role::server));
+    for (const ListenerConfig& listener : listeners) listeners_.insert(listener.name);
   }
+  for (const auto& [listener, role] : TRY(listeners_with_tls(config_))) TRY(add(listener, role));
   if (config_.is_alone()) return {};
-  TRY(add(controller_listener_name(config_),
-          config_.has_controller_role() ? tls::Role::server : tls::Role::client));
+
+  listeners_.insert(controller_listener_name(config_));
   return config_.has_broker_role() && config_.has_controller_role() ? check_quorum_port()
                                                                     : Result<>();
 }
@@ -119,15 +158,15 @@ Result<> ListenerTls::run() {
   }
 }
 
-// Store settings accept any text, so settings_of() succeeds as it did in open().
+// Store settings accept any text, so tls_settings_of() succeeds as it did in open().
 void ListenerTls::refresh() {
   for (const auto& [listener, context] : contexts_)
-    context->refresh(*settings_of(listener, values()), listener);
+    context->refresh(*tls_settings_of(config_, listener, values()), listener);
 }
 
 Result<> ListenerTls::check(const metadata::ConfigValues& values) const {
   for (const auto& [listener, context] : contexts_) {
-    const Result<> checked = context->check(TRY(settings_of(listener, values)));
+    const Result<> checked = context->check(TRY(tls_settings_of(config_, listener, values)));
     if (!checked) return listener_error(listener, checked.error());
   }
   return {};
@@ -138,18 +177,26 @@ const tls::Context* ListenerTls::context_of(const std::string& listener) const {
   return found == contexts_.end() ? nullptr : found->second.get();
 }
 
+std::string ListenerTls::own_listener_for(const std::string& listener) const {
+  return listeners_.contains(listener) ? listener : inter_broker_listener_;
+}
+
+Result<std::unique_ptr<Stream>> ListenerTls::connect(const tls::Context& context,
+                                                     const Endpoint& peer, Time deadline) const {
+  Result<std::unique_ptr<Stream>> stream =
+      context.connect(TRY(env_.network.connect(peer, deadline)), peer.host, deadline);
+  // A node without TLS closes the connection when it reads the first bytes of a handshake.
+  const bool is_closed =
+      stream.error() == Errc::truncated || stream.error() == Errc::connection_reset;
+  if (is_closed && context.settings().allows_plaintext) return env_.network.connect(peer, deadline);
+  return stream;
+}
+
 quorum::Dial ListenerTls::dial_to(const std::string& listener) const {
-  const bool is_known = contexts_.contains(listener) || plain_listeners_.contains(listener);
-  const tls::Context* const context = context_of(is_known ? listener : inter_broker_listener_);
+  const tls::Context* const context = context_of(own_listener_for(listener));
   if (context == nullptr) return {};
-  return [this, context](const Endpoint& peer, Time deadline) -> Result<std::unique_ptr<Stream>> {
-    Result<std::unique_ptr<Stream>> stream =
-        context->connect(TRY(env_.network.connect(peer, deadline)), peer.host, deadline);
-    // A node without TLS closes the connection when it reads the first bytes of a handshake.
-    const bool is_closed =
-        stream.error() == Errc::truncated || stream.error() == Errc::connection_reset;
-    if (is_closed && context->settings().allows_plaintext)
-      return env_.network.connect(peer, deadline);
+  return [this, context](const Endpoint& peer, Time deadline) {
+    Result<std::unique_ptr<Stream>> stream = connect(*context, peer, deadline);
     if (stream.error() == Errc::invalid_argument || stream.error() == Errc::truncated)
       env_.trace.emit(connect_refused, {{"peer", to_string(peer)}, {"why", stream.error().detail}});
     return stream;

@@ -18,6 +18,14 @@
 
 namespace faultline {
 
+/// Returns the listeners of a node that have TLS. A node without the role of a controller is only a
+/// client of the quorum's listener. Errors: invalid_argument.
+Result<std::map<std::string, tls::Role>> listeners_with_tls(const BrokerConfig& config);
+
+/// `values` are the node's settings in the metadata. Errors: invalid_argument.
+Result<tls::Settings> tls_settings_of(const BrokerConfig& config, const std::string& listener,
+                                      const metadata::ConfigValues& values);
+
 class ListenerTls {
  public:
   /// All arguments must outlive this object.
@@ -44,16 +52,19 @@ class ListenerTls {
   /// Returns true if a client listener requires a login or a certificate, but this node's quorum
   /// listener requires neither.
   bool is_quorum_port_open() const { return is_quorum_port_open_; }
-  /// Opens streams to `listener` on another node. If this node lacks that listener, it uses its own
-  /// inter-broker listener.
+  /// Returns the listener whose context connects to `listener` on another node. If this node lacks
+  /// that listener, it uses its own inter-broker listener.
+  std::string own_listener_for(const std::string& listener) const;
+  /// Opens streams to `listener` on another node, and logs refused handshakes.
   quorum::Dial dial_to(const std::string& listener) const;
+  /// Opens one stream with `context`. Suspends. Errors: as Network::connect and Context::connect.
+  Result<std::unique_ptr<Stream>> connect(const tls::Context& context, const Endpoint& peer,
+                                          Time deadline) const;
 
  private:
   Result<bool> needs_credentials(const std::string& listener) const;
   Result<> check_quorum_port();
   Result<> add(const std::string& listener, tls::Role role);
-  Result<tls::Settings> settings_of(const std::string& listener,
-                                    const metadata::ConfigValues& values) const;
 
   // These members never change.
   Env& env_;
@@ -61,7 +72,7 @@ class ListenerTls {
   const metadata::ClusterImage& image_;
   // These members never change after open().
   std::string inter_broker_listener_;
-  std::set<std::string> plain_listeners_;
+  std::set<std::string> listeners_;  // With or without TLS.
   std::map<std::string, std::unique_ptr<tls::Context>> contexts_;
   bool is_quorum_port_open_ = false;
 };

@@ -53,6 +53,10 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
           response.node_id = broker.node_id();
           response.process_id = broker.process_id();
         }
+        if (caller.is_node) {
+          response.tls_report = broker.tls_check().run(request.tls_check);
+          response.tls_refusal = broker.tls_check().refusal_of(request.tls_offer);
+        }
         return reply_to(caller, header, std::move(response));
       });
 }

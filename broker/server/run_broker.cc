@@ -69,6 +69,7 @@ Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const Bro
     }
   };
   const ExitNotifier exit_notifier{watch};
+  broker->tls_check().read_config_with(watch.read_settings);
   if (watch.on_opened) watch.on_opened(*broker);
   TRY(serve(env, *broker, monitor, stop, watch));
   return broker->close();

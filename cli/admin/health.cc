@@ -168,10 +168,10 @@ ExitCode check_ensemble_health(const HealthOptions& options, ClientSession& sess
   admin::EnsembleHealth seen = admin::check_ensemble(env, servers, session.deadline(env));
   if (seen.reached == 0) return health_is_unknown(options, seen.problems.back().what);
   return conclude_health(
-      options,
-      {{{"servers", servers.size()}, {"serving", seen.serving}},
-       std::move(seen.problems),
-       {{"free space, and observers that were not named", "`srvr` does not report them"}}});
+      options, {{{"servers", servers.size()}, {"serving", seen.serving}},
+                std::move(seen.problems),
+                {{"free space, and observers that were not named", "`srvr` does not report them"}},
+                std::move(seen.advice)});
 }
 
 }  // namespace

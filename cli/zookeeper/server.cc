@@ -48,7 +48,7 @@ Result<> read_myid(ServerConfig& config) {
   return {};
 }
 
-Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
+Result<ServerConfig> read_zookeeper_settings(const ZooKeeperOptions& options) {
   ServerConfig config;
   if (options.config.empty()) {
     config.client_host = "127.0.0.1";
@@ -80,7 +80,11 @@ Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
   config.data_directory = std::filesystem::absolute(config.data_directory).string();
   if (!config.members.empty()) TRY(read_myid(config));
   TRY(config.complete());
+  return config;
+}
 
+Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
+  ServerConfig config = TRY(read_zookeeper_settings(options));
   const Result<ClusterKey> key = read_node_key(config.data_directory);
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
   ENSURE(::getentropy(config.password_secret.data(), config.password_secret.size()) == 0);
@@ -127,8 +131,14 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
     notify_ready();
   };
   const auto read_key = [&] { return read_key_file(key_file_in(config.data_directory)); };
+  zookeeper::ReadConfig read_config;
+  // A pipe cannot be read again.
+  if (std::error_code ignored; std::filesystem::is_regular_file(options.config, ignored))
+    read_config = [&] { return read_zookeeper_settings(options); };
   Result<> ended = run_until_signal(real, [&](RealWorld&, Env& env, Event& stop) {
-    return run_server(env, config, stop, {.on_ready = announce_ready, .read_key = read_key});
+    return run_server(
+        env, config, stop,
+        {.on_ready = announce_ready, .read_key = read_key, .read_config = read_config});
   });
 
   if (ended.error() == Errc::locked)

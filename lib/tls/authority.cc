@@ -12,7 +12,7 @@
 namespace faultline::tls {
 namespace {
 
-bool add_extensions(X509& certificate, X509& issuer, const std::vector<std::string>& hosts) {
+bool add_extensions(X509& certificate, X509& issuer, const CertificateRequest& request) {
   const bool is_authority = &certificate == &issuer;
   std::vector<std::pair<int, std::string>> extensions{
       {NID_basic_constraints, is_authority ? "critical,CA:TRUE" : "critical,CA:FALSE"},
@@ -20,10 +20,10 @@ bool add_extensions(X509& certificate, X509& issuer, const std::vector<std::stri
       {NID_subject_key_identifier, "hash"}};
   if (!is_authority) {
     extensions.emplace_back(NID_authority_key_identifier, "keyid");
-    extensions.emplace_back(NID_ext_key_usage, "serverAuth,clientAuth");
+    extensions.emplace_back(NID_ext_key_usage, request.usage);
   }
   std::string names;
-  for (const std::string& host : hosts)
+  for (const std::string& host : request.hosts)
     names += (names.empty() ? "" : ",") + ((is_address(host) ? "IP:" : "DNS:") + host);
   if (!names.empty()) extensions.emplace_back(NID_subject_alt_name, names);
 
@@ -65,7 +65,7 @@ Result<Identity> make_identity(Secrets& secrets, const Library& library,
                                  static_cast<int>(request.common_name.size()), -1, 0) == 1 &&
       X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1 &&
       X509_set_pubkey(certificate, key.get()) == 1 &&
-      add_extensions(*certificate, *issuer, request.hosts) &&
+      add_extensions(*certificate, *issuer, request) &&
       X509_sign(certificate, issuer_key != nullptr ? issuer_key : key.get(), EVP_sha256()) > 0 &&
       PEM_write_bio_PrivateKey(key_pem.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) ==
           1 &&

@@ -22,13 +22,13 @@ struct CertificateRequest {
   std::vector<std::string> hosts = {};  // The host names and addresses for a server certificate.
   WallTime valid_from;
   WallTime valid_until;
+  std::string usage = "serverAuth,clientAuth";  // The extended key usage. An authority has none.
 };
 
 /// Errors: invalid_argument.
 Result<Identity> make_authority(Secrets& secrets, const CertificateRequest& request);
 
-/// Creates a key and a certificate signed by `authority`, for both server and client
-/// authentication. Errors: invalid_argument.
+/// Creates a key and a certificate signed by `authority`. Errors: invalid_argument.
 Result<Identity> issue_certificate(Secrets& secrets, const Identity& authority,
                                    const CertificateRequest& request);
 

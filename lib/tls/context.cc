@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 
 #include <algorithm>
 #include <array>
 
 #include "base/text.h"
+#include "tls/fitness.h"
 #include "tls/material.h"
 #include "tls/names.h"
 
@@ -99,30 +101,46 @@ Result<> set_identity(Material& material) {
                              take_error_reason()));
 }
 
-/// Returns whether the material's own trust store accepts its certificate at time `at`.
-bool trusts_itself(const Material& material, WallTime at) {
-  const Owned<X509_STORE_CTX> check(X509_STORE_CTX_new_ex(material.library->get(), nullptr),
-                                    X509_STORE_CTX_free);
-  STACK_OF(X509)* others = nullptr;
-  SSL_CTX_get0_chain_certs(material.context.get(), &others);
-  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(material.context.get()),
-                      material.chain.front().get(), others);
-  X509_STORE_CTX_set_time(check.get(), 0, to_unix_seconds(at));
-  return X509_verify_cert(check.get()) == 1;
+/// Returns the names that the certificate of `settings` must keep.
+std::vector<std::string> required_hosts(const Settings& settings) {
+  const bool nodes_check = settings.is_between_nodes && settings.verifies_host;
+  if (settings.allows_host_change && !nodes_check) return {};
+  return settings.own_hosts;
 }
 
-/// Checks that a new certificate may replace the current certificate. The rules on the subject and
-/// the hosts come from Kafka (KIP-226, KIP-978), because ACLs name the subject and clients check
-/// the hosts. Faultline adds the rules on validity time and trust.
-Result<> check_succession(const Material& present, const Material& next, WallTime now) {
+/// Checks that the peers which accept the current certificate will accept the new one. Only the
+/// checks that the current one passes count, because a trust store may hold just the certificates
+/// of the other nodes. A current certificate that has expired does not lower that standard.
+Result<> check_fitness(const Material& present, const Material& next, Role role, Uses uses,
+                       WallTime now) {
   if (present.chain.empty()) return {};
   if (next.chain.empty()) return refusal("the new settings have no certificate");
 
+  const X509& after = *next.chain.front();
+  const bool is_new = X509_cmp(present.chain.front().get(), &after) != 0;
+  if (is_new && now < start_of(after)) return refusal("the new certificate is not valid yet");
+  if (is_new && now >= expiry_of(after)) return refusal("the new certificate has expired");
+
+  const std::vector<std::string> hosts = required_hosts(next.settings);
+  const Defects known = defects_of(present, role, uses, hosts, std::nullopt);
+  for (const auto& [check, why] : defects_of(next, role, uses, hosts, now)) {
+    if (!known.contains(check)) return refusal(why);
+  }
+  return {};
+}
+
+/// Checks Kafka's rules on the subject and the hosts (KIP-226, KIP-978), which exist because ACLs
+/// name the subject and clients check the hosts. They do not protect a certificate that has a
+/// defect, or a node that was started with a wrong one could not be repaired.
+Result<> check_names(const Material& present, const Material& next, Role role) {
+  if (present.chain.empty()) return {};
+  const std::vector<std::string> hosts = required_hosts(next.settings);
+  if (defects_of(next, role, Uses::certain, hosts, std::nullopt).size() <
+      defects_of(present, role, Uses::certain, hosts, std::nullopt).size())
+    return {};
+
   const X509& before = *present.chain.front();
   const X509& after = *next.chain.front();
-  if (X509_cmp(&before, &after) != 0 && (now < start_of(after) || now >= expiry_of(after)))
-    return refusal(now < start_of(after) ? "the new certificate is not valid yet"
-                                         : "the new certificate has expired");
   if (!next.settings.allows_subject_change && subject_of(before) != subject_of(after)) {
     return refusal(fmt::format(
         "the new certificate is of {}, and the present one of {} (ssl.allow.dn.changes)",
@@ -134,11 +152,13 @@ Result<> check_succession(const Material& present, const Material& next, WallTim
       return refusal(
           fmt::format("the new certificate lacks the name {} (ssl.allow.san.changes)", host));
   }
-  if (next.settings.is_between_nodes && trusts_itself(present, now) && !trusts_itself(next, now))
-    return refusal(
-        "the trust store would not trust this node's certificate; keep both authorities in it "
-        "during a change");
   return {};
+}
+
+/// Checks that `next` may replace `present` while the process runs.
+Result<> check_succession(const Material& present, const Material& next, Role role, WallTime now) {
+  TRY(check_fitness(present, next, role, Uses::possible, now));
+  return check_names(present, next, role);
 }
 
 }  // namespace
@@ -206,8 +226,13 @@ Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) 
     for (const Owned<X509>& certificate : trusted) X509_STORE_add_cert(store, certificate.get());
   }
 
-  if (material_) TRY(check_succession(*material_, material, env_.clock.wall_now()));
   return std::make_shared<const Material>(std::move(material));
+}
+
+Result<std::shared_ptr<const Material>> Context::load_successor(const Settings& contents) const {
+  std::shared_ptr<const Material> next = TRY(load(contents));
+  TRY(check_succession(*material_, *next, role_, env_.clock.wall_now()));
+  return next;
 }
 
 TlsStream* Context::accept(std::unique_ptr<Stream>& stream) const {
@@ -223,7 +248,8 @@ Result<std::unique_ptr<Stream>> Context::connect(std::unique_ptr<Stream> stream,
 }
 
 Result<> Context::check(const Settings& settings) const {
-  TRY(load(TRY(with_contents(settings))));
+  const Settings contents = TRY(with_contents(settings));
+  if (contents != material_->settings) TRY(load_successor(contents));
   return {};
 }
 
@@ -231,17 +257,67 @@ void Context::refresh(const Settings& settings, std::string_view owner) {
   const Result<> refreshed = [&]() -> Result<> {
     const Settings contents = TRY(with_contents(settings));
     if (contents == material_->settings) return {};
-    material_ = TRY(load(contents));
+    material_ = TRY(load_successor(contents));
     const Duration left = expires_at().value_or(env_.clock.wall_now()) - env_.clock.wall_now();
     env_.trace.emit(reloaded, {{"of", owner}, {"expires_in_days", left / 24h}});
     return {};
   }();
   if (!refreshed && refreshed.error().detail != last_refusal_) {
     env_.trace.emit(reload_refused, {{"of", owner},
+                                     {"files", files_of(settings)},
                                      {"why", refreshed.error().detail},
                                      {"effect", "the present certificates stay in use"}});
   }
   last_refusal_ = refreshed.error().detail;
+}
+
+std::optional<NextStart> Context::next_start(const Settings& settings) const {
+  const Result<Settings> contents = with_contents(settings);
+  if (contents && *contents == material_->settings) return std::nullopt;
+  const Result<std::shared_ptr<const Material>> next =
+      contents ? load(*contents) : contents.error();
+  if (!next) return NextStart{true, next.error().detail, nullptr};
+
+  std::unique_ptr<Context> context(new Context(env_, role_, library_));
+  context->material_ = *next;
+  // Where the settings leave open whether peers check the certificate, only a handshake shows it.
+  if (role_ == Role::server) {
+    const Result<> fit =
+        check_fitness(*material_, **next, role_, Uses::certain, env_.clock.wall_now());
+    if (!fit) return NextStart{true, fit.error().detail, std::move(context)};
+  }
+  return NextStart{
+      false, check_succession(*material_, **next, role_, env_.clock.wall_now()).error().detail,
+      std::move(context)};
+}
+
+std::string Context::own_defect() const {
+  const Defects defects = defects_of(*material_, role_, Uses::certain, required_hosts(settings()),
+                                     env_.clock.wall_now());
+  return defects.empty() ? "" : defects.begin()->second;
+}
+
+std::string Context::chain_as_pem() const {
+  const Owned<BIO> pem(BIO_new(BIO_s_mem()), BIO_free_all);
+  for (const Owned<X509>& certificate : material_->chain)
+    PEM_write_bio_X509(pem.get(), certificate.get());
+  return text_in(*pem);
+}
+
+Result<> Context::check_server(const std::string& chain, const std::string& host) const {
+  // PEM is less than twice as large as the form in a handshake. Other text would be read as PKCS12,
+  // whose author chooses how long that takes.
+  if (std::ssize(chain) > 2 * peer_chain_bytes_max || !chain.starts_with("-----BEGIN "))
+    return refusal("expected a chain of at most 64 KiB of PEM");
+  const Certificates certificates = TRY(read_certificates(*library_, {.text = chain}));
+  X509& server = *certificates.front();
+
+  std::string why = why_distrusted(*material_, certificates, Role::server, env_.clock.wall_now());
+  if (why.empty() && settings().verifies_host && !host.empty() && !covers_host(server, host))
+    why = "it lacks the name " + host;
+  if (why.empty()) return {};
+  return refusal(
+      fmt::format("the certificate of {:.200} is refused: {:.300}", subject_of(server), why));
 }
 
 const Settings& Context::settings() const { return material_->settings; }

@@ -22,6 +22,17 @@ enum class Role : std::uint8_t { client, server };  // A server can also open co
 /// The interval at which refresh() should be called.
 inline constexpr Duration refresh_interval = 3s;
 
+class Context;
+
+/// What a new process would load, where that differs from what a context uses.
+struct NextStart {
+  /// True if the process would not start, or if its peers would refuse its certificate.
+  bool is_unusable = false;
+  /// Says why the context refuses these stores. It is empty if the context would accept them.
+  std::string why;
+  std::unique_ptr<Context> context;  // The pointer is null if the process would not start.
+};
+
 class Context {
  public:
   /// Reads the files listed in `settings`, which takes a few milliseconds. The clock, tasks, trace
@@ -38,13 +49,25 @@ class Context {
                                           Time deadline) const;
 
   /// Checks whether refresh() would accept these settings and their files.
-  /// Errors: as open(); also if the new certificate is not valid now, or lacks a name that the
-  /// current certificate has.
+  /// Errors: as open(); also if the new certificate is not valid now, lacks a name that the current
+  /// certificate has, or fails a check of the peers that the current certificate passes.
   Result<> check(const Settings& settings) const;
   /// Reads the files again. If the files or the settings have changed and pass check(), new
   /// connections use them. Open connections are not affected. Changes and refusals are logged under
   /// the name `owner`; a repeated refusal is logged only once.
   void refresh(const Settings& settings, std::string_view owner);
+
+  /// Reads the files of `settings`. Returns nothing if this context uses just these.
+  std::optional<NextStart> next_start(const Settings& settings) const;
+  /// Returns the first reason why peers that have this side's trust store and settings would refuse
+  /// its certificate now, or an empty string.
+  std::string own_defect() const;
+
+  /// Returns the certificates that this side shows in a handshake.
+  std::string chain_as_pem() const;
+  /// Checks whether connect() would accept a server that shows `chain`, which a peer has sent. An
+  /// empty `host` is not checked. Errors: invalid_argument, with the reason.
+  Result<> check_server(const std::string& chain, const std::string& host) const;
 
   const Settings& settings() const;
   /// Returns when the first certificate of this side's chain expires, or nothing for a client
@@ -57,6 +80,7 @@ class Context {
 
   Result<Settings> with_contents(Settings settings) const;
   Result<std::shared_ptr<const Material>> load(const Settings& contents) const;
+  Result<std::shared_ptr<const Material>> load_successor(const Settings& contents) const;
 
   // These members never change.
   const Env env_;

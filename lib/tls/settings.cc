@@ -1,10 +1,21 @@
 #include "tls/settings.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <algorithm>
 #include <initializer_list>
 
 namespace faultline::tls {
+
+std::string files_of(const Settings& settings) {
+  std::vector<std::string> files;
+  for (const Source* const source : {&settings.key, &settings.chain, &settings.trust}) {
+    const std::string name = source->path.empty() ? "the PEM text in its settings" : source->path;
+    if (source->is_given() && std::ranges::count(files, name) == 0) files.push_back(name);
+  }
+  return files.empty() ? "its settings" : fmt::format("{}", fmt::join(files, " and "));
+}
 
 Result<Settings> settings_of(const Properties& properties) {
   const auto first_of = [&](std::initializer_list<std::string_view> keys,

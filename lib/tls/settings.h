@@ -7,6 +7,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 
@@ -52,9 +53,14 @@ struct Settings {
   /// True if the peers are nodes with the same trust store. If that store trusted the old
   /// certificate, it must then also trust the new one.
   bool is_between_nodes = false;
+  /// The names at which peers reach this server. A new certificate must keep each of them.
+  std::vector<std::string> own_hosts = {};
 
   bool operator==(const Settings&) const = default;
 };
+
+/// Names the key store and the trust store for an operator.
+std::string files_of(const Settings& settings);
 
 using Properties = std::map<std::string, std::string, std::less<>>;
 

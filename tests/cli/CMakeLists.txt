@@ -37,6 +37,7 @@ slow_test(scenarios_smoke cli/scenarios_smoke.py ${scenarios})
 set(corpus ${PROJECT_SOURCE_DIR}/checkers/corpus)
 program_test(check_program cli/check_program.py ${corpus})
 program_test(check_answers cli/check_answers.py ${corpus} --sample)
+slow_test(tls_mistakes cli/tls_mistakes.py --cases 8)
 slow_test(check_conversions cli/check_answers.py ${corpus})
 
 # The default tier has a sample of each slow suite. `-k` selects tests by a part of their name.

@@ -54,6 +54,8 @@ void serve(Env& env, Bytes input) {
                                .allows_plaintext = (choices & 4) != 0};
   const std::unique_ptr<tls::Context> context =
       *tls::Context::open(env, tls::Role::server, settings);
+  // Another node may send a chain outside a handshake too.
+  ENSURE(!context->check_server(std::string(as_text(input.subspan(1))), "server"));
   std::unique_ptr<Stream> stream =
       std::make_unique<ScriptedStream>(input.subspan(1), std::size_t{4096} >> (choices >> 3) % 13);
   tls::TlsStream* const secure = context->accept(stream);

@@ -285,7 +285,9 @@ class OneBroker(Case):
             )
 
         before = self.serial()
-        self.assertIn("ssl.allow.dn.changes", set_store(self.alice, 1))
+        self.assertIn("lacks this node's name", set_store(self.alice, 1))
+        renamed = self.authority.issue("renamed", hosts=LOOPBACK)
+        self.assertIn("ssl.allow.dn.changes", set_store(renamed, 1))
         self.assertEqual(self.serial(), before)
         set_store(self.authority.issue("next", "/CN=server", hosts=LOOPBACK), 0)
         self.assertNotEqual(self.serial(), before)

@@ -9,6 +9,7 @@ from kazoo.security import CREATOR_ALL_ACL
 
 from bench.versus.clusters import wait_for
 from interop.certificates import LOOPBACK, Identity
+from zookeeper import wire
 from zookeeper.case import TIMEOUT, Case
 from zookeeper.ensemble import reserve_port
 
@@ -78,3 +79,15 @@ class Tls(Case):
         wait_for("the reload", lambda: "tls.reloaded" in self.ensemble.log(1))
         self.assertNotEqual(self.connect(alice).getpeercert()["serialNumber"], before)
         self.assertTrue(client.exists("/"))
+
+    def test_srvr_tells_health_what_a_restart_would_load(self):
+        def summary():
+            return wire.four_letters(self.ensemble.addresses[1], "srvr")
+
+        good = self.store.read_bytes()
+        self.store.write_bytes(good[:100])
+        wait_for("a problem", lambda: "Problem: unusable_store server 1" in summary())
+        self.authority.issue("server", "/CN=renamed", hosts=LOOPBACK).pkcs12("secret")
+        wait_for("a risk", lambda: "Risk: different_store server 1" in summary())
+        self.store.write_bytes(good)
+        wait_for("the repair", lambda: "_store" not in summary())

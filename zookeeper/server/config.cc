@@ -183,12 +183,15 @@ Result<> ServerConfig::complete() {
 
 tls::Settings ServerConfig::tls_settings() const {
   const tls::Source keys{.path = key_store, .password = key_store_password};
+  std::vector<std::string> hosts{secure_client_host};
+  if (members.contains(id)) hosts.push_back(members.at(id).address.host);
   return {.key = keys,
           .chain = keys,
           .trust = {.path = trust_store, .password = trust_store_password},
           .protocols = tls_protocols,
           .cipher_suites = cipher_suites,
-          .client_auth = client_auth_named(client_auth)};
+          .client_auth = client_auth_named(client_auth),
+          .own_hosts = std::move(hosts)};
 }
 
 Duration ServerConfig::round_interval() const {

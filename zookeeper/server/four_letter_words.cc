@@ -156,6 +156,10 @@ std::string problem_lines(const Service& service) {
   if (service.is_disk_full()) refuses("writes that grow the tree: its disk is full");
   if (service.is_tree_full()) refuses("writes that grow the tree: it has reached maxTreeBytes");
   if (service.are_sessions_full()) refuses("new sessions: the ensemble has reached maxSessions");
+
+  const auto store = service.store_check != nullptr ? service.store_check->run() : std::nullopt;
+  if (store && store->is_unusable) text += problem_line("unusable_store", store->what);
+  if (store && !store->is_unusable) text += fmt::format("Risk: different_store {}\n", store->what);
   return text;
 }
 

@@ -153,7 +153,10 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   reserve.node_started();
   const std::vector<ClientPort> ports = TRY(open_client_ports(env, config, tls.get()));
 
+  std::optional<StoreCheck> store_check;
   Service service(env, config, replica, disk);
+  if (tls)
+    service.store_check = &store_check.emplace(env.clock, config, observer.read_config, *tls);
   struct Observed {
     const ServerObserver& observer;
     ~Observed() { observer.on_closing(); }

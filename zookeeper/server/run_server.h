@@ -19,6 +19,8 @@ struct ServerObserver {
   std::function<void()> on_closing = [] {};
   /// If this function is set, the cluster key can be replaced while the server runs.
   quorum::ReadKey read_key = {};
+  /// If this function is set, `faultline health` checks the stores that the settings name now.
+  ReadConfig read_config = {};
 };
 
 /// Suspends until `stop` is set, or the server cannot go on. Requires: config.complete() has

@@ -13,6 +13,7 @@
 #include "zookeeper/server/connection.h"
 #include "zookeeper/server/replica.h"
 #include "zookeeper/server/session_tracker.h"
+#include "zookeeper/server/store_check.h"
 
 namespace faultline::zookeeper {
 
@@ -38,6 +39,7 @@ class Service {
   Time next_costly_write_at{};
   std::uint64_t refused_sessions = 0;    // The refusals because of maxSessions.
   std::uint64_t refused_ephemerals = 0;  // The refusals because of maxEphemeralBytes.
+  StoreCheck* store_check = nullptr;     // The pointer is null without secureClientPort.
 
   /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for
   /// plain text.

@@ -8,6 +8,7 @@
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
+#include "broker/protocol/messages/tls_check.h"
 #include "codec/codec.h"
 #include "codec/schema.h"
 
@@ -19,6 +20,9 @@ struct ApiVersionsRequest {
   std::string client_software_name;
   std::string client_software_version;
   bool wants_identity = false;  // A Faultline extension: the response says which process sends it.
+  // These fields are Faultline extensions, which only nodes of the cluster may use.
+  TlsCheckRequest tls_check{};
+  TlsOffer tls_offer{};
 
   bool operator==(const ApiVersionsRequest&) const = default;
 
@@ -26,7 +30,9 @@ struct ApiVersionsRequest {
   static constexpr auto fields() {
     return field_list(field("client_software_name", &Self::client_software_name, since(3)),
                       field("client_software_version", &Self::client_software_version, since(3)),
-                      field("wants_identity", &Self::wants_identity, tagged(own_tags, 3)));
+                      field("wants_identity", &Self::wants_identity, tagged(own_tags, 3)),
+                      field("tls_check", &Self::tls_check, tagged(own_tags + 1, 3)),
+                      field("tls_offer", &Self::tls_offer, tagged(own_tags + 2, 3)));
   }
 };
 
@@ -89,6 +95,8 @@ struct ApiVersionsResponse {
   // These Faultline extensions are set if the request has `wants_identity`.
   std::int32_t node_id = -1;
   std::int64_t process_id = 0;  // A random number that differs for each start of a node.
+  TlsReport tls_report{};       // The response to `tls_check`.
+  std::string tls_refusal{};    // Why this node would refuse the certificate in `tls_offer`.
 
   bool operator==(const ApiVersionsResponse&) const = default;
 
@@ -103,7 +111,9 @@ struct ApiVersionsResponse {
         field("zk_migration_ready", &Self::zk_migration_ready, tagged(3, 3)),
         field("history_conflict", &Self::history_conflict, tagged(own_tags, 3)),
         field("node_id", &Self::node_id, tagged(own_tags + 1, 3)),
-        field("process_id", &Self::process_id, tagged(own_tags + 2, 3)));
+        field("process_id", &Self::process_id, tagged(own_tags + 2, 3)),
+        field("tls_report", &Self::tls_report, tagged(own_tags + 3, 3)),
+        field("tls_refusal", &Self::tls_refusal, tagged(own_tags + 4, 3)));
   }
 };
 

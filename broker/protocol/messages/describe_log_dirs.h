@@ -9,6 +9,7 @@
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
+#include "broker/protocol/messages/tls_check.h"
 #include "codec/codec.h"
 #include "codec/schema.h"
 
@@ -30,12 +31,14 @@ struct DescribeLogDirsRequest {
   };
 
   std::optional<std::vector<Topic>> topics;
+  TlsCheckRequest tls_check{};  // This field is a Faultline extension.
 
   bool operator==(const DescribeLogDirsRequest&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("topics", &Self::topics));
+    return field_list(field("topics", &Self::topics),
+                      field("tls_check", &Self::tls_check, tagged(own_tags, 2)));
   }
 };
 
@@ -136,6 +139,7 @@ struct DescribeLogDirsResponse {
   /// True if the quorum port accepts unauthenticated peers even though clients must log in.
   bool is_quorum_port_open = false;
   std::vector<FullLimit> full_limits;
+  TlsReport tls_report{};
 
   bool operator==(const DescribeLogDirsResponse&) const = default;
 
@@ -146,7 +150,8 @@ struct DescribeLogDirsResponse {
         field("error_code", &Self::error_code, since(3)), field("results", &Self::results),
         field("full_log_dirs", &Self::full_log_dirs, tagged(own_tags, 2)),
         field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)),
-        field("full_limits", &Self::full_limits, tagged(own_tags + 2, 2)));
+        field("full_limits", &Self::full_limits, tagged(own_tags + 2, 2)),
+        field("tls_report", &Self::tls_report, tagged(own_tags + 3, 2)));
   }
 };
 

@@ -73,6 +73,7 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context,
                                          const protocol::DescribeLogDirsRequest& request) {
   LogDirectories& directories = context.broker.log_directories();
   protocol::DescribeLogDirsResponse response;
+  response.tls_report = context.broker.tls_check().run(request.tls_check);
   for (const LogDirectory& directory : directories.all()) {
     if (directory.takes_logs || directory.log_count > 0)
       response.results.push_back(describe_directory(context, directory));

@@ -1,1 +1,1 @@
-faultline_test(server DEPS server client sim)
+faultline_test(server DEPS server client health sim)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,10 +23,14 @@ inline constexpr ClusterKey test_key{.secret = {1, 2, 3}};
 
 class ClusterWorld {
  public:
+  using Files = std::map<std::string, std::string>;
+
   /// Starts `count` brokers with ids from 1, and runs until they all serve clients. `edit` may
-  /// change their configuration. The last `observers` brokers are not voters.
+  /// change their configuration. The last `observers` brokers are not voters. `files` returns
+  /// the key stores and trust stores of a broker.
   explicit ClusterWorld(std::int32_t count, const std::function<void(BrokerConfig&)>& edit = {},
-                        const sim::Options& options = {}, std::int32_t observers = 0)
+                        const sim::Options& options = {}, std::int32_t observers = 0,
+                        const std::function<Files(std::int32_t)>& files = {})
       : voters_(count - observers), world(options) {
     members_.resize(static_cast<std::size_t>(count));
     for (std::int32_t id = 1; id <= count; ++id) {
@@ -34,6 +39,7 @@ class ClusterWorld {
       if (edit) edit(member.config);
       member.node =
           world.add_node(host_of(id), {host_of(id)}, [this, id](Env& env) { serve(id, env); });
+      if (files) world.secret_files(member.node) = files(id);
     }
     run_until([&] { return ready_count() == count; }, 60s);
   }
