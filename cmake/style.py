@@ -132,6 +132,33 @@ def prose_of(text):
             yield number, line
 
 
+def broken_fences(tree):
+    """A reflow joins a fence with the text beside it. The code is then hidden as the name of a
+    language, or the block swallows the prose that follows."""
+    for path in (path for path in tree if path.endswith(".md")):
+        opening, opened_at = "", 0
+        for number, line in lines_of(tree[path]):
+            found = re.search(r"`{3,}|~{3,}", line)
+            if not found or not found[0].startswith(opening):
+                continue
+
+            # A fence may begin an item of a list, or stand in a quotation.
+            begins_line = re.fullmatch(r"[\s>]*([-*+] +|\d+\. +)?", line[: found.start()])
+            rest = line[found.end() :].rstrip()
+            if not begins_line and found[0].startswith("~"):
+                continue  # Compilers underline with tildes.
+            if not begins_line or not re.fullmatch(r"[\w+#-]*", rest):
+                yield path, number, "a code fence shares its line with text; give it its own"
+            elif opening and rest:
+                yield path, opened_at, f"this code block is not closed before line {number}"
+                opened_at = number
+                continue
+            if found[0] not in rest:
+                opening, opened_at = "" if opening else found[0], number
+        if opening:
+            yield path, opened_at, "this code block is never closed"
+
+
 def unbreakable_lines(path, text):
     """The numbers of the lines in which a line break is not allowed, or would change data."""
     if path.endswith(".py"):
@@ -302,6 +329,7 @@ CHECKS = (
     types_defined_twice,
     unused_functions,
     broken_references,
+    broken_fences,
 )
 
 
@@ -311,6 +339,7 @@ def self_test():
         "lib/a.py": f"a = '''\n {long}'''",
         "lib/a.toml": f"a = {{ {long} = 1 }}\nb = '{long}'",
         "lib/a_test.cc": f'auto a = R"(\n{long})";',
+        "docs/fences.md": "1. a\n   ```c++\n   a ~~~\n   ```\n````\n```sh\n````\n~~~\n```\n~~~\n",
         "lib/a.h": "// See docs/a.md.\nint used();\nclass A {\n  int industrial() const;\n};\n",
         "lib/a.cc": (
             "int used() { return A().industrial(); }\n"
@@ -345,6 +374,15 @@ def self_test():
         (broken_references, {"docs/b.md": "[b](a.md#c)"}),
         (broken_references, {"docs/b.md": "`lib/b.h`"}),
         (broken_references, {"lib/b.cc": "// See docs/b.md."}),
+        (broken_fences, {"docs/b.md": "   ``` ./dev build\n   ```"}),
+        (broken_fences, {"docs/b.md": "```cpp int b;\n```"}),
+        (broken_fences, {"docs/b.md": "~~~sh make all\n~~~"}),
+        (broken_fences, {"docs/b.md": "```\nmake ```"}),
+        (broken_fences, {"docs/b.md": "```\nmake\n``` Then test it."}),
+        (broken_fences, {"docs/b.md": "Build it: ```\nmake\n```"}),
+        (broken_fences, {"docs/b.md": "``` make ```"}),
+        (broken_fences, {"docs/b.md": "```\nmake"}),
+        (broken_fences, {"docs/b.md": "```sh\nmake\n\n```sh\nmake\n```"}),
     ]
     for expected, files in [(None, {}), *mistakes]:
         alarmed = [check for check in CHECKS for _ in check(clean | files)]
@@ -358,7 +396,7 @@ def read_tree(root):
     paths = subprocess.check_output(["git", "-C", root, "ls-files", "-z"], text=True).split("\0")
     return {
         path: (root / path).read_text()
-        if path.endswith(CHECKED) and not path.startswith(NOT_CHECKED)
+        if path.endswith(".md") or (path.endswith(CHECKED) and not path.startswith(NOT_CHECKED))
         else ""
         for path in paths
         if (root / path).is_file()
@@ -373,7 +411,7 @@ def main(wanted):
         for check in CHECKS
         for finding in check(tree)
         if finding[0].startswith(tuple(wanted) or "")
-        and not (finding[0] + "/").startswith(NOT_CHECKED)
+        and (check is broken_fences or not (finding[0] + "/").startswith(NOT_CHECKED))
     )
     for path, number, message in findings:
         print(f"{path}:{number}: {message}")
