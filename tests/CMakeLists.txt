@@ -40,6 +40,7 @@ foreach(folder
     unit/harness/application
     unit/reports
     unit/harness/campaign
+    unit/harness/outputs
     unit/harness/property
     cli
     supervisor

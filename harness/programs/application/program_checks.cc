@@ -345,7 +345,10 @@ void ApplicationSystem::check_programs(const Scenario& scenario, Problems& probl
   const KafkaSpec& spec = spec_of(scenario);
   if (applications_of(scenario).empty())
     return problems.add("program", "expected an application, which has `reads` or `writes`");
-  if (client_names(scenario) != topology(scenario).programs || !spec.properties.empty())
+  const bool has_other_clients = !spec.producers.empty() || !spec.consumers.empty() ||
+                                 !spec.admins.empty() || !spec.groups.empty() ||
+                                 !spec.pipelines.empty();
+  if (has_other_clients || !spec.properties.empty())
     problems.add("program",
                  "a scenario with applications has no other clients, and no [[property]]");
 

@@ -1,0 +1,1 @@
+faultline_test(outputs DEPS application campaign operations zookeeper_system)
