@@ -21,10 +21,11 @@
 #include "harness/programs/application/kafka/broker_faults.h"
 #include "harness/programs/application/plan/retarget.h"
 #include "harness/programs/application/records/applications.h"
-#include "harness/report/artifact.h"
+#include "harness/report/report_folder.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "reports/json_text.h"
+#include "reports/text.h"
 #include "sim/process/copies.h"
 
 namespace faultline::cli {
@@ -66,19 +67,19 @@ const Result<harness::Prepared, BaselineFailure>& prepared_for(const harness::Sc
 }
 
 // The files are not masked, so they stay outside the folder of the report, which users pass on.
-std::string kept_folder_of(const AppOptions& options) {
+std::string kept_folder_of(const AppOptions& options, const std::filesystem::path& of_report) {
   const std::filesystem::path out =
       (std::filesystem::absolute(options.out) / "").lexically_normal();
-  return std::filesystem::proximate(out.parent_path().string() + "-files").string();
+  const std::string suffix = of_report == options.out ? "" : "-" + of_report.filename().string();
+  return std::filesystem::proximate(out.parent_path().string() + "-files" + suffix).string();
 }
 
 /// Removes the files of an earlier test, which would otherwise be taken for this one's.
-Result<> prepare_kept_folder(const AppOptions& options) {
+Result<> prepare_kept_folder(const AppOptions& options, const std::filesystem::path& folder) {
   if (options.keep.empty()) return {};
   if (options.tested.real_time)
     return Error(Errc::invalid_argument, "--keep: in real time the program writes its own files");
 
-  const std::filesystem::path folder = kept_folder_of(options);
   const std::filesystem::path mark = folder / ".faultline-kept";
   std::error_code ignored;
   if (std::filesystem::exists(folder) && !std::filesystem::exists(mark))
@@ -102,7 +103,8 @@ void drop_kinds_without_subject(harness::FaultPlan& plan) {
   }
 }
 
-harness::AppSearch search_in_terminal(const AppOptions& options, const harness::FaultPlan& plan) {
+harness::AppSearch search_in_terminal(const AppOptions& options, const harness::FaultPlan& plan,
+                                      const std::string& kept_folder) {
   const Interruption interruption;
   Progress progress("runs");
   const auto show = [&](std::uint64_t runs, std::uint64_t failures, double seconds_left) {
@@ -117,7 +119,7 @@ harness::AppSearch search_in_terminal(const AppOptions& options, const harness::
        .jobs = options.jobs,
        .in_real_time = options.tested.real_time,
        .kept = {options.keep_from == "all" ? options.keep : std::vector<std::string>(),
-                kept_folder_of(options)},
+                kept_folder},
        .seconds =
            [] {
              return std::chrono::duration<double>(
@@ -128,30 +130,6 @@ harness::AppSearch search_in_terminal(const AppOptions& options, const harness::
        .on_progress = show});
 }
 
-/// Creates the report's folder for the time of a test, and removes it if it stays empty. A program
-/// can see that folder: Python lists its working directory, and one more name there moves its
-/// objects. So the search must see the same names as the replay of its report does.
-class ReportFolder {
- public:
-  explicit ReportFolder(const std::string& folder) {
-    // If the folder cannot be made, that is reported when there is a report to write.
-    std::error_code ignored;
-    std::filesystem::path path;
-    for (const std::filesystem::path& part : std::filesystem::absolute(folder, ignored)) {
-      path /= part;
-      if (std::filesystem::create_directory(path, ignored)) created_.push_back(path);
-    }
-  }
-  ReportFolder(const ReportFolder&) = delete;
-  ReportFolder& operator=(const ReportFolder&) = delete;
-  ~ReportFolder() {
-    for (; !created_.empty(); created_.pop_back()) ::rmdir(created_.back().c_str());
-  }
-
- private:
-  std::vector<std::filesystem::path> created_;
-};
-
 class AppTest {
  public:
   explicit AppTest(const AppOptions& options) : options_(options), result_{options} {}
@@ -159,13 +137,13 @@ class AppTest {
   ExitCode run() {
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
     sim::process::use_copies(!options_.no_copies);
-    const ReportFolder report_folder(options_.out);
     const harness::BaselineCheck searched = search();
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\033[K");
     if (!searched) return give_up(searched.error());
     if (result_.search.worst) explain(*result_.search.worst);
 
     keep_files();
+    result_.stale_reports = stale_reports();
     result_.seconds = seconds();
     print_result(options_.json ? stderr : stdout, result_);
     if (options_.json) fmt::print("{}\n", reports::json_text(result_json(result_), 2));
@@ -177,13 +155,30 @@ class AppTest {
     return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
   }
 
+  std::string kept_folder() const { return kept_folder_of(options_, folder_->path()); }
+
+  /// Names the reports that could be taken for this run's.
+  std::vector<reports::Row> stale_reports() const {
+    std::vector<reports::Row> rows;
+    if (folder_ == nullptr) return rows;
+    for (const std::filesystem::path& stale : folder_->stale())
+      rows.push_back({"stale", "the report of an earlier run was moved to " + stale.string()});
+    if (folder_->has_met_other_report())
+      rows.push_back({"stale", fmt::format("the report in {} is that of an earlier test, with "
+                                           "another command, input, output or variable",
+                                           options_.out)});
+    return rows;
+  }
+
   harness::BaselineCheck search() {
     std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_));
     const harness::Shard shard = TRY(shard_of(options_));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
-    if (std::filesystem::exists(options_.out)) TRY(harness::prepare_artifact_folder(options_.out));
+    if (!options_.shard.empty()) result_.identity = identity_of(options_, fault_free, categories);
 
-    TRY(prepare_kept_folder(options_));
+    folder_ =
+        TRY(harness::ReportFolder::reserve(options_.out, report_key_of(options_, fault_free)));
+    TRY(prepare_kept_folder(options_, kept_folder()));
     result_.program = spec_of(fault_free).programs.front();
     result_.conditions = fault_free.system->conditions(fault_free);
 
@@ -212,11 +207,11 @@ class AppTest {
     harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
     if (options_.thorough) plan.make_thorough();
     if (options_.faults.empty()) drop_kinds_without_subject(plan);
-    result_.fingerprint = fingerprint_of(plan);
+    if (!options_.shard.empty()) add_plan(result_.identity, plan);
     plan.keep_only(shard);
     if (!options_.save.empty())
       TRY(harness::save_text(options_.save, harness::write_scenario(plan.random)));
-    result_.search = search_in_terminal(options_, plan);
+    result_.search = search_in_terminal(options_, plan, kept_folder());
     return {};
   }
 
@@ -254,6 +249,7 @@ class AppTest {
     const bool is_vacuous = failure.kind == tested_nothing;
     const std::string verdict = is_vacuous ? "tested nothing" : "cannot test";
     fmt::print(stderr, "{}: {}\n", coloured(stderr, Colour::red, verdict), failure.text);
+    fmt::print(stderr, "{}", reports::rows_text(stale_reports()));
     if (options_.json)
       fmt::print("{}\n",
                  reports::json_text(
@@ -269,11 +265,13 @@ class AppTest {
                                const std::string& text) const {
     fmt::print(options_.json ? stderr : stdout, "{}: {}\n",
                coloured(options_.json ? stderr : stdout, Colour::red, verdict), text);
+    fmt::print(options_.json ? stderr : stdout, "{}", reports::rows_text(stale_reports()));
     nlohmann::ordered_json json{
         {"verdict", verdict},        {"exit_code", static_cast<int>(ExitCode::safety_violated)},
         {"violated", true},          {"runs", 0},
         {"wall_seconds", seconds()}, {"failure", {{"rule", rule}, {"text", text}}}};
-    if (!options_.shard.empty()) json["shard"] = {{"part", options_.shard}};
+    if (!options_.shard.empty())
+      json["shard"] = {{"part", options_.shard}, {"of_test", result_.identity}};
     if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
     const reports::TestCase only{"without faults", "", reports::TestCase::Status::failure,
                                  std::string(rule), text};
@@ -298,7 +296,7 @@ class AppTest {
         .program = options_.program};
     using enum harness::InvestigateOptions::Shrinking;
     harness::InvestigateOptions how{
-        .shrinking = to_the_end, .out = options_.out, .jobs = options_.jobs, .max_tries = 1};
+        .shrinking = to_the_end, .out = folder_->path(), .jobs = options_.jobs, .max_tries = 1};
     how.stop = [&] { return std::chrono::steady_clock::now() > deadline; };
     // A failure with a single fault cannot be shrunk further.
     const bool is_targeted = failed.scenario.chaos.families.empty();
@@ -312,12 +310,14 @@ class AppTest {
       known = investigate_in_terminal(found, how);
     }
     if (!known && known.error() == Errc::cancelled)
-      known = investigate_in_terminal(found, {.out = options_.out});
+      known = investigate_in_terminal(found, {.out = folder_->path()});
     // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed
     // while recording the run.
     if (!known && known.error() == Errc::not_found) result_.search.is_deterministic = false;
     if (!known) return fmt::print(stderr, "no report: {}\n", known.error().detail);
     result_.failure = *std::move(known);
+    if (const Result<> kept = folder_->keep_new_report(); !kept)
+      fmt::print(stderr, "--out {}\n", kept.error().detail);
     if (result_.failure->recorded_hash == failed.result.hash) return;
 
     // Shrinking has changed the run, and with it the counts and maybe the cause.
@@ -330,7 +330,7 @@ class AppTest {
   // The search has already saved the files of all runs, if it was asked to.
   void keep_files() {
     if (options_.keep.empty() || (options_.keep_from != "all" && !result_.failure)) return;
-    result_.kept_folder = kept_folder_of(options_);
+    result_.kept_folder = kept_folder();
     if (options_.keep_from != "all")
       harness::run_and_check(result_.failure->scenario, result_.failure->seed,
                              {options_.keep, result_.kept_folder + "/failure"});
@@ -348,6 +348,7 @@ class AppTest {
 
   const AppOptions& options_;
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+  std::unique_ptr<harness::ReportFolder> folder_;
   AppResult result_;
 };
 

@@ -41,6 +41,8 @@ struct AppOptions {
   std::uint64_t runs = UINT64_MAX;
   unsigned jobs = 1;
   std::string out = "app-report";
+  /// The command line or the test's name has chosen `out`, so any report there is this test's.
+  bool is_out_own = false;
   std::string save;
   std::vector<std::string> keep;      // The paths of files that the program writes.
   std::string keep_from = "failure";  // Or "all".

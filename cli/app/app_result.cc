@@ -98,7 +98,7 @@ std::string verdict_of(const AppResult& result) {
   const std::string guarantee(harness::name_of(subject_of(result).guarantee));
   if (!result.search.worst) {
     if (result.exit_code() == ExitCode::ok) return promises_of(result) + " held";
-    if (result.search.interrupted) return "interrupted";
+    if (result.search.interrupted) return result.search.is_cut_short ? "incomplete" : "interrupted";
     if (result.exit_code() != ExitCode::no_verdict) return "tested nothing";
     return is_inconclusive(result.search) ? "inconclusive" : "incomplete";
   }
@@ -126,8 +126,10 @@ std::string summary_of(const AppResult& result) {
   if (const std::uint64_t inconclusive = sum_of(search, &KindResult::inconclusive))
     text += fmt::format(" ({} inconclusive)", inconclusive);
   text += fmt::format(", {:.0f} s", result.seconds);
+  if (!result.options.shard.empty()) text += ", in shard " + result.options.shard;
   if (result.exit_code() == ExitCode::ok) return text;
 
+  if (search.interrupted && search.is_cut_short) text += ", then interrupted";
   const std::size_t untried = untried_kinds(search).size();
   return "no failure in " + text +
          (untried == 0 ? "" : fmt::format("; {} of fault not tried", count_text(untried, "kind")));
@@ -178,7 +180,8 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
   if (kind.inconclusive == kind.runs) return "inconclusive" + warnings_text(kind, result);
 
-  std::string text = kind.required_made < kind.required ? "held so far" : "held";
+  std::string text = result.search.is_cut_short && !result.search.worst ? "no failure" : "held";
+  if (kind.required_made < kind.required) text += " so far";
   if (kind.inconclusive > 0) text += fmt::format(" ({} inconclusive)", kind.inconclusive);
   if (kind.partial > 0) text += fmt::format(" ({} compared only in part)", kind.partial);
   if (kind.most.duplicated > 0)
@@ -305,6 +308,7 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
     items.push_back({"explored", "--thorough requires " + count_text(search.rare_left, "more run") +
                                      " with rare bad records, rare paths and hour-long faults"});
   std::ranges::move(unchecked_in(result), std::back_inserter(items));
+  std::ranges::copy(result.stale_reports, std::back_inserter(items));
 
   std::vector<reports::Row> rows = result.conditions;
   for (const reports::Row& item : items) {
@@ -444,8 +448,7 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
   if (!search.worst && kind.inconclusive > 0 && (kind.lacks_verdict() || search.needs_option))
     return {kind.name, "", Status::error, "inconclusive",
             count_text(kind.inconclusive, "run") + " had no verdict"};
-  const bool is_cut_short = search.is_out_of_budget && kind.required_made < kind.required;
-  if (!search.worst && (kind.lacks_verdict() || is_cut_short))
+  if (!search.worst && (kind.lacks_verdict() || kind.required_made < kind.required))
     return {kind.name, "", Status::error, "incomplete",
             fmt::format("the fault was injected in {} of {}", kind.runs,
                         count_text(kind.required, "required run"))};
@@ -468,7 +471,7 @@ ExitCode exit_code_of(const harness::AppRunResult& run) {
 ExitCode AppResult::exit_code() const {
   if (search.worst) return exit_code_of(search.worst->result);
   if (search.interrupted) return ExitCode::interrupted;
-  if (search.is_out_of_budget || is_inconclusive(search) || !untried_kinds(search).empty())
+  if (search.is_cut_short || is_inconclusive(search) || !untried_kinds(search).empty())
     return ExitCode::no_verdict;
   return sum_of(search, &KindResult::runs) > 0 || !options.shard.empty() ? ExitCode::ok
                                                                          : ExitCode::vacuous;
@@ -541,7 +544,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   if (!result.kept_folder.empty())
     json["kept"] = {{"folder", result.kept_folder}, {"files", result.kept_files}};
   if (!result.options.shard.empty())
-    json["shard"] = {{"part", result.options.shard}, {"of_test", result.fingerprint}};
+    json["shard"] = {{"part", result.options.shard}, {"of_test", result.identity}};
   json["starts"] = {{"copied", search.starts.copied}, {"cold", search.starts.cold}};
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
@@ -582,6 +585,13 @@ std::vector<reports::TestCase> test_cases_of(const AppResult& result) {
   if (result.search.baseline.runs > 0)
     cases.push_back(test_case_of(result.search.baseline, result));
   for (const KindResult& kind : result.search.kinds) cases.push_back(test_case_of(kind, result));
+
+  // No kind has the reason if, for example, Ctrl-C came after the required runs.
+  constexpr reports::TestCase::Status error = reports::TestCase::Status::error;
+  if (!result.search.worst && result.exit_code() != ExitCode::ok &&
+      std::ranges::count(cases, error, &reports::TestCase::status) == 0)
+    cases.push_back({"search", "", error, verdict_of(result), summary_of(result)});
+
   for (const reports::Row& row : unchecked_in(result))
     cases.push_back({.name = row.label + ": " + row.text,
                      .status = reports::TestCase::Status::skipped,

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cli/app/app.h"
+#include "cli/app/test_identity.h"
 #include "harness/programs/application/prepare.h"
 #include "harness/programs/application/search.h"
 #include "harness/why/investigate.h"
@@ -27,7 +28,8 @@ struct AppResult {
   harness::AppFinding finding{};  // The first finding of search.worst, after shrinking.
   /// The shrunk failure of search.worst, with its report.
   std::optional<harness::Failure> failure{};
-  std::string fingerprint{};  // Of the whole plan. It is equal in all shards of one test.
+  TestIdentity identity{};  // Only a shard has it.
+  std::vector<reports::Row> stale_reports{};
   std::string kept_folder{};  // Empty if no run was asked to keep its files.
   std::size_t kept_files = 0;
   double seconds = 0;

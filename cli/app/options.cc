@@ -168,7 +168,9 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
                   "How long to search; default: 1m, or longer if that is needed to try every fault")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
-  sub->add_option("--runs", options.runs, "Stop after this many runs with faults")
+  sub->add_option(
+         "--runs", options.runs,
+         "Stop after this many runs with faults; with required runs left, that is incomplete")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
   add_jobs_option(*sub, options.jobs);

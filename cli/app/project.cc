@@ -39,9 +39,16 @@ ExitCode refuse_project(const std::string& message, const AppOptions& options) {
   return ExitCode::usage;
 }
 
+/// Returns whether the option is on the command line, and not only in the project file.
+bool is_typed(const std::string& option, const ProjectChoice& choice, const AppOptions& options) {
+  return choice.is_given(option) && !options.places.contains(option);
+}
+
 ExitCode run_with_own_folder(const ProjectChoice& choice, AppOptions& options) {
+  const bool has_typed_out = is_typed("--out", choice, options);
+  options.is_out_own = options.is_out_own || has_typed_out;
   // The shards of a Slurm array share their working directory.
-  if (!options.shard.empty() && (!choice.is_given("--out") || options.places.contains("--out")))
+  if (!options.shard.empty() && !has_typed_out)
     options.out += "-" + options.shard.substr(0, options.shard.find('/'));
   return test_app(options);
 }
@@ -68,10 +75,25 @@ std::string exec_prefix_for(const std::string& name, const ProjectChoice& choice
                      name.empty() ? "" : " --test " + name);
 }
 
-/// `suffix` keeps the files of several tests apart.
+/// If a file has several tests, the names of their outputs end with the test's name. A path of the
+/// command line stays as it is if only one test runs.
+void keep_outputs_apart(const std::string& name, const ProjectChoice& choice, AppOptions& options) {
+  const auto is_shared = [&](const std::string& option) {
+    return choice.tests.size() != 1 || !is_typed(option, choice, options);
+  };
+  if (is_shared("--out"))
+    options.out = (fs::path(options.out) / "").parent_path().string() + "-" + name;
+  options.is_out_own = true;
+
+  for (const auto& [option, path] :
+       {std::pair("--save", &options.save), {"--junit", &options.ci.junit}}) {
+    if (is_shared(option) && !path->empty() && !harness::is_stream(*path))
+      path->insert(path->size() - fs::path(*path).extension().string().size(), "-" + name);
+  }
+}
+
 ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& name,
-                          const std::string& suffix, const ProjectChoice& choice,
-                          AppOptions& options) {
+                          const ProjectChoice& choice, AppOptions& options) {
   const Result<harness::ProjectTest> test = file.test(name, shell_variables());
   if (!test) return refuse_project(test.error().detail, options);
 
@@ -101,11 +123,7 @@ ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& n
   if (options.tested.writes.empty())
     options.places.try_emplace("--writes", fmt::format("{}: `writes`", harness::project_file_name));
   if (changes_folder) options.out = fs::absolute(options.out);
-  if (!suffix.empty()) options.out = (fs::path(options.out) / "").parent_path().string() + suffix;
-  for (std::string* path : {&options.save, &options.ci.junit}) {
-    if (!path->empty() && !harness::is_stream(*path))
-      path->insert(path->size() - fs::path(*path).extension().string().size(), suffix);
-  }
+  if (file.test_names().size() > 1) keep_outputs_apart(name, choice, options);
   return run_with_own_folder(choice, options);
 }
 
@@ -138,7 +156,8 @@ ExitCode in_child_process(const std::function<ExitCode()>& run, std::string* out
                                                                        : code;
 }
 
-/// Returns the status of the first test that has found a failure, or else the first other one.
+/// Returns the status of the first test that has found a failure, or else that of Ctrl-C, or else
+/// the first other one.
 ExitCode run_tests_of_file(const harness::ProjectFile& file, const std::vector<std::string>& names,
                            const ProjectChoice& choice, AppOptions& options) {
   using Json = nlohmann::ordered_json;
@@ -156,13 +175,14 @@ ExitCode run_tests_of_file(const harness::ProjectFile& file, const std::vector<s
     fmt::print(for_people, "test {}\n", name);
     std::string output;
     const ExitCode code =
-        in_child_process([&] { return run_test_of_file(file, name, "-" + name, choice, options); },
+        in_child_process([&] { return run_test_of_file(file, name, choice, options); },
                          options.json ? &output : nullptr);
     fmt::print(for_people, "\n");
     summary += fmt::format(
         "test {}: {}\n", name,
         code == ExitCode::ok ? "passed" : fmt::format("status {}", static_cast<int>(code)));
-    if (worst == ExitCode::ok || (is_failure(code) && !is_failure(worst))) worst = code;
+    const bool is_decisive = is_failure(code) || code == ExitCode::interrupted;
+    if (worst == ExitCode::ok || (is_decisive && !is_failure(worst))) worst = code;
 
     const Json result = Json::parse(output, nullptr, false);
     all["tests"][name] = result.is_object() ? result : Json::object();
@@ -220,7 +240,7 @@ ExitCode test_project(const ProjectChoice& choice, AppOptions& options) {
   }
   if (choice.executes && (names.size() > 1 || !has_command))
     return refuse_project("--exec needs a command after --, and one --test", options);
-  return names.size() == 1 ? run_test_of_file(*file, names.front(), "", choice, options)
+  return names.size() == 1 ? run_test_of_file(*file, names.front(), choice, options)
                            : run_tests_of_file(*file, names, choice, options);
 }
 

@@ -6,8 +6,8 @@
 #include <array>
 #include <set>
 
-#include "base/random.h"
 #include "base/text.h"
+#include "cli/app/test_identity.h"
 #include "cli/common/colour.h"
 #include "harness/campaign/files.h"
 #include "harness/programs/application/records/json.h"
@@ -57,9 +57,38 @@ struct Shards {
   std::map<std::uint64_t, JsonValue> results;  // The key is the shard's index.
 };
 
+/// For each part of the test's identity, its value and the first file that has it.
+using KnownIdentity = std::map<std::string, std::pair<std::string, std::string>>;
+
+Result<> check_same_test(const std::string& path, const JsonValue& result, KnownIdentity& known) {
+  for (const IdentityPart& part : identity_parts) {
+    const std::string value = text_in(member(member(result, "shard"), "of_test"), part.name);
+    // A program that fails without faults gets no plan.
+    const bool is_plan = std::string_view(part.name) == "plan";
+    if (value.empty() && is_plan && member(result, "violated") == true) continue;
+    if (value.empty())
+      return Error(Errc::invalid_argument,
+                   path +
+                       ": it does not say which test it belongs to. Run that shard again with "
+                       "this version of Faultline");
+
+    const auto& [first_value, first_path] = known.try_emplace(part.name, value, path).first->second;
+    if (value != first_value)
+      return Error(
+          Errc::invalid_argument,
+          fmt::format("{} and {} are shards of different tests: they differ in {}. Run all "
+                      "shards on the same code, and change only --shard",
+                      first_path, path, part.difference));
+  }
+  return {};
+}
+
 Result<Shards> read_shards(const std::vector<std::string>& paths) {
+  if (paths.empty())
+    return Error(Errc::invalid_argument, "expected the files of the shards, such as shard-*.json");
+
   Shards shards;
-  std::string test;
+  KnownIdentity identity;
   for (const std::string& path : paths) {
     const JsonValue result = harness::parse_json(TRY(harness::read_whole_input(path)));
     const JsonValue& about = member(result, "shard");
@@ -71,12 +100,12 @@ Result<Shards> read_shards(const std::vector<std::string>& paths) {
                       ? ": expected the output of `faultline app --shard I/N --json`"
                       : ": this is no result of a shard. It says: " + text_in(result, "verdict")));
 
-    if (shards.results.empty())
-      std::tie(test, shards.count) = std::pair(text_in(about, "of_test"), shard->count);
-    if (test != text_in(about, "of_test") || shards.count != shard->count)
+    TRY(check_same_test(path, result, identity));
+    if (shards.results.empty()) shards.count = shard->count;
+    if (shards.count != shard->count)
       return Error(Errc::invalid_argument,
-                   path + ": its program, options or number of shards differ from those of " +
-                       paths.front());
+                   fmt::format("{} is one of {} shards, and {} is one of {}", paths.front(),
+                               shards.count, path, shard->count));
     if (!shards.results.emplace(shard->index, result).second)
       return Error(Errc::invalid_argument,
                    path + ": another file has shard " + text_in(about, "part") + " too");
@@ -125,8 +154,8 @@ JsonValue merged(const Shards& shards) {
   for (std::uint64_t index = 0; index < shards.count; ++index) {
     if (!shards.results.contains(index)) all["missing_shards"].push_back(index + 1);
   }
-  const bool is_incomplete =
-      !all["untried"].empty() || !all["missing_shards"].empty() || count_in(all, "runs") == 0;
+  const bool is_incomplete = !all["untried"].empty() || !all["missing_shards"].empty() ||
+                             count_in(all, "runs") == 0 || count_in(all, "required_runs_left") > 0;
   if (is_incomplete && rank_of(all) == 0)
     all.update(
         {{"verdict", "incomplete"}, {"exit_code", static_cast<unsigned>(ExitCode::no_verdict)}});
@@ -139,6 +168,9 @@ std::string summary_of(const JsonValue& all, std::uint64_t shards) {
                                  shards - all["missing_shards"].size(), shards);
   if (!all["missing_shards"].empty())
     text += "; the shards " + all["missing_shards"].dump() + " are missing";
+  if (const std::uint64_t left = count_in(all, "required_runs_left"))
+    text += fmt::format("; {} of their {} required runs were not made", left,
+                        count_in(all, "required_runs"));
   if (!all["untried"].empty()) text += "; no verdict for " + all["untried"].dump();
   return text;
 }
@@ -152,16 +184,6 @@ Result<harness::Shard> shard_of(const AppOptions& options) {
   if (const std::optional<harness::Shard> shard = parse_shard(options.shard)) return *shard;
   return Error(Errc::invalid_argument,
                "--shard: expected I/N with I from 1 to N, such as 2/4, and at most 1000 shards");
-}
-
-std::string fingerprint_of(const harness::FaultPlan& plan) {
-  std::string text = fmt::format("{} {}", harness::name_of(plan.settings.front().program.guarantee),
-                                 plan.required);
-  for (const harness::PlannedRun& run : plan.runs) {
-    for (const harness::FaultSpec& fault : run.faults)
-      text += fmt::format(" {} {} {}", info_of(fault.kind).name, fault.when, fault.at.low.count());
-  }
-  return fmt::format("{:016x}", hash_text(text));
 }
 
 ExitCode merge_shards(const AppOptions& options) {
@@ -182,8 +204,10 @@ ExitCode merge_shards(const AppOptions& options) {
       summary);
   for (const auto& [index, result] : shards->results) {
     const std::string report = text_in(member(result, "failure"), "report");
+    const bool is_only_part = rank_of(result) == 0 && status != ExitCode::ok;
     fmt::print(to, "  shard {:<4}{:>5} runs  {}{}\n", index + 1, count_in(result, "runs"),
-               text_in(result, "verdict"), report.empty() ? "" : ", see " + report);
+               is_only_part ? "no failure" : text_in(result, "verdict"),
+               report.empty() ? "" : ", see " + report);
   }
   if (!all["warnings"].empty()) fmt::print(to, "\n");
   for (const JsonValue& warning : all["warnings"])
@@ -192,8 +216,10 @@ ExitCode merge_shards(const AppOptions& options) {
 
   using Status = reports::TestCase::Status;
   reports::TestCase test{.name = "all shards", .message = summary};
-  if (status != ExitCode::ok)
+  if (status != ExitCode::ok) {
     test.status = member(all, "violated") == true ? Status::failure : Status::error;
+    test.type = text_in(all, "verdict");
+  }
   return tell_ci(options.ci, "app", std::span(&test, 1), 0, status);
 }
 

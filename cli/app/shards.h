@@ -8,8 +8,6 @@ namespace faultline::cli {
 
 /// Errors: invalid_argument.
 Result<harness::Shard> shard_of(const AppOptions& options);
-/// Returns a hash of the guarantee and the planned runs, which is the same on each machine.
-std::string fingerprint_of(const harness::FaultPlan& plan);
 
 ExitCode merge_shards(const AppOptions& options);
 

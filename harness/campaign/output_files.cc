@@ -66,13 +66,7 @@ bool belongs_to_user(const std::filesystem::path& path) {
   const std::filesystem::file_status status = std::filesystem::symlink_status(path, ignored);
   if (!exists(status)) return false;
   if (!is_regular_file(status)) return true;
-  if (std::filesystem::is_empty(path, ignored)) return false;
-
-  const std::vector<std::string> entries = list_entries(folder_of_output(path));
-  const auto is_listed = [&](std::string_view hash) {
-    return std::ranges::count(entries, list_entry(hash, path)) > 0;
-  };
-  return !is_listed(any_content) && !is_listed(content_hash(path));
+  return !std::filesystem::is_empty(path, ignored) && !is_own_output(path);
 }
 
 // Records the file's new hash before the file is replaced. The old hash stays in the list too, in
@@ -162,9 +156,33 @@ Result<> start_output_log(const std::filesystem::path& path) {
   return add_to_list(path, any_content);
 }
 
+bool is_own_output(const std::filesystem::path& path) {
+  std::error_code ignored;
+  if (!is_regular_file(std::filesystem::symlink_status(path, ignored))) return false;
+
+  const std::vector<std::string> entries = list_entries(folder_of_output(path));
+  const auto is_listed = [&](std::string_view hash) {
+    return std::ranges::count(entries, list_entry(hash, path)) > 0;
+  };
+  return is_listed(any_content) || is_listed(content_hash(path));
+}
+
 void remove_output(const std::filesystem::path& path) {
   std::error_code ignored;
-  if (!belongs_to_user(path)) std::filesystem::remove(path, ignored);
+  if (is_own_output(path)) std::filesystem::remove(path, ignored);
+}
+
+Result<> move_output(const std::filesystem::path& from, const std::filesystem::path& to) {
+  TRY(prepare_folder(folder_of_output(to)));
+  return put_in_place(from, to, content_hash(from));
+}
+
+void remove_folder_without_outputs(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
+    if (!is_list_of_outputs(entry.path())) return;
+  }
+  if (::unlink((folder / list_name).c_str()) == 0) ::rmdir(folder.c_str());
 }
 
 bool is_list_of_outputs(const std::filesystem::path& path) { return path.filename() == list_name; }

@@ -45,8 +45,15 @@ Result<> save_named_output(const std::filesystem::path& path, std::string_view c
 /// changes. Errors: already_exists, io_error.
 Result<> start_output_log(const std::filesystem::path& path);
 
-/// Deletes the file unless it is the user's.
+/// Returns whether Faultline has written the file, and it has not changed since.
+bool is_own_output(const std::filesystem::path& path);
+/// Deletes the file if is_own_output().
 void remove_output(const std::filesystem::path& path);
+/// Requires: is_own_output(from), and both paths are in one file system.
+/// Errors: already_exists, io_error.
+Result<> move_output(const std::filesystem::path& from, const std::filesystem::path& to);
+/// Deletes the folder if it has nothing but its list.
+void remove_folder_without_outputs(const std::filesystem::path& folder);
 
 /// Returns whether the file is a folder's `.faultline-files` list.
 bool is_list_of_outputs(const std::filesystem::path& path);

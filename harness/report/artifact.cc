@@ -23,6 +23,11 @@ namespace {
 // The number of events that the timeline of a crash shows.
 constexpr std::size_t last_events = 60;
 constexpr const char* logs_folder = "logs";
+constexpr const char* artifact_names[] = {
+    "report.html",  "report.json", "report.txt",    "scenario.toml", "events.txt",
+    "timeline.txt", "trace.txt",   "history.jsonl", "finding.dot",   "stderr.txt",
+    "expected.txt", "output.txt",  "output.diff"};
+constexpr std::size_t names_of_each_artifact = 6;  // They come first.
 
 // Returns the events to show. It omits `step` events, which are too numerous, and `circumstance`
 // events, whose texts are not sentences.
@@ -111,10 +116,21 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
 }  // namespace
 
 Result<> prepare_artifact_folder(const std::string& folder) {
-  return prepare_folder(folder,
-                        {"scenario.toml", "events.txt", "timeline.txt", "report.txt", "report.json",
-                         "report.html", "trace.txt", "history.jsonl", "finding.dot", "stderr.txt",
-                         "expected.txt", "output.txt", "output.diff"});
+  return prepare_folder(folder, {std::begin(artifact_names), std::end(artifact_names)});
+}
+
+std::vector<std::filesystem::path> artifact_files(const std::filesystem::path& folder) {
+  std::vector<std::filesystem::path> files(std::begin(artifact_names), std::end(artifact_names));
+  std::error_code no_logs;
+  for (const auto& log : std::filesystem::directory_iterator(folder / logs_folder, no_logs))
+    files.push_back(logs_folder / log.path().filename());
+  std::erase_if(files, [&](const auto& file) { return !is_own_output(folder / file); });
+  return files;
+}
+
+void remove_artifact(const std::filesystem::path& folder) {
+  for (const std::filesystem::path& file : artifact_files(folder)) remove_output(folder / file);
+  remove_folder_without_outputs(folder / logs_folder);
 }
 
 Result<> write_artifact(const std::string& folder, const Failure& asked, const RunRecord& record) {
@@ -123,13 +139,11 @@ Result<> write_artifact(const std::string& folder, const Failure& asked, const R
   Failure failure = asked;
   if (failure.command.empty())
     failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
-  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt",
-                            "expected.txt", "output.txt", "output.diff"})
-    remove_output(path / stale);
-  std::error_code no_logs;
-  const std::vector<std::filesystem::directory_entry> logs(
-      std::filesystem::directory_iterator(path / logs_folder, no_logs), {});
-  for (const std::filesystem::directory_entry& log : logs) remove_output(log.path());
+  // The files that each artifact has are replaced only when the new ones are ready.
+  for (const std::filesystem::path& file : artifact_files(path)) {
+    if (std::ranges::count(std::span(artifact_names).first(names_of_each_artifact), file) == 0)
+      remove_output(path / file);
+  }
 
   if (!record.outcome.crash.empty())
     return write_crash(path, failure, record, record.outcome.crash);

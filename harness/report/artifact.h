@@ -2,7 +2,9 @@
 // run. docs/testing/reports.md lists the files.
 #pragma once
 
+#include <filesystem>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "harness/why/investigate.h"
@@ -13,6 +15,11 @@ namespace faultline::harness {
 
 /// Calls prepare_folder() with the names of an artifact's files.
 Result<> prepare_artifact_folder(const std::string& folder);
+
+/// Returns the files of an artifact that Faultline has written into `folder`, relative to it.
+std::vector<std::filesystem::path> artifact_files(const std::filesystem::path& folder);
+/// Deletes those files, and leaves the user's.
+void remove_artifact(const std::filesystem::path& folder);
 
 /// The last stage of investigate(). Repeats the run of `record` in a separate process, and writes
 /// into `folder`, which is created if it does not exist. The artifact of a crash has the events up

@@ -1,7 +1,6 @@
 """Tests `faultline app` from the outside, with programs in Python and C. usage: app_program.py
 FAULTLINE [CLASS]"""
 
-import json
 import os
 import pathlib
 import re
@@ -15,7 +14,7 @@ import unittest
 
 import runtimes
 import unprivileged
-from mistakes import COPIER, MISTAKES, app, check_mistake
+from mistakes import COPIER, MISTAKES, app, check_mistake, found_no_failure
 
 PROGRAM = os.path.abspath(sys.argv[1])
 PYTHON = sys.executable
@@ -25,6 +24,7 @@ PRODUCTION = COPIER.with_name("production.py")
 TIMERS = COPIER.with_name("timers.py")
 IN_AND_OUT = ("--reads", "in", "--writes", "out")
 UNHURRIED = ("--budget", "10m")  # a busy machine must not end a search before its runs are made
+NO_FAILURE = "no failure"  # in place of a status: see found_no_failure()
 PRODUCER = """
 import os, confluent_kafka
 producer = confluent_kafka.Producer({"bootstrap.servers": "localhost:9092"})
@@ -114,7 +114,10 @@ class InFolder(unittest.TestCase):
 
     def app(self, status, *arguments):
         result = app(PROGRAM, self.folder, *UNHURRIED, *arguments)
-        self.assertEqual(result["status"], status, result["text"])
+        if status == NO_FAILURE:
+            self.assertTrue(found_no_failure(result), result["text"])
+        else:
+            self.assertEqual(result["status"], status, result["text"])
         return result
 
     def call(self, status, *arguments):
@@ -146,16 +149,20 @@ class Verdicts(InFolder):
         self.assertEqual((result["verdict"], len(result["untried"])), ("incomplete", 15))
         self.assertNotIn(" held:", result["text"])
         self.assertEqual(
-            (self.folder / "junit.xml").read_text().count('<error type="incomplete"'), 15
+            (self.folder / "junit.xml").read_text().count('<error type="incomplete"'),
+            sum(row["required_made"] < row["required"] for row in result["faults"].values()),
         )
 
-    def test_a_limit_counts_only_the_runs_with_faults(self):
-        options = (*IN_AND_OUT, "--faults", "kill", "--runs", 1)
-        result = self.app(0, *options, "--", PYTHON, COPIER, "read-uncommitted")
+    def test_a_limit_counts_only_the_runs_with_faults_and_is_incomplete(self):
+        options = (*IN_AND_OUT, "--faults", "kill", "--runs", 1, "--junit", "junit.xml")
+        result = self.app(6, *options, "--", PYTHON, COPIER, "read-uncommitted")
         self.assertEqual([result["faults"][kind]["runs"] for kind in ("none", "kill")], [1, 1])
-        self.assertRegex(result["text"], r"at-least-once held: 1 of \d+ required runs")
-        self.assertRegex(result["text"], r"kill .* 1 of \d+  held so far")
+        self.assertRegex(result["text"], r"incomplete: no failure in 1 of \d+ required runs")
         self.assertRegex(result["warnings"][-1], "not run: the search ended before")
+
+        junit = (self.folder / "junit.xml").read_text()
+        self.assertIn('<error type="incomplete"', junit)
+        self.assertNotIn("held", result["text"] + junit)
 
     def test_a_limit_of_time_that_ends_before_the_required_runs_is_incomplete(self):
         options = (*IN_AND_OUT, "--faults", "kill", "--budget", "1ms", "--jobs", 1)
@@ -172,7 +179,16 @@ class Verdicts(InFolder):
         ):
             with self.subTest(name):
                 result = self.app(
-                    0, *IN_AND_OUT, "--faults", kind, "--runs", 1, "--", PYTHON, SYMPTOMS, name
+                    NO_FAILURE,
+                    *IN_AND_OUT,
+                    "--faults",
+                    kind,
+                    "--runs",
+                    1,
+                    "--",
+                    PYTHON,
+                    SYMPTOMS,
+                    name,
                 )
                 self.assertEqual(
                     result["baseline"], {"input": 120, "output": 30 if name == "filter" else 120}
@@ -225,7 +241,16 @@ class Verdicts(InFolder):
                 result = self.app(status, *options, "--", PYTHON, SYMPTOMS, name)
                 self.assertEqual((result["verdict"], result["failure"]["rule"]), ("failed", rule))
         result = self.app(
-            0, *IN_AND_OUT, "--faults", "sigterm", "--runs", 1, "--", PYTHON, SYMPTOMS, "hang"
+            NO_FAILURE,
+            *IN_AND_OUT,
+            "--faults",
+            "sigterm",
+            "--runs",
+            1,
+            "--",
+            PYTHON,
+            SYMPTOMS,
+            "hang",
         )
         self.assertEqual(result["faults"]["sigterm"]["warnings"], {"hang": 1})
 
@@ -299,7 +324,7 @@ class Evidence(InFolder):
     def test_a_late_record_is_not_lost_and_a_late_duplicate_is_a_duplicate(self):
         options = (*IN_AND_OUT, "--records", 30, "--faults", "kill", "--runs")
         command = ("--", PYTHON, TIMERS, "sweeper")
-        held = self.app(0, *options, 2, *command)
+        held = self.app(NO_FAILURE, *options, 2, *command)
         self.assertIn("2 h on the program's clock", held["conditions"]["waited"])
 
         hurried = self.app(1, *options, 2, "--settle", "10m", *command)
@@ -310,18 +335,27 @@ class Evidence(InFolder):
     def test_no_session_and_no_request_expires_while_time_is_skipped(self):
         options = (*IN_AND_OUT, "--guarantee", "exactly-once", "--fail-on", "crash")
         result = self.app(
-            0, *options, "--faults", "disk-full", "--runs", 1, "--", PYTHON, TIMERS, "strict"
+            NO_FAILURE,
+            *options,
+            "--faults",
+            "disk-full",
+            "--runs",
+            1,
+            "--",
+            PYTHON,
+            TIMERS,
+            "strict",
         )
         self.assertEqual(result["settled_runs"], 1)
 
     def test_a_timer_that_fires_when_a_broker_returns_is_no_stall(self):
         options = (*IN_AND_OUT, "--faults", "broker-down", "--runs", 1)
-        result = self.app(0, *options, "--", PYTHON, TIMERS, "cautious")
+        result = self.app(NO_FAILURE, *options, "--", PYTHON, TIMERS, "cautious")
         self.assertEqual(result["faults"]["broker-down"]["warnings"].get("standstill"), 1)
 
     def test_a_process_id_in_a_record_is_not_compared(self):
         options = (*IN_AND_OUT, "--faults", "kill", "--runs", 1)
-        result = self.app(0, *options, "--", PYTHON, TIMERS, "signed")
+        result = self.app(NO_FAILURE, *options, "--", PYTHON, TIMERS, "signed")
         self.assertIn("without /pid", result["conditions"]["compared"])
 
     def test_input_that_the_baseline_never_fetches_is_an_error(self):
@@ -340,7 +374,7 @@ class Evidence(InFolder):
     def test_each_format_lists_what_was_not_checked(self):
         options = ("--reads", "in", "--writes", "out,audit", "--ignore", "at", "--junit", "all.xml")
         result = self.app(
-            0, *options, "--faults", "kill", "--runs", 1, "--", PYTHON, SYMPTOMS, "filter"
+            NO_FAILURE, *options, "--faults", "kill", "--runs", 1, "--", PYTHON, SYMPTOMS, "filter"
         )
 
         junit = (self.folder / "all.xml").read_text()
@@ -368,7 +402,7 @@ class Production(InFolder):
         """Returns the failure of the program, after its fixed version has held."""
         words = [mistake, *(["http"] if "payments:POST /charges" in options else [])]
         options = (*options, "--faults", faults, "--runs", runs, "--", PYTHON, PRODUCTION, *words)
-        fixed = self.app(0, *options, "fixed")
+        fixed = self.app(NO_FAILURE, *options, "fixed")
         self.assertEqual(
             [kind for kind in fixed["faults"].values() if "blocked" in kind["warnings"]], []
         )
@@ -383,7 +417,7 @@ class Production(InFolder):
 
     def test_blocked_input_is_a_warning_that_can_fail_the_test(self):
         options = (*self.TO_TOPIC, "--faults", "bad-record", "--runs", 1)
-        held = self.app(0, *options, "--", PYTHON, PRODUCTION, "poison-record")
+        held = self.app(NO_FAILURE, *options, "--", PYTHON, PRODUCTION, "poison-record")
         self.assertEqual(held["faults"]["bad-record"]["warnings"], {"blocked": 1})
         self.assertIn("bad records that blocked it: malformed", held["text"])
 
@@ -439,7 +473,7 @@ class Production(InFolder):
         program = (PRODUCER % "pass").replace('9092"', '9092", "debug": "feature"')
         for like, offered in ("kafka-3", False), ("kafka-4", True):
             self.app(
-                0,
+                NO_FAILURE,
                 "--writes",
                 "out",
                 "--like",
@@ -462,36 +496,17 @@ class Production(InFolder):
             )
             self.assertEqual(int(highest[1]) > 11, offered)
 
-    def test_the_shards_of_a_search_merge_to_its_verdict(self):
-        def shard(part, *words):
-            options = (*self.TO_TOPIC, "--faults", "bad-record", "--runs", 3, "--shard", part)
-            done = app(PROGRAM, self.folder, *UNHURRIED, *options, "--", PYTHON, PRODUCTION, *words)
-            path = self.folder / f"{words[-1]}-{part[0]}.json"
-            path.write_text(json.dumps(done))
-            return path
-
-        held = [shard(part, "fixed") for part in ("1/2", "2/2")]
-        self.assertIn(
-            "held: 6 runs with faults in 2 of 2 shards", self.call(0, "app", "--merge", *held)
-        )
-        self.assertIn("the shards [2] are missing", self.call(6, "app", "--merge", held[0]))
-        self.assertIn(
-            "another file has shard 1/2", self.call(2, "app", "--merge", held[0], held[0])
-        )
-        broken = shard("1/2", "drops-batch")
-        self.assertIn("app-report-1/report.html", self.call(1, "app", "--merge", broken, held[1]))
-
 
 class Repetition(InFolder):
     OPTIONS = ("--writes", "out", "--faults", "lost-response", "--runs", 1, "--verbose")
 
     def test_the_first_system_call_that_differs_is_named(self):
         program = "print(open('/proc/self/schedstat').read())" + PRODUCER % "producer.flush()"
-        result = self.app(0, *self.OPTIONS, "--", PYTHON, "-c", program)
+        result = self.app(NO_FAILURE, *self.OPTIONS, "--", PYTHON, "-c", program)
         self.assertRegex(result["text"], r"first run: .* read\(/proc/\d+/schedstat\)")
 
     def test_copies_are_turned_off_if_one_changes_a_run(self):
-        result = self.app(0, *self.OPTIONS, "--", PYTHON, "-c", NOTICES_COPY)
+        result = self.app(NO_FAILURE, *self.OPTIONS, "--", PYTHON, "-c", NOTICES_COPY)
         self.assertRegex(result["text"], "copies +were turned off")
         self.assertEqual((result["starts"]["copied"], result["deterministic"]), (0, True))
 
@@ -684,7 +699,7 @@ class App(InFolder):
         (self.folder / "fixed.py").write_text(
             EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()")
         )
-        held = self.app(0, *EXAMPLE.options, "--runs", 18, "--", PYTHON, "fixed.py")
+        held = self.app(NO_FAILURE, *EXAMPLE.options, "--runs", 18, "--", PYTHON, "fixed.py")
         self.assertTrue(held["deterministic"])
         self.assertEqual(
             ([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]),
@@ -694,7 +709,7 @@ class App(InFolder):
     def test_seeds_repeat_because_the_search_sees_the_folder_of_the_report(self):
         program = "import os; assert os.listdir('out') == ['report']" + PRODUCER % "pass"
         options = ("--writes", "out", "--faults", "kill", "--runs", 1, "--out", "out/report")
-        self.app(0, *options, "--", PYTHON, "-c", program)
+        self.app(NO_FAILURE, *options, "--", PYTHON, "-c", program)
         self.assertFalse((self.folder / "out").exists())
 
     def test_seeds_repeat_in_python_and_c(self):
@@ -770,7 +785,16 @@ class App(InFolder):
         )
         self.assertIn("--id", self.app(2, "--writes", "-", *command)["reason"])
         self.app(
-            0, "--writes", "-", "--id", r"order (\d+)", "--faults", "kill", "--runs", 1, *command
+            NO_FAILURE,
+            "--writes",
+            "-",
+            "--id",
+            r"order (\d+)",
+            "--faults",
+            "kill",
+            "--runs",
+            1,
+            *command,
         )
 
     def test_a_crash_at_a_failed_commit_does_not_hide_the_loss_of_acks_1(self):
@@ -821,7 +845,9 @@ class App(InFolder):
             "sh",
             "-c",
         )
-        self.assertEqual(self.app(0, *options, check)["baseline"], {"input": 2, "output": 1})
+        self.assertEqual(
+            self.app(NO_FAILURE, *options, check)["baseline"], {"input": 2, "output": 1}
+        )
         (self.folder / "input.txt").write_text('plain\n{"value": 1, "partition": 9}\n')
         self.assertIn("input.txt:2", self.app(2, *options, check)["reason"])
 

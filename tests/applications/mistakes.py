@@ -55,6 +55,14 @@ def app(program, folder, *arguments):
     return json.loads(done.stdout) | {"status": done.returncode, "text": done.stderr}
 
 
+def found_no_failure(result):
+    """Returns whether each kind of fault was tried and has passed. To be quick, many tests end a
+    search with --runs before its required runs, and such a search is incomplete."""
+    if result["status"] == 0:
+        return result["required_runs_left"] == 0
+    return (result["status"], result["verdict"], result.get("untried")) == (6, "incomplete", [])
+
+
 def test_copier(program, folder, python, mistake, *options, fixed=False):
     version = ["fixed"] if fixed else []
     return app(
@@ -80,4 +88,4 @@ def check_mistake(program, folder, python, mistake):
     if found.get("failure", {}).get("mistake") != mistake.name:
         return found["text"]
     correct = test_copier(program, folder, python, mistake, *options, 1, fixed=True)
-    return "" if correct["status"] == 0 else correct["text"]
+    return "" if found_no_failure(correct) else correct["text"]

@@ -6,7 +6,7 @@ import sys
 import unittest
 
 import unprivileged
-from app_program import PROGRAM, PYTHON, InFolder
+from app_program import NO_FAILURE, PROGRAM, PYTHON, InFolder
 
 SCRIPT = pathlib.Path(__file__).resolve().with_name("queue_worker.py")
 WORKER = ("--records", 24, "--settle", "1m", "--", PYTHON, SCRIPT)
@@ -31,10 +31,12 @@ class Queues(InFolder):
 
     def test_a_list_with_recovery_holds_on_enqueued_input(self):
         faults = ("--faults", "kill,server-down,lost-request", "--runs", 6)
-        self.app(0, *REDIS, "--writes", "-", "--enqueue", ENQUEUE, *faults, *WORKER, "list")
+        self.app(
+            NO_FAILURE, *REDIS, "--writes", "-", "--enqueue", ENQUEUE, *faults, *WORKER, "list"
+        )
 
     def test_a_queue_mixes_with_a_topic(self):
-        self.app(0, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
+        self.app(NO_FAILURE, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
 
     def test_a_core_subscription_loses_messages(self):
         options = ("--with", "nats", "--reads", "nats:orders", "--writes", "-")

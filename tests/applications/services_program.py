@@ -10,7 +10,7 @@ import unittest
 
 import services
 import unprivileged
-from app_program import IN_AND_OUT, PROGRAM, PYTHON, InFolder
+from app_program import IN_AND_OUT, NO_FAILURE, PROGRAM, PYTHON, InFolder
 
 SERVICE = ("--records", 24, "--", PYTHON, pathlib.Path(__file__).resolve().with_name("service.py"))
 ONE_KILL = ("--faults", "kill", "--runs", 1)
@@ -113,7 +113,7 @@ class Servers(InFolder):
         self.assertEqual((self.folder / "small.toml").read_text().count("[[fault]]"), 1)
 
     def test_a_power_loss_takes_only_commits_that_were_not_synced(self):
-        for work, status in ("postgres", 0), ("unsynced", 1):
+        for work, status in ("postgres", NO_FAILURE), ("unsynced", 1):
             self.app(
                 status, *POSTGRES, *ROWS, "--faults", "server-down", "--runs", 1, *SERVICE, work
             )
@@ -153,12 +153,12 @@ class Servers(InFolder):
     def test_the_database_says_which_columns_are_generated(self):
         rows = "postgres:select * from late"
         options = (*POSTGRES, "--writes", rows, *services.EXACTLY_ONCE, "--faults", "kill")
-        result = self.app(0, *options, "--runs", 2, *SERVICE, "own_table")
+        result = self.app(NO_FAILURE, *options, "--runs", 2, *SERVICE, "own_table")
         self.assertIn("without /ticket", result["conditions"]["compared"])
 
         rows = "mariadb:select id as ticket, word from seen"
         options = ("--with", "mariadb", "--setup", f"mariadb:{TABLE}", "--reads", "in")
-        result = self.app(0, *options, "--writes", rows, *ONE_KILL, *SERVICE, "mariadb")
+        result = self.app(NO_FAILURE, *options, "--writes", rows, *ONE_KILL, *SERVICE, "mariadb")
         self.assertIn("without /ticket", result["conditions"]["compared"])
 
     def test_a_database_raises_the_injected_errors_itself(self):
@@ -172,13 +172,13 @@ class Servers(InFolder):
         ):
             with self.subTest(server=server, kind=kind):
                 faults = ("--faults", kind, "--runs", 1, "--fail-on", "crash")
-                self.app(1, *options, *faults, *SERVICE, server)
-                self.assertIn(text, (self.folder / "app-report/logs/app-0.log").read_text())
+                report = self.app(1, *options, *faults, *SERVICE, server)["failure"]["report"]
+                self.assertIn(text, ((self.folder / report).parent / "logs/app-0.log").read_text())
 
     def test_a_server_keeps_its_installation_and_is_named_if_it_does_not_start_again(self):
         (self.folder / "server.py").write_text(IDENTITY_SERVER)
         options = ("--with", "server.toml", *IN_AND_OUT, "--faults", "server-down", "--runs", 1)
-        for status, mode in (0, "any"), (6, "clean"):
+        for status, mode in (NO_FAILURE, "any"), (6, "clean"):
             command = json.dumps([PYTHON, "server.py", "{{data}}", mode])
             (self.folder / "server.toml").write_text(
                 f'[[program]]\nname = "identity"\ncommand = {command}\nready.port = 7000\n'
@@ -192,7 +192,7 @@ class Servers(InFolder):
             'program = [{ use = "zookeeper", count = 3 }, { use = "redis", name = "store" }]'
         )
         self.app(
-            0,
+            NO_FAILURE,
             "--with",
             "more.toml",
             "--reads",
@@ -239,19 +239,21 @@ class Servers(InFolder):
                 failure = self.app(1, *arguments, service.faulty)["failure"]
                 self.assertEqual(failure["mistake"], service.mistake, failure["text"])
                 self.assertEqual(failure["application"], "ledger" if name == "chain" else "app")
-                self.app(0, *arguments)
+                self.app(NO_FAILURE, *arguments)
 
 
 class Records(InFolder):
     def test_members_that_change_are_left_out_unless_nothing_is_left(self):
         self.assertIn(
             "/meta/at and /meta/id",
-            self.app(0, *IN_AND_OUT, *ONE_KILL, *SERVICE, "stamped")["conditions"]["compared"],
+            self.app(NO_FAILURE, *IN_AND_OUT, *ONE_KILL, *SERVICE, "stamped")["conditions"][
+                "compared"
+            ],
         )
         self.assertIn("different output", self.app(2, *IN_AND_OUT, *SERVICE, "anonymous")["reason"])
 
     def test_a_command_reads_the_files_of_the_program(self):
-        for status, *order in (0,), (1, "early"):
+        for status, *order in (NO_FAILURE,), (1, "early"):
             self.app(
                 status,
                 "--reads",
@@ -305,7 +307,7 @@ class Records(InFolder):
         )
         self.assertIn(
             "1 dead letter",
-            self.app(0, *options, "--dead-letter", "parked", *SERVICE, "call")["text"],
+            self.app(NO_FAILURE, *options, "--dead-letter", "parked", *SERVICE, "call")["text"],
         )
         self.assertEqual(
             self.app(1, *options, *SERVICE, "call")["failure"]["mistake"], "failed-write-skipped"
@@ -337,13 +339,19 @@ class Records(InFolder):
             "events.example.com", self.app(1, *options, *SERVICE, "copy", *settings)["reason"]
         )
         result = self.app(
-            0, *options, "--broker-address", "events.example.com:9096", *SERVICE, "copy", *settings
+            NO_FAILURE,
+            *options,
+            "--broker-address",
+            "events.example.com:9096",
+            *SERVICE,
+            "copy",
+            *settings,
         )
         self.assertTrue(result["deterministic"])
 
     def test_the_gateway_passes_responses_on_after_a_half_close(self):
         start = ("sh", "-c", '"$1" -c "$0" && exec "$@"', HALF_CLOSING, *SERVICE[3:], "copy")
-        self.app(0, *IN_AND_OUT, "--tls", *ONE_KILL, *SERVICE[:3], *start)
+        self.app(NO_FAILURE, *IN_AND_OUT, "--tls", *ONE_KILL, *SERVICE[:3], *start)
 
     def test_a_success_obliges_and_a_service_that_never_recovers_stalls(self):
         options = (
@@ -366,7 +374,8 @@ class Records(InFolder):
             "confirmed-before-write",
         )
         self.assertIn(
-            "1 failed request", self.app(0, *options, "kill", "--", PYTHON, "-c", BRIDGE)["text"]
+            "1 failed request",
+            self.app(NO_FAILURE, *options, "kill", "--", PYTHON, "-c", BRIDGE)["text"],
         )
         self.assertIn(
             "status 400",

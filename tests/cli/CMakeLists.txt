@@ -66,6 +66,8 @@ program_test(services_sample applications/services_program.py
   -k doubles_a_write -k dead_letter -k assertions -k half_close)
 program_test(queues_program applications/queues_program.py)
 program_test(project_program applications/project_program.py)
+program_test(results_sample applications/results_program.py -k ctrl_c -k two_checkouts)
+slow_test(app_results applications/results_program.py)
 slow_test(app_servers applications/services_program.py Servers)
 slow_test(app_records applications/services_program.py Records)
 

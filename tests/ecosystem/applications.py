@@ -5,7 +5,7 @@ import shutil
 import subprocess
 
 from applications import runtimes
-from applications.mistakes import MISTAKES, app, check_mistake
+from applications.mistakes import MISTAKES, app, check_mistake, found_no_failure
 from ecosystem.fixture import Unavailable, expect
 
 SEEDS = 20
@@ -90,9 +90,9 @@ def word_count(program, folder):
     held = app(
         program, folder, *options, "--save", "app.toml", "--", *example.command, "exactly_once_v2"
     )
-    expect(held["status"] == 0, held["text"])
+    expect(found_no_failure(held), held["text"])
     caught = app(program, folder, *options, "--", *example.command, "at_least_once")
     expect(
         caught.get("faults", {}).get("kill", {}).get("rule") == "output-wrong-value", caught["text"]
     )
-    return f"held through {held['runs']} kills; {count_repeats(program, folder)}"
+    return f"no failure in {held['runs']} kills; {count_repeats(program, folder)}"

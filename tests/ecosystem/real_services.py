@@ -10,7 +10,7 @@ from pathlib import Path
 from unittest import mock
 
 from applications import queues, services
-from applications.mistakes import app
+from applications.mistakes import app, found_no_failure
 from bench.versus.java import KAFKA_VERSION, fetch_jars
 from ecosystem.fixture import HOME, Unavailable, expect, prepare
 from ecosystem.jvm import LOGGER
@@ -152,8 +152,8 @@ def debezium(program, folder):
     )
 
     (folder / "result.txt").write_text(result["text"])
-    expect(result["status"] == 0 and result["faults"]["server-down"]["runs"] > 0, result["text"])
-    return f"at-least-once held in {result['runs']} runs, {result['wall_seconds']:.0f} s"
+    expect(found_no_failure(result) and result["faults"]["server-down"]["runs"] > 0, result["text"])
+    return f"no failure in {result['runs']} runs, {result['wall_seconds']:.0f} s"
 
 
 def collector(program, folder):

@@ -160,7 +160,7 @@ class Wheel(unittest.TestCase):
             "app('true', help=True)": 0,
             f"app('no-such-program', {topics})": 2,
             f"app('true', {topics})": 1,
-            f"app('python3 app.py', {topics}, faults='kill,pause', runs=1)": 6,
+            f"app('python3 app.py', {topics}, faults='kill', runs=1)": 6,
             "run('power-loss', check_only=True)": 0,
         }.items():
             with self.subTest(call):

@@ -60,7 +60,7 @@ bool is_worse(const AppRunResult& run, const AppRunResult& than) {
 /// faults, which repeat what a baseline has shown.
 std::uint64_t runs_needed_for(std::uint64_t runs_with_faults, const FaultPlan& plan) {
   std::uint64_t needed = std::min<std::uint64_t>(runs_with_faults, UINT64_MAX / 2);
-  for (std::uint64_t number = 0; number < needed && number < plan.runs.size(); ++number) {
+  for (std::uint64_t number = 0; number <= needed && number < plan.runs.size(); ++number) {
     if (!plan.runs[number].category) ++needed;
   }
   return needed;
@@ -134,7 +134,7 @@ class AppSearcher {
     }
     search.behaviours = explorer_.behaviours();
     search.runs_left = explorer_.runs_left() + runs_.size() - results_.size();
-    search.is_out_of_budget = !has_all_before(std::min<std::uint64_t>(plan_.required, wanted_));
+    search.is_cut_short = !has_all_before(plan_.required);
     return search;
   }
 

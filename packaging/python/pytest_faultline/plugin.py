@@ -61,7 +61,7 @@ def pytest_collect_file(file_path, parent):
     # A new failure becomes a test only when the user has copied it, or names it.
     report = file_path.with_name(file_path.name.removesuffix(saved.SUFFIX))
     folders = reports_folder(parent.config), (parent.config.rootpath / DEFAULT_FOLDER).resolve()
-    is_new = report.is_dir() and file_path.parent.resolve() in folders
+    is_new = report.is_dir() and any(map(file_path.resolve().is_relative_to, folders))
     if is_new and not parent.session.isinitpath(file_path):
         return None
     return SavedFile.from_parent(parent, path=file_path)

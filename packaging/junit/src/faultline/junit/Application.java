@@ -44,7 +44,7 @@ public final class Application {
   /** Limits the search to these kinds of faults. */
   public Application faults(String... kinds) { return repeated("--faults", kinds); }
 
-  /** Ends the search after this many runs with faults. */
+  /** Ends the search after this many runs with faults. With required runs left, it is an error. */
   public Application runs(int count) { return options("--runs", Integer.toString(count)); }
 
   /** Adds any options of {@code faultline app}, such as {@code "--with", "postgres"}. */

@@ -1,0 +1,149 @@
+#include "harness/report/report_folder.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <set>
+#include <utility>
+
+#include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
+#include "harness/report/artifact.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr const char* test_key_file = ".faultline-test";
+constexpr const char* test_lock_file = ".faultline-lock";
+constexpr const char* stale_folder = "stale";
+constexpr std::size_t test_key_bytes_max = 256;
+
+/// A report without a key is from another command, and any test may replace it.
+bool has_report_of_other_test(const std::filesystem::path& folder, const std::string& key) {
+  const Result<std::string> owner = load_text(folder / test_key_file, test_key_bytes_max);
+  return owner && *owner != key && !artifact_files(folder).empty();
+}
+
+std::set<std::filesystem::path> folders_with_prefix(const std::filesystem::path& parent,
+                                                    const std::string& prefix) {
+  std::set<std::filesystem::path> folders;
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(parent, ignored)) {
+    if (entry.path().filename().string().starts_with(prefix) &&
+        is_directory(entry.symlink_status(ignored)))
+      folders.insert(entry.path());
+  }
+  return folders;
+}
+
+}  // namespace
+
+/// The kernel releases the lock, so a test that was killed does not keep its folder. The lock is on
+/// a file, because write_output() locks the folder itself.
+class ReportFolder::Lock {
+ public:
+  explicit Lock(const std::filesystem::path& folder) : path_(folder / test_lock_file) {
+    // The previous holder may have removed the file between this process's open() and its flock().
+    struct stat status{};
+    do {
+      ::close(descriptor_);
+      descriptor_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0666);
+      if (descriptor_ < 0) descriptor_ = ::open(path_.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+      if (descriptor_ < 0) return;
+      is_busy_ = ::flock(descriptor_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+    } while (!is_busy_ && ::fstat(descriptor_, &status) == 0 && status.st_nlink == 0);
+  }
+  Lock(const Lock&) = delete;
+  Lock& operator=(const Lock&) = delete;
+  ~Lock() {
+    if (descriptor_ < 0) return;
+    if (!is_busy_) ::unlink(path_.c_str());
+    ::close(descriptor_);
+  }
+
+  bool is_busy() const { return is_busy_; }
+
+ private:
+  const std::filesystem::path path_;
+  int descriptor_ = -1;
+  bool is_busy_ = false;  // Another test holds the lock.
+};
+
+ReportFolder::ReportFolder(std::string key) : key_(std::move(key)) {}
+
+ReportFolder::~ReportFolder() {
+  lock_.reset();
+  for (; !created_.empty(); created_.pop_back()) ::rmdir(created_.back().c_str());
+}
+
+Result<std::unique_ptr<ReportFolder>> ReportFolder::reserve(const std::filesystem::path& wanted,
+                                                            const std::string& key) {
+  std::unique_ptr<ReportFolder> folder(new ReportFolder(key));
+  folder->has_met_other_report_ = has_report_of_other_test(wanted, key);
+  TRY(folder->visit(wanted));
+
+  // An earlier run may have used one of these, even if `wanted` is free now.
+  const std::string name = "test-" + key;
+  for (const std::filesystem::path& earlier : folders_with_prefix(wanted, name))
+    TRY(folder->visit(earlier));
+  for (int number = 1; folder->path_.empty(); ++number)
+    TRY(folder->visit(wanted / (number == 1 ? name : name + "-" + std::to_string(number))));
+  return folder;
+}
+
+// If the folder cannot be made, that is reported when there is a report to write.
+void ReportFolder::create(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  std::filesystem::path path;
+  for (const std::filesystem::path& part : std::filesystem::absolute(folder, ignored)) {
+    path /= part;
+    if (std::filesystem::create_directory(path, ignored)) created_.push_back(path);
+  }
+}
+
+/// Unless the folder is another test's, makes its report stale, and reserves it if it is the first.
+Result<> ReportFolder::visit(const std::filesystem::path& folder) {
+  create(folder);
+  auto lock = std::make_unique<Lock>(folder);
+  if (lock->is_busy() || has_report_of_other_test(folder, key_)) return {};
+
+  std::error_code ignored;
+  if (path_.empty() && std::filesystem::exists(folder, ignored))
+    TRY(prepare_artifact_folder(folder));
+  TRY(move_to_stale(folder));
+  if (!path_.empty()) return {};
+
+  path_ = folder;
+  lock_ = std::move(lock);
+  return {};
+}
+
+// The report is kept until there is a new one, because this run may be too short to find its
+// failure again.
+Result<> ReportFolder::move_to_stale(const std::filesystem::path& folder) {
+  const std::vector<std::filesystem::path> files = artifact_files(folder);
+  if (!files.empty()) {
+    const std::filesystem::path stale = folder / stale_folder;
+    TRY(prepare_artifact_folder(stale));
+    remove_artifact(stale);
+    for (const std::filesystem::path& file : files) TRY(move_output(folder / file, stale / file));
+    remove_artifact(folder);
+    stale_.push_back(stale);
+  }
+  remove_output(folder / test_key_file);
+  return {};
+}
+
+Result<> ReportFolder::keep_new_report() {
+  stale_.push_back(path_ / stale_folder);
+  for (const std::filesystem::path& stale : std::exchange(stale_, {})) {
+    remove_artifact(stale);
+    remove_folder_without_outputs(stale);
+  }
+  return save_output(path_ / test_key_file, key_);
+}
+
+}  // namespace faultline::harness
