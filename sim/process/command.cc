@@ -49,8 +49,13 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
   // be plain text.
   ::setenv("TERM", "dumb", 1);
   ::setenv("NO_COLOR", "1", 1);
-  for (const std::string& variable : command.environment)
-    ::putenv(const_cast<char*>(variable.c_str()));
+  for (const std::string& variable : command.environment) {
+    if (variable.find('=') == std::string::npos) {
+      ::unsetenv(variable.c_str());
+    } else {
+      ::putenv(const_cast<char*>(variable.c_str()));
+    }
+  }
   if (!command.directory.empty() && ::chdir(command.directory.c_str()) != 0) ::_exit(errno);
 
   std::vector<char*> arguments;
@@ -94,6 +99,17 @@ void normalize_environment() {
 
 const char* inherited_value(const std::string& name) { return std::getenv(name.c_str()); }
 
+std::optional<std::string> value_in(const std::vector<std::string>& environment,
+                                    const std::string& name) {
+  std::optional<std::string> value;
+  if (const char* inherited = inherited_value(name)) value = inherited;
+  for (const std::string& variable : environment) {
+    if (variable == name) value.reset();
+    if (variable.starts_with(name + "=")) value = variable.substr(name.size() + 1);
+  }
+  return value;
+}
+
 std::string own_executable() {
   std::error_code ignored;
   const std::string path = std::filesystem::read_symlink("/proc/self/exe", ignored);
@@ -102,9 +118,8 @@ std::string own_executable() {
 
 Result<> find_executable(const Command& command) {
   const std::string& name = command.arguments.front();
-  const char* path = inherited_value("PATH");
-  std::istringstream directories(name.find('/') != std::string::npos || path == nullptr ? "."
-                                                                                        : path);
+  const std::string path = value_in(command.environment, "PATH").value_or(".");
+  std::istringstream directories(name.find('/') != std::string::npos ? "." : path);
   for (std::string directory; std::getline(directories, directory, ':');) {
     if (::access((std::filesystem::path(command.directory) / directory / name).c_str(), X_OK) == 0)
       return {};

@@ -20,6 +20,10 @@ void normalize_environment();
 /// Returns the value that a program would inherit for this variable, or nullptr.
 const char* inherited_value(const std::string& name);
 
+/// Returns the value that a program gets if its Command has this `environment`.
+std::optional<std::string> value_in(const std::vector<std::string>& environment,
+                                    const std::string& name);
+
 /// Returns the path of this program, also after a build has replaced the file.
 std::string own_executable();
 

@@ -27,7 +27,7 @@ namespace faultline::sim::process {
 
 struct Command {
   std::vector<std::string> arguments;  // The first argument is looked up in PATH.
-  /// These NAME=VALUE entries override the environment of this process.
+  /// NAME=VALUE overrides the environment of this process, and NAME alone removes the variable.
   std::vector<std::string> environment{};
   /// If this is empty, the command uses the working directory of this process.
   std::string directory{};

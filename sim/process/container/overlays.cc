@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <map>
 
+#include "sim/process/command.h"
 #include "sim/process/container/foreign_files.h"
 #include "sim/process/container/private_files.h"
 #include "sim/process/descriptor.h"
@@ -117,23 +118,34 @@ bool mount_empty(const std::string& path) {
   return ::mount("tmpfs", path.c_str(), "tmpfs", MS_NOATIME, "size=2g") == 0;
 }
 
-Result<> make_directories_writable(const std::string& own, const std::vector<std::string>& foreign,
+Result<> make_directories_writable(const Command& command, const std::vector<std::string>& foreign,
                                    const std::string& store) {
+  const std::string& own = command.directory;
   // A parent comes before its children. A mount on the root directory would have no effect.
   std::map<std::string, Descriptor> wanted;
-  for (const char* path : std::initializer_list<const char*>{
-           own.c_str(), "/tmp", "/var/tmp", std::getenv("HOME"), std::getenv("TMPDIR")}) {
-    Descriptor directory(path != nullptr ? ::open(path, O_PATH | O_DIRECTORY) : -1);
+  for (const std::string& path : std::initializer_list<std::string>{
+           own, "/tmp", "/var/tmp", value_in(command.environment, "HOME").value_or(""),
+           value_in(command.environment, "TMPDIR").value_or("")}) {
+    Descriptor directory(::open(path.c_str(), O_PATH | O_DIRECTORY));
     const std::string real_path = directory.path();
     if (directory && real_path != "/") wanted[real_path] = std::move(directory);
   }
 
   OverlayMaker maker(store, own, foreign);
+  std::vector<std::string> covered;
   for (const auto& [path, original] : wanted) {
-    // An overlay cannot write below another user's directory, so the program's directory always
-    // gets its own overlay.
-    if (path != own && !is_read_only(path)) continue;
-    if (maker.cover(original, path)) continue;
+    // An overlay cannot write below a directory of another user, and fails with EOVERFLOW. So a
+    // directory in the overlay of /tmp, for example, still gets its own. The exception is the
+    // program's directory, whose overlay has the copies of the foreign files.
+    const bool is_in_overlay = std::ranges::any_of(
+        covered, [&below = path](const std::string& above) { return is_below(below, above); });
+    const bool needs_overlay =
+        path == own || is_read_only(path) || (is_in_overlay && !is_below(path, own));
+    if (!needs_overlay) continue;
+    if (maker.cover(original, path)) {
+      covered.push_back(path);
+      continue;
+    }
 
     const std::string reason = std::strerror(errno);
     if (path == "/tmp" && !is_below(own + "/", path)) mount_empty(path);

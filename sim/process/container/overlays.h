@@ -9,13 +9,14 @@
 #include <vector>
 
 #include "base/result.h"
+#include "sim/process/machine.h"
 
 namespace faultline::sim::process {
 
-/// `own` is the program's directory, and `foreign` has its files of other groups (foreign_files.h).
-/// `store` is an empty file system for the changes. Errors: unsupported, if `own` or /tmp stays
-/// read-only.
-Result<> make_directories_writable(const std::string& own, const std::vector<std::string>& foreign,
+/// Covers /tmp, /var/tmp, and the command's directory, HOME and TMPDIR. `foreign` has the files of
+/// other groups in its directory (foreign_files.h). `store` is an empty file system for the
+/// changes. Errors: unsupported, if that directory or /tmp stays read-only.
+Result<> make_directories_writable(const Command& command, const std::vector<std::string>& foreign,
                                    const std::string& store);
 
 /// Mounts a file system in memory. Returns: false, with errno, on failure.

@@ -137,7 +137,8 @@ Result<> make_files_private(const MachineOptions& options, std::string_view host
   // A server has its data directory, and does not write into the project.
   const std::string& own = options.command.directory;
   TRY(make_directories_writable(
-      own, options.has_disk ? std::vector<std::string>() : foreign_files_in(own), store));
+      options.command, options.has_disk ? std::vector<std::string>() : foreign_files_in(own),
+      store));
   TRY(put_files_at_paths(options));
   if (hide_real_machine(hosts) && mount_empty(store) && add_own_files(options)) return {};
   return refused_by_machine("mount private files", errno);
