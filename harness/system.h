@@ -196,6 +196,8 @@ class System {
                              std::string_view /*rule*/) const {
     return true;
   }
+  /// `copy` was written and read back. Gives it what no scenario file has, such as passwords.
+  virtual void copy_unwritten(const Scenario& /*original*/, Scenario& /*copy*/) const {}
   /// Removes the requirements that only check whether a run has tested enough.
   virtual void drop_requirements(Scenario& /*scenario*/) const {}
   /// Changes the scenario so that any data loss is a failure, even if it breaks no promise. The

@@ -17,10 +17,12 @@
 #include "cli/common/progress.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
+#include "harness/campaign/masked_output.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/kafka/broker_faults.h"
 #include "harness/programs/application/plan/retarget.h"
 #include "harness/programs/application/records/applications.h"
+#include "harness/programs/application/system.h"
 #include "harness/report/report_folder.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -174,6 +176,8 @@ class AppTest {
     std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_));
     const harness::Shard shard = TRY(shard_of(options_));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
+    harness::keep_public(options_.exec_prefix + std::filesystem::absolute(options_.out).string());
+    harness::mask_secrets_of(fault_free);
     if (!options_.shard.empty()) result_.identity = identity_of(options_, fault_free, categories);
 
     folder_ =
@@ -209,8 +213,11 @@ class AppTest {
     if (options_.faults.empty()) drop_kinds_without_subject(plan);
     if (!options_.shard.empty()) add_plan(result_.identity, plan);
     plan.keep_only(shard);
-    if (!options_.save.empty())
-      TRY(harness::save_text(options_.save, harness::write_scenario(plan.random)));
+    if (!options_.save.empty()) {
+      const std::string saved = harness::write_scenario(plan.random);
+      harness::keep_public(saved);
+      TRY(harness::save_text(options_.save, saved));
+    }
     result_.search = search_in_terminal(options_, plan, kept_folder());
     return {};
   }

@@ -53,6 +53,8 @@ struct AppOptions {
 
   /// For a test of faultline.toml: a command that runs another one with the test's variables.
   std::string exec_prefix;
+  /// A project file that was found, and not named, may set `real_time` only with --real-time.
+  bool allows_real_time = true;
   /// For each option that faultline.toml has set, its place in that file.
   std::map<std::string, std::string> places;
   /// Replaces the option at the beginning of a message by its place.

@@ -4,15 +4,16 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
+#include <ranges>
 
 #include "base/text.h"
 #include "broker/metadata/topic_name.h"
 #include "harness/campaign/files.h"
-#include "harness/programs/application/dependencies/gateway.h"
+#include "harness/campaign/secret_mask.h"
 #include "harness/programs/application/records/channel.h"
 #include "harness/programs/application/system.h"
+#include "harness/programs/passed_environment.h"
 #include "harness/programs/presets.h"
 #include "harness/programs/url.h"
 #include "harness/scenario/scenario_file.h"
@@ -36,20 +37,35 @@ Result<std::vector<harness::Warning>> chosen_warnings(const std::vector<std::str
   return warnings;
 }
 
-// Sets the variables in the environment of this process, and returns their names. A repeated run
-// also takes the values from the environment.
-Result<std::vector<std::string>> export_variables(const std::vector<std::string>& arguments) {
-  std::vector<std::string> names;
-  for (const std::string& argument : arguments) {
-    const std::size_t equals = argument.find('=');
-    const std::string& name = names.emplace_back(argument.substr(0, equals));
-    if (name.empty())
-      return Error(Errc::invalid_argument,
-                   "--env: expected NAME=VALUE, or the name of a variable that is set");
-    if (equals != std::string::npos) ::setenv(name.c_str(), argument.c_str() + equals + 1, 1);
-    if (std::ranges::count(names, name) > 1) names.pop_back();
+Result<> pass_variable(const std::string& argument, harness::Program& program) {
+  const std::size_t equals = argument.find('=');
+  const std::string name = argument.substr(0, equals);
+  if (name.empty())
+    return Error(Errc::invalid_argument,
+                 "--env: expected NAME=VALUE, or the name of a variable that is set");
+
+  if (std::ranges::count(program.pass_environment, name) == 0)
+    program.pass_environment.push_back(name);
+  if (equals != std::string::npos) program.passed_values[name] = argument.substr(equals + 1);
+  return {};
+}
+
+/// Another application gets a variable of the tested one only if it asks for it.
+void share_values(const harness::Program& tested, harness::Program& other) {
+  for (const auto& [name, value] : tested.passed_values) {
+    const bool is_wanted = std::ranges::count(other.pass_environment, name) > 0 ||
+                           (other.login && name == harness::login_variable);
+    if (is_wanted) other.passed_values[name] = value;
   }
-  return names;
+}
+
+Result<> check_real_time(const AppOptions& options, const std::string& option,
+                         const harness::Program& program) {
+  if (!program.real_time || options.allows_real_time || !options.places.contains(option)) return {};
+  return Error(Errc::invalid_argument,
+               option +
+                   ": real_time = true switches the isolation off, which a project file may "
+                   "not do unless you name it. If you trust it, add --real-time");
 }
 
 /// Splits each argument at its commas. An item with a colon, such as "postgres:select a, b",
@@ -68,6 +84,7 @@ std::vector<std::string> channels_in(const std::vector<std::string>& arguments) 
 
 Result<harness::Program> tested_program(const AppOptions& options) {
   harness::Program program = options.tested;
+  TRY(check_real_time(options, "--real-time", program));
   for (std::vector<std::string>* channels : {&program.reads, &program.writes, &program.dead_letter})
     *channels = channels_in(*channels);
   if (program.role() != harness::Role::client) program.stated_role = harness::Role::client;
@@ -85,7 +102,7 @@ Result<harness::Program> tested_program(const AppOptions& options) {
   if (program.login && options.login.find(':') == std::string::npos)
     return Error(Errc::invalid_argument, "--login: expected USER:PASSWORD");
   if (program.login) variables.push_back(harness::login_variable + ("=" + options.login));
-  program.pass_environment = TRY(export_variables(variables));
+  for (const std::string& variable : variables) TRY(pass_variable(variable, program));
   return program;
 }
 
@@ -99,7 +116,8 @@ void hide_password(std::string_view word, harness::Program& server, harness::Pro
   static const RE2 option("([?&]password=)([^&]*)");
   if (server.parameters.contains("options")) {
     std::string& options = server.parameters["options"].text;
-    RE2::PartialMatch(options, option, nullptr, &url->password);
+    if (std::string escaped; RE2::PartialMatch(options, option, nullptr, &escaped))
+      url->password = harness::percent_decoded(escaped);
     RE2::Replace(&options, option, "\\1any");
   }
 
@@ -112,7 +130,7 @@ void hide_password(std::string_view word, harness::Program& server, harness::Pro
   std::string variable = "FAULTLINE_" + server.name + "_PASSWORD";
   for (char& letter : variable)
     letter = letter == '-' ? '_' : static_cast<char>(std::toupper(letter));
-  ::setenv(variable.c_str(), url->password.c_str(), 1);
+  tested.passed_values[variable] = url->password;
   tested.pass_environment.push_back(variable);
   if (is_checked) server.parameters["password"] = {"$" + variable};
 }
@@ -160,8 +178,13 @@ Result<> add_other_programs(const AppOptions& options, std::vector<harness::Prog
   for (const std::string& argument : options.with) {
     const Result<std::vector<harness::Program>> named = programs_named(argument, programs.front());
     if (!named) return Error(Errc::invalid_argument, "--with: " + named.error().detail);
-    for (const harness::Program& program : *named) TRY(add_or_merge(program, argument, programs));
+    for (const harness::Program& program : *named) {
+      TRY(check_real_time(options, "--with", program));
+      TRY(add_or_merge(program, argument, programs));
+    }
   }
+  for (harness::Program& other : programs | std::views::drop(1))
+    share_values(programs.front(), other);
 
   bool has_mock_server = false;
   for (harness::Program& program : programs) {

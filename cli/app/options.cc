@@ -291,6 +291,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
   sub->add_option("--file", choice.file,
                   "The project file; default: faultline.toml, here or in a folder above")
       ->type_name("FILE");
+  sub->add_flag("--trust-checkout", choice.trusts_checkout,
+                "Also use a faultline.toml that belongs to the owner of the working directory");
   sub->add_option("--test", choice.tests, "Run only this test of the project file. Can be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);

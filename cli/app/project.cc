@@ -11,24 +11,17 @@
 
 #include "base/shell_quote.h"
 #include "cli/app/app_scenario.h"
+#include "cli/app/project_search.h"
 #include "cli/common/interruption.h"
 #include "harness/campaign/files.h"
+#include "harness/programs/passed_environment.h"
+#include "harness/systems/kafka/spec/spec.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// The search ends at the root of a repository, because a file above it belongs to something else.
-std::optional<fs::path> find_project_file() {
-  std::error_code ignored;
-  for (fs::path folder = fs::current_path(ignored);; folder = folder.parent_path()) {
-    if (fs::exists(folder / harness::project_file_name, ignored))
-      return fs::proximate(folder, ignored).append(harness::project_file_name).lexically_normal();
-    if (fs::exists(folder / ".git", ignored) || folder == folder.parent_path()) return std::nullopt;
-  }
-}
 
 ExitCode refuse_project(const std::string& message, const AppOptions& options) {
   fmt::print(stderr, "cannot test: {}\n", message);
@@ -53,15 +46,27 @@ ExitCode run_with_own_folder(const ProjectChoice& choice, AppOptions& options) {
   return test_app(options);
 }
 
-ExitCode execute_with_variables(const fs::path& folder, AppOptions& options) {
-  // Making the scenario sets the variables, also those for the passwords of servers.
-  if (const Result<harness::Scenario> made = fault_free_scenario(options); !made)
-    return refuse_project(options.with_place(made.error().detail), options);
+std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> pointers;
+  for (std::string& text : texts) pointers.push_back(text.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
 
-  std::vector<char*> words;
-  for (std::string& word : options.tested.command) words.push_back(word.data());
-  words.push_back(nullptr);
-  if (::chdir(folder.c_str()) == 0) ::execvp(words.front(), words.data());
+ExitCode execute_with_variables(const fs::path& folder, AppOptions& options) {
+  // The scenario also has the variables for the passwords of servers.
+  const Result<harness::Scenario> scenario = fault_free_scenario(options);
+  if (!scenario) return refuse_project(options.with_place(scenario.error().detail), options);
+
+  harness::Variables variables = shell_variables();
+  for (const auto& [name, value] : spec_of(*scenario).programs.front().passed_values)
+    variables[harness::variable_for_replay(name)] = value;
+  std::vector<std::string> assignments;
+  for (const auto& [name, value] : variables) assignments.push_back(name + "=" + value);
+
+  const std::vector<char*> words = pointers_to(options.tested.command);
+  if (::chdir(folder.c_str()) == 0)
+    ::execvpe(words.front(), words.data(), pointers_to(assignments).data());
   return refuse_project("--exec: cannot start " + options.tested.command.front(), options);
 }
 
@@ -70,7 +75,8 @@ std::string exec_prefix_for(const std::string& name, const ProjectChoice& choice
                             const AppOptions& options) {
   if (choice.is_given("--env") || choice.is_given("--with") || choice.is_given("--login"))
     return {};
-  return fmt::format("{} app{}{} --exec -- ", options.program,
+  return fmt::format("{} app{}{}{} --exec -- ", options.program,
+                     choice.trusts_checkout ? " --trust-checkout" : "",
                      choice.file.empty() ? "" : " --file " + shell_quote(choice.file),
                      name.empty() ? "" : " --test " + name);
 }
@@ -127,8 +133,8 @@ ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& n
   return run_with_own_folder(choice, options);
 }
 
-/// A test sets variables and keeps its baselines, so each of several gets a process of its own.
-/// With --json, `output` gets what it prints.
+/// A test changes the working directory and keeps its baselines, so each of several gets a process
+/// of its own. With --json, `output` gets what it prints.
 ExitCode in_child_process(const std::function<ExitCode()>& run, std::string* output) {
   const int captured = output != nullptr ? ::memfd_create("result", MFD_CLOEXEC) : -1;
   static_cast<void>(std::fflush(nullptr));
@@ -226,6 +232,14 @@ ExitCode test_project(const ProjectChoice& choice, AppOptions& options) {
                                       "`{} init -- COMMAND` writes it",
                                       harness::project_file_name, options.program),
                           options);
+
+  if (choice.file.empty()) {
+    if (const Result<> owned = check_owner(*path, choice.trusts_checkout); !owned)
+      return refuse_project(owned.error().detail, options);
+    // The file has not been applied yet, so `real_time` is still that of the command line.
+    options.allows_real_time = options.tested.real_time || choice.executes;
+  }
+  fmt::print(stderr, "Using {}\n", fs::absolute(*path).lexically_normal().string());
 
   const Result<std::string> text = harness::read_whole_input(*path);
   const Result<harness::ProjectFile> file =

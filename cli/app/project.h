@@ -12,6 +12,7 @@ namespace faultline::cli {
 struct ProjectChoice {
   std::string file;
   std::vector<std::string> tests;  // An empty list selects all.
+  bool trusts_checkout = false;    // See check_owner().
   bool executes = false;           // The command runs by itself, with the test's variables.
 
   // options.cc supplies these members, because only it has the parser.

@@ -15,13 +15,15 @@ namespace faultline::cli {
 /// The values are ANSI colour codes. All colours are printed in bold.
 enum class Colour : std::uint8_t { red = 31, green = 32, yellow = 33, plain = 39 };
 
-/// Returns `text`, with colour codes if the stream `to` should get them.
+/// Returns `text`, with colour codes if `to`, which is stdout or stderr, should get them.
 inline std::string coloured(std::FILE* to, Colour colour, const std::string& text) {
   const auto variable = [](const char* name) {
     const char* value = std::getenv(name);
     return std::string_view(value == nullptr ? "" : value);
   };
-  if (::isatty(::fileno(to)) != 1 || !variable("NO_COLOR").empty() || variable("TERM") == "dumb")
+  // A stream that masks secrets has no fileno().
+  const int descriptor = to == stderr ? STDERR_FILENO : STDOUT_FILENO;
+  if (::isatty(descriptor) != 1 || !variable("NO_COLOR").empty() || variable("TERM") == "dumb")
     return text;
   return "\033[1;" + std::to_string(static_cast<int>(colour)) + "m" + text + "\033[0m";
 }

@@ -4,7 +4,10 @@
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <termios.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 
 #include "sim/process/inspector.h"
@@ -44,14 +47,20 @@ sim::process::Command shell_on(const sim::process::Terminal& terminal, const std
            has_keys ? fmt::format("TERM={}", kind != nullptr ? kind : "dumb") : "PAGER=cat"}};
 }
 
+// This bypasses the mask of secrets in `stdout`, because the user asks the shell for what it shows.
 void show_output(const sim::process::Terminal& terminal) {
+  std::fflush(stdout);
   char block[4096];
   while (true) {
     const ssize_t count = ::read(terminal.master.number(), block, sizeof block);
     if (count <= 0) break;
-    std::fwrite(block, 1, static_cast<std::size_t>(count), stdout);
+    for (ssize_t done = 0; done < count;) {
+      const ssize_t written =
+          ::write(STDOUT_FILENO, block + done, static_cast<std::size_t>(count - done));
+      if (written < 0 && errno != EINTR) return;
+      done += std::max<ssize_t>(written, 0);
+    }
   }
-  std::fflush(stdout);
 }
 
 /// Adds the keys that arrive within the timeout to `keys`. Returns false if the terminal is gone.

@@ -12,6 +12,7 @@
 #include "cli/app/project.h"
 #include "cli/init/watcher.h"
 #include "harness/campaign/files.h"
+#include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
 #include "harness/programs/project/compose_draft.h"
 #include "harness/programs/project/repository.h"
@@ -170,6 +171,10 @@ ExitCode init_project(const InitOptions& options) {
 
   const Result<harness::Draft> draft = make_draft(options);
   if (!draft) return refuse(draft.error().detail);
+  // A table or a topic may have its name from a variable. Only the notes quote the program.
+  harness::Draft without_notes = *draft;
+  without_notes.notes.clear();
+  harness::keep_public(harness::draft_text(without_notes));
   const std::string text = harness::draft_text(*draft);
   if (options.print) {
     fmt::print("{}", text);

@@ -8,13 +8,16 @@
 
 #include "cli/app/app_scenario.h"
 #include "cli/app/project.h"
+#include "harness/campaign/secret_mask.h"
 #include "harness/programs/application/dependencies/addresses.h"
 #include "harness/programs/application/prepare.h"
+#include "harness/programs/application/system.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/programs/presets.h"
 #include "harness/programs/project/observation.h"
 #include "harness/programs/project/repository.h"
 #include "harness/programs/project/samples.h"
+#include "harness/programs/url.h"
 
 namespace faultline::cli {
 namespace {
@@ -40,14 +43,17 @@ bool is_named_like_dead_letters(const std::string& output) {
 
 /// The path of a webhook is a credential. So it ends before its first part that comes from a secret
 /// variable, or that has one in it.
-std::string without_secret_path(const std::string& call,
-                                const harness::PassedEnvironment& secrets) {
+std::string without_secret_path(const std::string& call, const std::vector<std::string>& secrets) {
   for (std::size_t slash = call.find(" /") + 1; slash != 0 && slash < call.size();) {
     const std::size_t end = std::min(call.find('/', slash + 1), call.size());
     const std::string part = call.substr(slash, end - slash);
-    const auto has_part = [&](const std::string& one) { return one.find(part) != one.npos; };
-    if (secrets.masked(part) != part || std::ranges::any_of(secrets.assignments(), has_part))
-      return call.substr(0, slash + 1);
+    const auto overlaps = [&](const std::string& secret) {
+      const bool is_in_part = part.find(secret) != part.npos ||
+                              harness::percent_decoded(part).find(secret) != part.npos;
+      return secret.find(part) != secret.npos ||
+             (is_in_part && secret.size() >= harness::secret_length_min);
+    };
+    if (std::ranges::any_of(secrets, overlaps)) return call.substr(0, slash + 1);
     slash = end;
   }
   return call;
@@ -68,8 +74,7 @@ class ProgramWatcher {
       if (index == 0 && seen) first_attempt_ = {*seen, draft_.texts["input_template"]};
     }
     if (!seen)
-      return draft_.notes.push_back("The program could not be watched: " +
-                                    secrets_.masked(seen.error().detail));
+      return draft_.notes.push_back("The program could not be watched: " + seen.error().detail);
 
     // Without any ids in the output, the first input is the best guess.
     if (first_attempt_ && !has_results(*seen)) {
@@ -95,15 +100,6 @@ class ProgramWatcher {
                reads.empty() ? "without input" : "with input in " + reads.front());
     AppOptions options = TRY(options_in_draft(draft_text(draft_)));
     options.settle_ns = (reads.empty() ? time_to_subscribe : time_to_write).count();
-    // Masks would hide the names of tables and keys. No report is written, and the notes are
-    // masked.
-    std::vector<std::string> secret_names;
-    for (const std::string& secret : std::exchange(options.environment, {})) {
-      const std::string& name = secret_names.emplace_back(secret.substr(0, secret.find('=')));
-      options.tested.environment[name] = {secret.substr(name.size() + 1)};
-      ::setenv(name.c_str(), secret.c_str() + name.size() + 1, 1);
-    }
-    secrets_ = TRY(harness::PassedEnvironment::of(secret_names));
     if (!reads.empty()) options.tested.records = watched_records;
 
     // A host that resolves lets the program show the port that it wants. And a test with such an
@@ -117,11 +113,13 @@ class ProgramWatcher {
 
     const Result<harness::Scenario> scenario = fault_free_scenario(options);
     if (!scenario) return scenario.error();
+    harness::mask_secrets_of(*scenario);
+    const std::vector<std::string> secrets = harness::secrets_of(spec_of(*scenario).programs);
     Observation seen = observe(TRY(harness::watch_application(*scenario)));
     for (std::set<std::string>* calls :
          {&seen.outputs, &seen.other_outputs, &seen.default_responses}) {
       for (const std::string& call : std::exchange(*calls, {}))
-        calls->insert(without_secret_path(call, secrets_));
+        calls->insert(without_secret_path(call, secrets));
     }
     used_servers_.insert(seen.used_servers.begin(), seen.used_servers.end());
     return seen;
@@ -376,10 +374,8 @@ class ProgramWatcher {
         crash,
         seen.server_error.empty()
             ? ""
-            : " " + secrets_.masked(seen.server_error.substr(0, seen.server_error.find(" for "))) +
-                  "."));
-    if (!last_lines.empty())
-      fmt::print(stderr, "The program's last lines:\n  {}\n", secrets_.masked(last_lines));
+            : " " + seen.server_error.substr(0, seen.server_error.find(" for ")) + "."));
+    if (!last_lines.empty()) fmt::print(stderr, "The program's last lines:\n  {}\n", last_lines);
 
     if (draft_.lists["with"].empty() && !has_input)
       draft_.add(
@@ -404,7 +400,6 @@ class ProgramWatcher {
   Draft& draft_;
 
   int runs_ = 0;
-  harness::PassedEnvironment secrets_;
   std::set<std::string> unknown_hosts_;
   std::set<std::string> tried_addresses_;
   std::map<std::string, std::string> guessed_mock_servers_;  // The name for each URL.

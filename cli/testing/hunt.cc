@@ -133,6 +133,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
         TRY(load_scenario(options.program, file, settings, options.allows_commands));
     if (stated.system != &system)
       return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
+    TRY(system.prepare(stated));
     profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
     system.add_usual_faults(profiles.back());

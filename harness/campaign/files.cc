@@ -10,6 +10,8 @@
 #include <fstream>
 #include <memory>
 
+#include "harness/campaign/masked_output.h"
+
 namespace faultline::harness {
 
 namespace {
@@ -56,8 +58,9 @@ Result<> replace_file(const std::filesystem::path& path, std::string_view conten
 Result<> save_text(const std::filesystem::path& path, std::string_view content) {
   std::error_code ignored;
   const std::filesystem::file_status status = std::filesystem::symlink_status(path, ignored);
-  if (!exists(status) || is_regular_file(status)) return replace_file(path, content);
-  return write_file(path, content) ? Result<>() : unwritable(path);
+  const std::string shown = masked_for_output(content);
+  if (!exists(status) || is_regular_file(status)) return replace_file(path, shown);
+  return write_file(path, shown) ? Result<>() : unwritable(path);
 }
 
 Result<std::string> load_text(const std::filesystem::path& path, std::size_t bytes) {

@@ -23,7 +23,8 @@ std::filesystem::path draft_of(const std::filesystem::path& path);
 /// Atomically replaces `path` with a regular file, so that a reader never sees a partial file.
 /// Errors: io_error.
 Result<> replace_file(const std::filesystem::path& path, std::string_view content);
-/// Like replace_file(), but can also write into a stream or through a symbolic link.
+/// Like replace_file(), but masks secrets, and can also write into a stream or through a symbolic
+/// link.
 Result<> save_text(const std::filesystem::path& path, std::string_view content);
 
 /// Returns the last `bytes` bytes of the file, or the whole file if it is shorter. Errors:

@@ -11,6 +11,7 @@
 #include "base/random.h"
 #include "base/text.h"
 #include "harness/campaign/files.h"
+#include "harness/campaign/masked_output.h"
 
 namespace faultline::harness {
 namespace {
@@ -94,7 +95,7 @@ Result<> write_to(const std::filesystem::path& file,
                   const std::function<Result<>(std::ostream&)>& write,
                   const std::filesystem::path& name_in_errors) {
   std::ofstream stream(file, std::ios::binary);
-  if (stream) TRY(write(stream));
+  if (stream) TRY(write_masked(stream, write));
   return stream.flush() ? Result<>() : unwritable(name_in_errors);
 }
 

@@ -1,83 +1,92 @@
 #include "harness/programs/passed_environment.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
-#include <cctype>
-#include <nlohmann/json.hpp>
-#include <set>
 
-#include "base/text.h"
+#include "harness/programs/url.h"
 #include "sim/process/command.h"
 
 namespace faultline::harness {
 namespace {
 
-std::string escaped_for_json(std::string_view text, bool is_ascii) {
-  const std::string quoted =
-      nlohmann::json(text).dump(-1, ' ', is_ascii, nlohmann::json::error_handler_t::replace);
-  return quoted.substr(1, quoted.size() - 2);
+std::vector<std::string> passed_names(const Program& program) {
+  std::vector<std::string> names = program.pass_environment;
+  if (program.login && std::ranges::count(names, login_variable) == 0)
+    names.emplace_back(login_variable);
+  return names;
 }
 
-// Percent-encodes all but the unreserved characters of RFC 3986, section 2.3.
-std::string escaped_for_url(std::string_view text) {
-  std::string escaped;
-  for (const char letter : text) {
-    const auto code = static_cast<unsigned char>(letter);
-    const bool is_unreserved =
-        std::isalnum(code) != 0 || std::string_view("-._~").find(letter) != std::string_view::npos;
-    escaped += is_unreserved ? std::string(1, letter) : fmt::format("%{:02X}", code);
+// A value may have several URLs. A password that is not escaped may have an '@' of its own, so it
+// is taken both to the first and to the last one. Go's driver for MySQL leaves out the scheme, and
+// JDBC has the password among the options.
+void add_passwords_in(const std::string& value, std::vector<std::string>& secrets) {
+  static const RE2 forms[] = {{R"(://[^:/\s]*:([^@\s]+)@)", RE2::Latin1},
+                              {R"(://[^:/\s]*:(\S+)@)", RE2::Latin1},
+                              {R"(^[^:/\s]*:([^/\s]\S*)@)", RE2::Latin1},
+                              {R"((?i)password=([^&;\s]+))", RE2::Latin1}};
+  for (const RE2& form : forms) {
+    re2::StringPiece rest(value);
+    for (std::string password; RE2::FindAndConsume(&rest, form, &password);)
+      secrets.insert(secrets.end(), {password, percent_decoded(password)});
   }
-  return escaped;
-}
-
-// Returns the forms in which programs commonly print a value.
-std::set<std::string> spellings_of(std::string_view value) {
-  return {std::string(value), escaped_for_json(value, /*is_ascii=*/false),
-          escaped_for_json(value, /*is_ascii=*/true), escaped_for_url(value)};
 }
 
 }  // namespace
 
-Result<PassedEnvironment> PassedEnvironment::of(const std::vector<std::string>& names) {
-  PassedEnvironment passed;
-  for (const std::string& name : names) {
-    const char* value = sim::process::inherited_value(name);
-    if (value == nullptr)
+std::string variable_for_replay(const std::string& name) {
+  return name == "PATH" ? "FAULTLINE_APP_PATH" : name;
+}
+
+std::optional<std::string> passed_value(const Program& program, const std::string& name) {
+  if (program.passed_values.contains(name)) return program.passed_values.at(name);
+  for (const std::string& variable : {variable_for_replay(name), name}) {
+    if (const char* value = sim::process::inherited_value(variable)) return value;
+  }
+  return std::nullopt;
+}
+
+Result<std::vector<std::string>> passed_assignments(const Program& program) {
+  std::vector<std::string> assignments;
+  for (const std::string& name : passed_names(program)) {
+    const std::optional<std::string> value = passed_value(program, name);
+    if (!value)
       return Error(
           Errc::not_found,
           fmt::format("the program needs the variable {}, whose value is never stored. "
                       "Set it in your environment, and run this command again. For a test of "
                       "faultline.toml, begin the command with `faultline app --exec --`",
                       name));
-
-    passed.assignments_.push_back(name + "=" + value);
-    const std::vector<std::string_view> lines =
-        std::string_view(value).find('\n') == std::string_view::npos
-            ? std::vector<std::string_view>{value}
-            : list_items(value, "\n");
-    for (const std::string_view line : lines) {
-      if (line.size() < secret_length_min) continue;
-      for (const std::string& spelling : spellings_of(line)) passed.secrets_.push_back(spelling);
-    }
+    assignments.push_back(name + "=" + *value);
   }
-
-  std::ranges::sort(passed.secrets_, std::greater<>(), &std::string::size);
-  return passed;
+  return assignments;
 }
 
-std::string PassedEnvironment::masked(std::string_view line) const {
-  std::string text(line);
-  std::string mask = "**";
-  for (const std::string& secret : secrets_) {
-    // Each value has a mask of its own, so that records which differ only in these values still
-    // differ.
-    mask += '*';
-    for (std::size_t at = text.find(secret); at != std::string::npos;
-         at = text.find(secret, at + mask.size()))
-      text.replace(at, secret.size(), mask);
+std::vector<std::string> inherited_passed_variables(std::span<const Program> programs) {
+  std::vector<std::string> variables;
+  for (const Program& program : programs) {
+    for (const std::string& name : passed_names(program)) {
+      const char* inherited = sim::process::inherited_value(variable_for_replay(name));
+      if (inherited != nullptr && passed_value(program, name) == inherited)
+        variables.push_back(variable_for_replay(name));
+    }
   }
-  return text;
+  return variables;
+}
+
+std::vector<std::string> secrets_of(std::span<const Program> programs) {
+  std::vector<std::string> secrets;
+  for (const Program& program : programs) {
+    for (const std::string& name : passed_names(program)) {
+      const std::optional<std::string> value = passed_value(program, name);
+      if (!value) continue;
+      secrets.push_back(*value);
+      add_passwords_in(*value, secrets);
+      if (name == login_variable) secrets.push_back(value->substr(value->find(':') + 1));
+    }
+  }
+  return secrets;
 }
 
 }  // namespace faultline::harness

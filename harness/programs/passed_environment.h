@@ -1,36 +1,38 @@
-// PassedEnvironment holds the variables that a scenario lists only by name. Their values come from
-// the environment of this process. The values may be passwords, so they never appear in a scenario
-// or report. The design follows systemd's PassEnvironment=.
+// The variables that a scenario lists only by name, as with systemd's PassEnvironment=. Their
+// values may be passwords, so no scenario file or report has them.
+//
+// `faultline app` puts the values into the Program that names them. A replay takes them from the
+// environment of this process, which all programs inherit. So they are removed there for the other
+// programs of the test.
 #pragma once
 
+#include <optional>
+#include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/result.h"
+#include "harness/programs/program.h"
 
 namespace faultline::harness {
 
-/// Shorter values are not masked, because they also occur by chance.
-inline constexpr std::size_t secret_length_min = 8;
+/// USER:PASSWORD is passed in this variable, so that no report stores it.
+inline constexpr const char* login_variable = "FAULTLINE_LOGIN";
 
-class PassedEnvironment {
- public:
-  PassedEnvironment() = default;
-  /// Errors: not_found, with the fix, if one of the variables is not set.
-  static Result<PassedEnvironment> of(const std::vector<std::string>& names);
+/// Returns the variable that carries the value to a replay. That is `name` itself, except for PATH,
+/// with which Faultline finds the servers.
+std::string variable_for_replay(const std::string& name);
 
-  /// Each element has the form NAME=VALUE.
-  const std::vector<std::string>& assignments() const { return assignments_; }
+std::optional<std::string> passed_value(const Program& program, const std::string& name);
 
-  /// Returns the line with each value replaced by `***`. Each line of a multi-line value is masked
-  /// separately. A value is also found if it is escaped for JSON or for a URL.
-  std::string masked(std::string_view line) const;
+/// Returns NAME=VALUE for each passed variable. Errors: not_found, with the fix, if one has no
+/// value.
+Result<std::vector<std::string>> passed_assignments(const Program& program);
 
- private:
-  std::vector<std::string> assignments_;
-  /// The secrets, longest first, because one secret may contain another.
-  std::vector<std::string> secrets_;
-};
+/// Returns the variables of this process that hold the passed value of some program.
+std::vector<std::string> inherited_passed_variables(std::span<const Program> programs);
+
+/// Returns the passed values of all programs, and the passwords inside their URLs and logins.
+std::vector<std::string> secrets_of(std::span<const Program> programs);
 
 }  // namespace faultline::harness

@@ -70,7 +70,14 @@ Result<Program> preset_for(std::string_view word) {
   program.addresses.insert(program.addresses.begin(), to_string(url->address));
   if (is_mock_server) program.name = name_of_mock_server(url->address);
 
-  const std::string database = url->target.substr(1, url->target.find('?') - 1);
+  const std::string database = percent_decoded(url->target.substr(1, url->target.find('?') - 1));
+  // No variable can hold a zero byte, and a line break would end a statement.
+  const auto is_control = [](unsigned char letter) { return letter < ' '; };
+  if (!is_mock_server && std::ranges::any_of(url->user + url->password + database, is_control))
+    return Error(Errc::invalid_argument,
+                 "the user, password or database in the URL of " + program.name +
+                     " has a control character. Write a '%' that begins no escape as %25");
+
   const std::string options =
       url->target.substr(std::min(url->target.find('?'), url->target.size()));
   for (const auto& [name, value] : {std::pair("user", url->user),

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "base/shell_quote.h"
+#include "harness/programs/passed_environment.h"
 #include "harness/programs/presets.h"
-#include "sim/process/command.h"
 
 faultline::harness::EnumNames<faultline::checkers::Guarantee> faultline::checkers::names_of(
     Guarantee) {
@@ -153,9 +153,9 @@ TemplateNames template_names(std::span<const Program> all, const Program& own) {
   for (const Program& program : all) {
     names.lists.emplace(program.name, program.nodes());
     for (const std::string& variable : program.pass_environment) {
-      const char* passed = sim::process::inherited_value(variable);
+      const std::optional<std::string> passed = passed_value(program, variable);
       for (const auto& [name, value] : own.parameters) {
-        if (passed != nullptr && value.text == "$" + variable) names.texts[name] = passed;
+        if (passed && value.text == "$" + variable) names.texts[name] = *passed;
       }
     }
   }

@@ -3,6 +3,7 @@
 // docs/testing/servers.md and docs/applications/reference.md.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -86,6 +87,8 @@ struct ServiceKeys {
 /// These keys describe an application's environment, input, output and guarantees.
 struct ApplicationKeys {
   std::vector<std::string> pass_environment;  // See passed_environment.h.
+  /// The values that the command line or the project file has for those. They are no key of a file.
+  std::map<std::string, std::string> passed_values;
   std::vector<std::string> setup;  // These steps run once, and each run starts from their result.
   std::vector<std::string> broker_addresses;  // The brokers are also reachable at each HOST:PORT.
   bool tls = false;                           // The brokers and the mock servers also speak TLS.

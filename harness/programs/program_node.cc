@@ -65,6 +65,7 @@ sim::process::MachineOptions machine_options(const ProgramSpec& program, const s
       .user = program.user};
 
   for (const std::string& word : program.command) options.command.arguments.push_back(filled(word));
+  options.command.environment = parameter_variables(program, names);
   for (const auto& [variable, value] : program.environment)
     options.command.environment.push_back(variable + "=" + filled(value.text));
   for (const auto& [file, content] : program.files) options.files[file] = filled(content.text);
@@ -228,7 +229,7 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
 }
 
 void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_view printed) {
-  const std::string line = hooks_.secrets.masked(printed);
+  const std::string line(printed);
   hash_line(env, line);
   if (hooks_.take_line && hooks_.take_line(*this, output, printed)) return;
   if (awaits_line_ && RE2::PartialMatch(line, program_.ready.line)) awaits_line_ = false;

@@ -11,7 +11,6 @@
 #include <optional>
 #include <string>
 
-#include "harness/programs/passed_environment.h"
 #include "harness/programs/program_spec.h"
 #include "harness/programs/service_manager.h"
 
@@ -42,7 +41,6 @@ struct ProgramHooks {
   std::function<bool()> has_work_left{};
   std::deque<ProgramStart>* starts = nullptr;  // Several nodes can add their starts to one list.
   const sim::DiskImage* disk = nullptr;        // The node begins with these files.
-  PassedEnvironment secrets{};                 // The log does not show these values.
   std::vector<Subject> subjects{};             // The subjects of all the node's events.
   bool is_under_test = true;                   // If so, a server that ends by itself is a finding.
   bool is_spare = false;  // If so, the client counts as finished until start_spare() is called.

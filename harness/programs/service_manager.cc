@@ -57,7 +57,8 @@ void ProgramLog::add(Run& run, std::string_view line, ProgramStart& start,
   }
 
   std::deque<std::string>& last_lines = start.last_lines;
-  const std::string& shown = last_lines.emplace_back(line.substr(0, logged_line_bytes_max));
+  std::string& shown = last_lines.emplace_back(line.substr(0, logged_line_bytes_max));
+  if (shown.size() < line.size()) shown += "...";
   if (++lines_ <= logged_lines_max)
     run.events.add(std::string(printed_event), std::string(printed_prefix) + shown,
                    std::move(subjects), weight);

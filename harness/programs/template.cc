@@ -2,10 +2,14 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
+#include "harness/programs/url.h"
 #include "sim/process/machine.h"
 
 namespace faultline::harness {
 namespace {
+
+constexpr std::string_view url_filter = "|url";
 
 using TemplateTexts = std::map<std::string, std::string, std::less<>>;
 
@@ -54,7 +58,9 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
       return Error(Errc::invalid_argument, "'{{' is not closed by '}}'");
     if (is_list && text.substr(end).starts_with("}}}")) ++end;  // The list's text ends with {name}.
 
-    const std::string_view word = text.substr(begin + 2, colon - begin - 2);
+    std::string_view word = text.substr(begin + 2, colon - begin - 2);
+    const bool is_for_url = !is_list && word.ends_with(url_filter);
+    if (is_for_url) word.remove_suffix(url_filter.size());
     if (is_list ? !names.lists.contains(word) : !texts.contains(word)) {
       std::string known;
       for (const auto& [name, value] : texts) known += fmt::format("{{{{{}}}}}, ", name);
@@ -65,12 +71,24 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
     }
 
     filled += text.substr(0, begin);
-    filled += is_list ? for_each_node(text.substr(colon + 1, end - colon - 1),
-                                      names.lists.find(word)->second)
-                      : texts.find(word)->second;
+    const std::string value = is_list ? for_each_node(text.substr(colon + 1, end - colon - 1),
+                                                      names.lists.find(word)->second)
+                                      : texts.find(word)->second;
+    filled += is_for_url ? percent_encoded(value) : value;
     text.remove_prefix(end + 2);
   }
   return filled + std::string(text);
+}
+
+std::vector<std::string> parameter_variables(const ProgramSpec& program,
+                                             const TemplateNames& names) {
+  std::vector<std::string> variables;
+  for (const auto& [name, value] : program.parameters) {
+    const auto passed = names.texts.find(name);
+    variables.push_back(fmt::format("PARAM_{}={}", in_capitals(name),
+                                    passed != names.texts.end() ? passed->second : value.text));
+  }
+  return variables;
 }
 
 }  // namespace faultline::harness

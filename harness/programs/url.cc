@@ -1,6 +1,9 @@
 #include "harness/programs/url.h"
 
+#include <fmt/format.h>
 #include <re2/re2.h>
+
+#include <cctype>
 
 #include "base/text.h"
 
@@ -27,6 +30,8 @@ std::optional<Url> parse_url(const std::string& text) {
   url.address.port = integer_value<std::uint16_t>(port).value_or(0);
   if (!port.empty() && url.address.port == 0) return std::nullopt;
 
+  url.user = percent_decoded(url.user);
+  url.password = percent_decoded(url.password);
   if (url.address.host == "127.0.0.1") url.address.host = "localhost";
   if (!url.target.starts_with('/')) url.target.insert(0, "/");
   return url;
@@ -42,6 +47,17 @@ std::string percent_decoded(std::string_view text) {
     text.remove_prefix(byte ? 3 : 1);
   }
   return plain;
+}
+
+std::string percent_encoded(std::string_view text) {
+  std::string escaped;
+  for (const char letter : text) {
+    const auto code = static_cast<unsigned char>(letter);
+    const bool is_unreserved =
+        std::isalnum(code) != 0 || std::string_view("-._~").find(letter) != std::string_view::npos;
+    escaped += is_unreserved ? std::string(1, letter) : fmt::format("%{:02X}", code);
+  }
+  return escaped;
 }
 
 }  // namespace faultline::harness

@@ -11,6 +11,7 @@ namespace faultline::harness {
 
 struct Url {
   std::string scheme;  // Excludes JDBC's "jdbc:" and SQLAlchemy's "+driver".
+  // The escapes of the user and the password are decoded.
   std::string user;
   std::string password;
   /// The port defaults to the standard port for http or https, and to 0 otherwise. 127.0.0.1
@@ -24,5 +25,7 @@ std::optional<Url> parse_url(const std::string& text);
 
 /// Replaces each %XX by its byte.
 std::string percent_decoded(std::string_view text);
+/// Escapes all but the unreserved characters of RFC 3986, section 2.3.
+std::string percent_encoded(std::string_view text);
 
 }  // namespace faultline::harness

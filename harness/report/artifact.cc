@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/shell_quote.h"
+#include "harness/campaign/masked_output.h"
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/own_process.h"
 #include "harness/report/history_files.h"
@@ -53,6 +54,7 @@ void print_trace(std::ostream& file, const sim::RunLog& trace) {
 Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary,
                        const reports::Diagram& diagram, std::span<const RunEvent> events,
                        const std::string& timeline) {
+  keep_public(summary.scenario);
   const std::string head = head_text(summary);
   TRY(save_output(folder / "scenario.toml", head_text(summary, "# ") + summary.scenario));
   TRY(save_output(folder / "events.txt", head + events_text(events)));
@@ -139,6 +141,7 @@ Result<> write_artifact(const std::string& folder, const Failure& asked, const R
   Failure failure = asked;
   if (failure.command.empty())
     failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
+  keep_public(std::filesystem::absolute(folder).string() + "\n" + failure.command);
   // The files that each artifact has are replaced only when the new ones are ready.
   for (const std::filesystem::path& file : artifact_files(path)) {
     if (std::ranges::count(std::span(artifact_names).first(names_of_each_artifact), file) == 0)
@@ -155,7 +158,10 @@ Result<> write_artifact(const std::string& folder, const Failure& asked, const R
 
 Result<> write_trace(const std::string& path, const sim::RunLog& trace) {
   std::ofstream file(path);
-  print_trace(file, trace);
+  TRY(write_masked(file, [&](std::ostream& stream) {
+    print_trace(stream, trace);
+    return Result<>();
+  }));
   file.flush();
   if (!file) return Error(Errc::io_error, "cannot write " + path);
   return {};

@@ -91,6 +91,7 @@ Scenario without_settings(Scenario scenario, const std::vector<bool>& out) {
   Problems problems;
   fields_of(smaller).read({problems, document, ""});
   smaller.faults = std::move(faults);
+  scenario.system->copy_unwritten(scenario, smaller);
   return smaller;
 }
 

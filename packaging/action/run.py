@@ -109,7 +109,9 @@ def run_test():
 
     report = pathlib.Path(tempfile.mkdtemp(prefix="faultline-", dir=os.environ["RUNNER_TEMP"]))
     append("GITHUB_OUTPUT", f"report={report}")
-    command = [program, words[0], "--json", "--out", report / "reports", *words[1:]]
+    # In a container job, the checkout belongs to the runner's user and not to the container's.
+    trust = ["--trust-checkout"] if words[0] == "app" else []
+    command = [program, words[0], "--json", "--out", report / "reports", *trust, *words[1:]]
     with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
         status, text = run_program(command, output)
         output.seek(0)

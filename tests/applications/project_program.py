@@ -113,6 +113,11 @@ class Compose(InProject):
         self.assertNotRegex(text, "secret|from-the-env-file|missing.env")
         self.assertIn("nats://broker:4222", self.draft("--profile", "extra")[0])
 
+    def test_a_login_is_escaped_for_its_url(self):
+        login = """{POSTGRES_USER: "a'b@c", POSTGRES_DB: "50%41,$$x"}"""
+        self.write("compose.yaml", f"services: {{db: {{image: postgres, environment: {login}}}}}")
+        self.assertIn("postgres://a%27b%40c@db:5432/50%2541%2C%24x", self.draft()[0])
+
     def test_a_bad_file_is_refused_with_its_line(self):
         for text, message in (
             ("services:\n  a:\n  image: [", "compose.yaml:3"),
@@ -223,8 +228,9 @@ class ProjectFile(InProject):
         options = set(
             re.findall(r"^  (?:-\w,)?(--[a-z-]+)", self.command(0, "app", "-h").stdout, re.M)
         )
-        # The file has six keys of its own, and lacks --help, --file, --test, --exec and --merge.
-        self.assertEqual(len(keys) - 6, len(options) - 5)
+        # The file has six keys of its own, and lacks --help, --file, --trust-checkout, --test,
+        # --exec and --merge.
+        self.assertEqual(len(keys) - 6, len(options) - 6)
 
         page = (DOCS / "options.md").read_text()
         examples = dict(re.findall(r"^\| `(\w+) = (.*?)` \|", page, re.M))

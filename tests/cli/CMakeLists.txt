@@ -68,6 +68,8 @@ program_test(queues_program applications/queues_program.py)
 program_test(project_program applications/project_program.py)
 program_test(results_sample applications/results_program.py -k ctrl_c -k two_checkouts)
 slow_test(app_results applications/results_program.py)
+program_test(trust_program applications/trust_program.py FoundFile Variables Secrets)
+slow_test(server_scripts applications/trust_program.py ServerScripts)
 slow_test(app_servers applications/services_program.py Servers)
 slow_test(app_records applications/services_program.py Records)
 

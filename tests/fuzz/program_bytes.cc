@@ -2,6 +2,7 @@
 // as its requests in each protocol.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
+#include "harness/campaign/secret_mask.h"
 #include "harness/programs/application/dependencies/schema_registry.h"
 #include "harness/programs/application/explain/explanation.h"
 #include "harness/programs/application/protocols/debugger_wire.h"
@@ -59,6 +60,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     (void)wire->read_from_program(start + halves[1]);
     (void)wire->is_suspended();
   }
+
+  harness::SecretMask mask;
+  mask.add_secret(halves[0].substr(0, 100));
+  for (const char* start : {"", "<?xml "}) (void)mask.masked_document(start + halves[1]);
 
   harness::InputIds ids;
   ids.add_unique_words(0, halves);

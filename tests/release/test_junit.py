@@ -117,7 +117,8 @@ class Jar(unittest.TestCase):
         self.replace_program('printf "%s," "$PASSWORD" "$@" >&2; echo {}')
         self.assertRegex(
             self.probe("settings", status=0),
-            "^a secret,app,--json,--no-github,--out,[^,]+,--guarantee,exactly-once,--env,PASSWORD,"
+            "^a secret,app,--json,--no-github,--trust-checkout,--out,[^,]+,"
+            "--guarantee,exactly-once,--env,PASSWORD,"
             "--,[^,]+/java,-Dmode=a b,-cp,[^,]+,faultline.junit.Probe,an argument,$",
         )
 

@@ -19,9 +19,7 @@ namespace {
 class ServerDecoder {
  public:
   ServerDecoder(const Scenario& scenario, reports::Decoder broker_decoder)
-      : broker_decoder_(std::move(broker_decoder)),
-        brokers_(server_names(scenario).size()),
-        secrets_(secrets_of(scenario)) {
+      : broker_decoder_(std::move(broker_decoder)), brokers_(server_names(scenario).size()) {
     for (const Program& program : spec_of(scenario).programs) {
       protocols_[program.ready.port] = program.protocol;
       for (const std::string& item : program.reads) {
@@ -55,7 +53,7 @@ class ServerDecoder {
 
  private:
   reports::Content content_of(const std::string& message, bool is_error) const {
-    const std::string text = one_line(secrets_.masked(message), 400);
+    const std::string text = one_line(message, 400);
     const std::size_t first_word = std::min(text.find(' '), text.size());
     return {text.substr(0, first_word),
             one_line(text.substr(first_word), 24),
@@ -67,7 +65,6 @@ class ServerDecoder {
 
   reports::Decoder broker_decoder_;
   std::size_t brokers_;
-  PassedEnvironment secrets_;
   std::map<std::int64_t, Protocol> protocols_;  // The key is the port.
   // The parser is created on first use, so that each connection's copy of this decoder gets its own
   // parser.

@@ -69,18 +69,17 @@ reports::StackTrace take_stack_trace(const DecisiveRequest& request, const Scena
   const Program& program = **std::ranges::find_if(programs, [&](const Program* one) {
     return std::ranges::count(one->nodes(), request.node) > 0;
   });
-  const PassedEnvironment secrets = secrets_of(sampled);
   SourceFinder sources(program.directory);
   const FindSource find_source = [&](const std::string& file, std::uint32_t line) {
     constexpr std::size_t source_bytes_max = 200;
     auto found = sources.find(file, line);
-    if (found) found->second = one_line(secrets.masked(found->second), source_bytes_max);
+    if (found) found->second = one_line(found->second, source_bytes_max);
     return found;
   };
 
   const auto dump_in = [&](const std::string& text) {
     std::vector<std::string> lines;
-    std::istringstream stream(secrets.masked(text.empty() ? text : text.substr(1)));
+    std::istringstream stream(text.empty() ? text : text.substr(1));
     for (std::string line; std::getline(stream, line);) lines.push_back(line);
     return read_thread_dump(lines, find_source);
   };

@@ -3,12 +3,17 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <algorithm>
+#include "harness/campaign/masked_output.h"
 #include "harness/programs/application/deployment.h"
+#include "harness/programs/application/explain/mistakes.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/kafka/request_probes.h"
+#include "harness/programs/application/plan/fault_kinds.h"
 #include "harness/programs/application/plan/fault_plan.h"
 #include "harness/programs/application/plan/retarget.h"
 #include "harness/programs/application/prepare.h"
+#include "harness/programs/passed_environment.h"
+#include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 
 namespace faultline::harness {
@@ -70,9 +75,18 @@ bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) 
 
 Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
   if (!has_programs(scenario)) return {};
+  mask_secrets_of(scenario);
   const Result<Prepared, BaselineFailure>& prepared =
       prepare_applications(harness::sample(scenario, baseline_seed).scenario);
   return prepared ? Result<>() : Error(Errc::invalid_argument, prepared.error().text);
+}
+
+void ApplicationSystem::copy_unwritten(const Scenario& original, Scenario& copy) const {
+  const std::vector<Program>& programs = spec_of(original).programs;
+  for (Program& program : spec_of(copy).programs) {
+    const auto same = std::ranges::find(programs, program.name, &Program::name);
+    if (same != programs.end()) program.passed_values = same->passed_values;
+  }
 }
 
 std::vector<Scenario> ApplicationSystem::retargeted(const Scenario& saved) const {
@@ -93,6 +107,22 @@ std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sa
 
   std::ranges::move(KafkaSystem::settings_in_words(sampled), std::back_inserter(words));
   return words;
+}
+
+void mask_secrets_of(const Scenario& scenario) {
+  std::vector<std::string> secrets = secrets_of(spec_of(scenario).programs);
+  std::erase_if(secrets, [](const std::string& id) { return !mistakes::fix_of(id).empty(); });
+  if (secrets.empty()) return;
+
+  // Other tools read these names in a result.
+  std::string names = write_scenario(scenario);
+  for (const auto& [guarantee, name] : names_of(checkers::Guarantee{}))
+    names += fmt::format("\n{}", name);
+  for (const CategoryInfo& kind : fault_categories()) names += fmt::format("\n{}", kind.name);
+  for (const checkers::Rule& rule : program_rules::all())
+    names += fmt::format("\n{}", rule.anomaly);
+  keep_public(names);
+  mask_in_output(secrets);
 }
 
 const ApplicationSystem& application_system() {

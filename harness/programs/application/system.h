@@ -17,6 +17,7 @@ class ApplicationSystem : public KafkaSystem {
   Topology topology(const Scenario& scenario) const override;
   std::unique_ptr<Deployment> deploy(Run& run) const override;
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
+  void copy_unwritten(const Scenario& original, Scenario& copy) const override;
   Result<> prepare(const Scenario& scenario) const override;
   std::vector<Scenario> retargeted(const Scenario& saved) const override;
   std::vector<Scenario> variants_of(const Scenario& profile) const override;
@@ -29,5 +30,9 @@ class ApplicationSystem : public KafkaSystem {
 };
 
 const ApplicationSystem& application_system();
+
+/// Masks the secrets of all programs in the output of this process (campaign/masked_output.h). A
+/// value is no secret if the test also has it as a name, such as a user, a topic or a guarantee.
+void mask_secrets_of(const Scenario& scenario);
 
 }  // namespace faultline::harness

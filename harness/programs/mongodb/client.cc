@@ -85,9 +85,8 @@ Result<> initiate(MongoConnection& connection, const Url& url, const std::string
   }
   if (url.user.empty()) return {};
   for (const std::string& home : std::set<std::string>{"admin", database}) {
-    TRY(connection.run(home, {{"createUser", percent_decoded(url.user)},
-                              {"pwd", percent_decoded(url.password)},
-                              {"roles", MongoCommand::array()}}));
+    TRY(connection.run(
+        home, {{"createUser", url.user}, {"pwd", url.password}, {"roles", MongoCommand::array()}}));
   }
   return {};
 }
@@ -125,7 +124,7 @@ Result<> print_documents(MongoConnection& connection, std::string database,
 Result<> run_mongo_statement(const std::string& url_text, const std::string& statement) {
   const std::optional<Url> url = parse_url(url_text);
   if (!url) return Error(Errc::invalid_argument, "expected mongodb://HOST/DATABASE");
-  const std::string database = url->target.substr(1, url->target.find('?') - 1);
+  const std::string database = percent_decoded(url->target.substr(1, url->target.find('?') - 1));
 
   MongoConnection connection;
   const std::vector<std::string_view> words = list_items(statement, " ");

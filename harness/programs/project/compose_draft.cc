@@ -11,6 +11,7 @@
 #include "harness/programs/presets.h"
 #include "harness/programs/project/images.h"
 #include "harness/programs/project/repository.h"
+#include "harness/programs/url.h"
 #include "harness/scenario/problems.h"
 
 namespace faultline::harness {
@@ -272,6 +273,14 @@ class ComposeDrafter {
     return text;
   }
 
+  /// Escapes a value for its place in a URL, but leaves its variables as they are.
+  static std::string part_of_url(const std::string& text) {
+    if (has_variable(text)) return text;
+    std::string plain = text;
+    RE2::GlobalReplace(&plain, R"(\$\$)", "$");
+    return percent_encoded(plain);
+  }
+
   std::string url_of(const ComposeService& service, const std::string& scheme,
                      const std::string& address) {
     const auto login = std::ranges::find(login_variables, scheme, &LoginVariables::scheme);
@@ -289,9 +298,10 @@ class ComposeDrafter {
     const std::string database = reference_to(service, login->database);
     std::string replica_set;
     RE2::PartialMatch(service.command, R"(--replSet[ =]+([\w-]+))", &replica_set);
-    return fmt::format("{}://{}{}{}{}{}{}", scheme, user, password.empty() ? "" : ":" + password,
+    return fmt::format("{}://{}{}{}{}{}{}", scheme, part_of_url(user),
+                       password.empty() ? "" : ":" + part_of_url(password),
                        user.empty() && password.empty() ? "" : "@", address,
-                       database.empty() ? "" : "/" + database,
+                       database.empty() ? "" : "/" + part_of_url(database),
                        replica_set.empty() ? "" : "?replicaSet=" + replica_set);
   }
 
@@ -375,7 +385,7 @@ class ComposeDrafter {
       if (files.empty() && !std::filesystem::is_directory(source, ignored))
         others.push_back(source);
       for (const auto& entry : std::filesystem::directory_iterator(source, ignored)) {
-        if (RE2::PartialMatch(entry.path().string(), R"(\.(sh|js|gz|xz|zst)$)"))
+        if (RE2::PartialMatch(entry.path().string(), R"(\.(sh|js|gz|xz|zst)$|\s.*\.sql$)"))
           others.push_back(entry.path());
       }
       std::ranges::sort(others);

@@ -65,9 +65,10 @@ std::vector<fs::path> sql_files_at(const fs::path& path) {
   std::error_code ignored;
   std::vector<fs::path> files =
       fs::is_directory(path, ignored) ? entries_of(path) : std::vector{path};
+  // The set-up would run a path with a blank in it as a statement.
   std::erase_if(files, [&](const fs::path& file) {
-    return file.extension() != ".sql" || file.string().ends_with(".down.sql") ||
-           !fs::exists(file, ignored);
+    return file.extension() != ".sql" || RE2::PartialMatch(file.string(), R"(\s)") ||
+           file.string().ends_with(".down.sql") || !fs::exists(file, ignored);
   });
   return files;
 }

@@ -59,8 +59,8 @@ class RabbitConnection final : public QueueConnection {
         amqp_socket_open(amqp_tcp_socket_new(state()), url.address.host.c_str(), url.address.port);
     if (status != AMQP_STATUS_OK) return queue_error(amqp_error_string2(status));
 
-    std::string vhost = url.target.substr(1);
-    if (vhost.empty() || in_capitals(vhost) == "%2F") vhost = "/";
+    std::string vhost = percent_decoded(url.target.substr(1));
+    if (vhost.empty()) vhost = "/";
     const bool is_guest = url.user.empty();
     const amqp_rpc_reply_t login = amqp_login(
         state(), vhost.c_str(), 0, AMQP_DEFAULT_FRAME_SIZE, /*heartbeat=*/0, AMQP_SASL_METHOD_PLAIN,

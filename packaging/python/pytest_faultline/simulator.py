@@ -47,7 +47,9 @@ class Simulator:
         words = shlex.split(command) if isinstance(command, str) else command
         words = ["--", *words] if words else []
         directory = self._root if os.path.samefile(os.curdir, self._start) else os.getcwd()
-        ran, result = self._call(directory, "app", *program.flags(options), *words)
+        # pytest already runs the code of this checkout, whoever owns it.
+        flags = "--trust-checkout", *program.flags(options)
+        ran, result = self._call(directory, "app", *flags, *words)
         if not result.get("violated"):
             return require_held(ran, result)
 

@@ -80,8 +80,7 @@ class VerdictReporter {
     if (result_.outcome != AppOutcome::broken && verdict_.outcome != AppOutcome::held)
       result_.outcome = verdict_.outcome;
     if (has_failed_ && run_.keeps_trace())
-      add_output_files(run_.result.program, seen_, expectation_, verdict_.difference,
-                       secrets_of(run_.scenario));
+      add_output_files(run_.result.program, seen_, expectation_, verdict_.difference);
     return has_failed_;
   }
 

@@ -19,15 +19,14 @@ std::string output_name(const std::string& output) {
   return output.empty() ? std::string(standard_output) : output;
 }
 
-std::string lines_of(const AppTrace& trace, const PassedEnvironment& secrets) {
+std::string lines_of(const AppTrace& trace) {
   std::string lines;
   for (const WrittenRecord& record : trace.written) {
     if (lines.size() > file_bytes_max)
       return lines +
              fmt::format("[Faultline keeps {} MiB. The rest is cut.]\n", file_bytes_max >> 20);
-    lines +=
-        fmt::format("{}\t{}\t{}\n", output_name(record.output),
-                    readable(secrets.masked(record.key)), readable(secrets.masked(record.value)));
+    lines += fmt::format("{}\t{}\t{}\n", output_name(record.output), readable(record.key),
+                         readable(record.value));
   }
   return lines;
 }
@@ -45,16 +44,15 @@ std::map<std::pair<std::string, std::string>, std::string> values_in(const AppTr
 }  // namespace
 
 void add_output_files(ProgramEvidence& evidence, const AppTrace& seen,
-                      const Expectation& expectation, const Difference& difference,
-                      const PassedEnvironment& secrets) {
+                      const Expectation& expectation, const Difference& difference) {
   std::string diff = "--- expected.txt\n+++ output.txt\n";
   const auto add = [&](char sign, const char* what, const auto& values,
                        const checkers::OutputRecord& record) {
     // An item of a batch is shown by itself.
     const auto whole = values.find({record.topic, record.id});
-    const reports::OutputChange& change = evidence.changes.emplace_back(
-        what, output_name(record.topic), readable(secrets.masked(record.key)),
-        readable(secrets.masked(whole != values.end() ? whole->second : record.id)));
+    const reports::OutputChange& change =
+        evidence.changes.emplace_back(what, output_name(record.topic), readable(record.key),
+                                      readable(whole != values.end() ? whole->second : record.id));
     diff += fmt::format("{}{}\t{}\t{}\n", sign, change.output, change.key, change.value);
   };
 
@@ -77,8 +75,8 @@ void add_output_files(ProgramEvidence& evidence, const AppTrace& seen,
     add('+', "unexpected", written, seen.output[index]);
 
   if (evidence.changes.empty()) return;  // The failure is a stall or a warning.
-  evidence.files = {{"expected.txt", lines_of(*expectation.baseline, secrets)},
-                    {"output.txt", lines_of(seen, secrets)},
+  evidence.files = {{"expected.txt", lines_of(*expectation.baseline)},
+                    {"output.txt", lines_of(seen)},
                     {"output.diff", diff}};
 }
 

@@ -9,7 +9,6 @@ namespace faultline::harness {
 /// Adds the differences, and the files expected.txt, output.txt and output.diff. They have a record
 /// on each line: its output, its key and its value, separated by tabs.
 void add_output_files(ProgramEvidence& evidence, const AppTrace& seen,
-                      const Expectation& expectation, const Difference& difference,
-                      const PassedEnvironment& secrets);
+                      const Expectation& expectation, const Difference& difference);
 
 }  // namespace faultline::harness

@@ -154,9 +154,8 @@ class HttpWriter final : public RequestWriter {
       return std::string();
 
     if (response->status < 500) trace.requests.refused.insert(input.number);
-    return fmt::format(
-        "received the status {} ({})", response->status,
-        one_line(trace.identity.secrets().masked(response->body), input_bytes_shown));
+    return fmt::format("received the status {} ({})", response->status,
+                       one_line(response->body, input_bytes_shown));
   }
 
   std::size_t turn_ = 0;

@@ -14,9 +14,9 @@
 #include "harness/programs/application/kafka/login.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/records/applications.h"
+#include "harness/programs/passed_environment.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "runtime/sync.h"
-#include "sim/process/command.h"
 
 namespace faultline::harness {
 namespace {
@@ -430,8 +430,12 @@ std::unique_ptr<Stream> RequestProxy::intercept(const Endpoint& target,
 }
 
 ServeLogin RequestProxy::login() const {
-  return [](Stream& to_program, Stream& to_broker) {
-    return serve_login(to_program, to_broker, sim::process::inherited_value(login_variable));
+  const std::vector<Program>& programs = spec_of(run_.scenario).programs;
+  const auto program = std::ranges::find_if(programs, &Program::login);
+  const std::string login =
+      program != programs.end() ? passed_value(*program, login_variable).value_or("") : "";
+  return [login](Stream& to_program, Stream& to_broker) {
+    return serve_login(to_program, to_broker, login);
   };
 }
 

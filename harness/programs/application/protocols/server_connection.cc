@@ -243,7 +243,7 @@ class ServerConnection final : public InterceptedStream {
     if (kind == nullptr || seen_.calls.size() >= output_records_max) return {};
 
     const auto kept = [this](const std::string& whole) {
-      return one_line(secrets_.masked(whole),
+      return one_line(whole,
                       seen_.calls.size() < whole_calls_max ? whole_call_bytes_max : text_bytes_max);
     };
     if (!transaction_) transaction_ = seen_.calls.size();
@@ -426,8 +426,8 @@ class ServerConnection final : public InterceptedStream {
       seen_.last_server_error += " for " + one_line(call->text, text_bytes_max);
   }
 
-  std::string shown(const WireResponse& response) const {
-    return one_line(secrets_.masked(response.text), text_bytes_max);
+  static std::string shown(const WireResponse& response) {
+    return one_line(response.text, text_bytes_max);
   }
 
   // Records the call's outcome, pauses at its "after" probe, and applies any pending response
@@ -488,7 +488,6 @@ class ServerConnection final : public InterceptedStream {
 
   // These members never change.
   AppTrace& seen_;
-  const PassedEnvironment secrets_ = secrets_of(interceptor().run.scenario);
   const ServerEnd server_;
   const std::uint64_t server_starts_;
   const std::unique_ptr<QueueWatcher> watcher_;  // Null if the server has no queues.

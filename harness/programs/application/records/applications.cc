@@ -66,13 +66,4 @@ bool has_queues(const Scenario& scenario, const Program& server) {
   });
 }
 
-PassedEnvironment secrets_of(const Scenario& scenario) {
-  std::vector<std::string> names;
-  for (const Program& program : spec_of(scenario).programs)
-    names.insert(names.end(), program.pass_environment.begin(), program.pass_environment.end());
-
-  const Result<PassedEnvironment> passed = PassedEnvironment::of(names);
-  return passed ? *passed : PassedEnvironment();
-}
-
 }  // namespace faultline::harness

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "checkers/run_event.h"
-#include "harness/programs/passed_environment.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
@@ -30,8 +29,6 @@ bool has_queues(const Scenario& scenario, const Program& server);
 inline bool has_brokers(const Scenario& scenario) {
   return spec_of(scenario).cluster.brokers.high > 0;
 }
-/// Returns the environment variables that are passed to any application.
-PassedEnvironment secrets_of(const Scenario& scenario);
 
 /// The subject of the events that record an application's starts, exits and output lines.
 inline checkers::Subject about_program() { return {"program", std::string()}; }

@@ -77,8 +77,6 @@ struct Identity::Pattern : RE2 {
 Result<Identity> Identity::of(const Program& program, std::shared_ptr<const InputIds> ids,
                               std::optional<WallTime> date) {
   Identity identity;
-  if (Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment))
-    identity.secrets_ = *std::move(passed);
   identity.id_ = program.id;
   identity.is_last_value_ = program.guarantee == checkers::Guarantee::last_value;
   identity.is_ordered_ = program.ordered;
@@ -192,7 +190,7 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
   const bool has_hidden_columns = id_.empty() && ids.front() != record.value;
   if (record.is_row && is_last_value_ && has_hidden_columns)
     key = first_compared_column(ids.front());
-  const std::string value = secrets_.masked(record.value).substr(0, value_bytes_kept);
+  const std::string value = record.value.substr(0, value_bytes_kept);
 
   std::vector<checkers::OutputRecord> records;
   for (const std::string& id : ids) {
@@ -204,9 +202,8 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
     // input.
     const bool takes_input_key =
         is_ordered_ && inputs.size() == 1 && !is_line && !is_topic(record.output);
-    records.push_back({record.output,
-                       secrets_.masked(takes_input_key ? input_ids_->keys.at(inputs.front()) : key),
-                       secrets_.masked(id), value, std::move(inputs)});
+    records.push_back({record.output, takes_input_key ? input_ids_->keys.at(inputs.front()) : key,
+                       id, value, std::move(inputs)});
   }
   return records;
 }
@@ -236,9 +233,9 @@ std::optional<std::string> Identity::confirmed_by(std::string_view line) const {
   const std::optional<std::string_view> found =
       confirmation_ ? confirmation_->search(line, end) : std::nullopt;
   if (!found) return std::nullopt;
-  if (confirmation_->NumberOfCapturingGroups() > 0) return secrets_.masked(*found);
+  if (confirmation_->NumberOfCapturingGroups() > 0) return std::string(*found);
 
-  return secrets_.masked(line.substr(std::min(line.size(), line.find_first_not_of(" \t:", end))));
+  return std::string(line.substr(std::min(line.size(), line.find_first_not_of(" \t:", end))));
 }
 
 std::string pointer_to(const std::string& member) {

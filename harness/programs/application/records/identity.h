@@ -22,7 +22,6 @@
 #include "base/result.h"
 #include "harness/programs/application/records/input_ids.h"
 #include "harness/programs/application/records/text.h"
-#include "harness/programs/passed_environment.h"
 #include "harness/programs/program.h"
 
 namespace faultline::harness {
@@ -77,7 +76,6 @@ class Identity {
   bool is_time(std::string_view text) const { return without_times(text, date_) == "*"; }
   bool is_last_value() const { return is_last_value_; }
   const InputIds& input_ids() const { return *input_ids_; }
-  const PassedEnvironment& secrets() const { return secrets_; }
 
   std::map<std::string, Comparison> comparisons;  // The key is the output.
 
@@ -88,7 +86,6 @@ class Identity {
   std::string compared_part_of(const std::string& value, const Comparison& comparison) const;
   std::vector<std::string> ids_of(const WrittenRecord& record, const Comparison& comparison) const;
 
-  PassedEnvironment secrets_;  // Reports show records, so the secrets are masked in records too.
   std::string id_;
   std::set<std::string> ignored_;  // The members that the user has named.
   std::optional<WallTime> date_;

@@ -61,7 +61,6 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
       .take_line = take_line,
       .has_work_left = has_work_left,
       .starts = &trace_.starts,
-      .secrets = secrets_of(context_.run.scenario),
       .subjects = {about_program()},
       .is_spare = std::ssize(nodes_) >= program_.count};
 
@@ -112,7 +111,7 @@ void Instances::take_assertions(const ProgramNode& node) {
   const std::string lines = node.machine()->take_file(assertions_file, assertions_bytes_max);
   if (lines.size() == assertions_bytes_max)
     check(Error(Errc::too_large, "the program writes more than 4 MiB of assertions"));
-  read_assertions(trace_.identity.secrets().masked(lines), trace_.assertions);
+  read_assertions(lines, trace_.assertions);
 }
 
 bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {

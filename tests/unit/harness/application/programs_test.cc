@@ -1,16 +1,21 @@
 // Tests the pure decisions about an unmodified program: when its input arrives, and which errors it
 // can get.
 #include <algorithm>
-#include <cstdlib>
 
 #include "broker/protocol/messages.h"
 #include "catch2.h"
 #include "harness/programs/application/check/baselines.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/kafka/responses.h"
+#include "harness/programs/application/system.h"
 #include "harness/programs/application/trace/input_schedule.h"
 #include "harness/programs/passed_environment.h"
+#include "harness/programs/presets.h"
 #include "harness/programs/service_manager.h"
+#include "harness/programs/template.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/shrink/parts.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
 namespace {
@@ -49,13 +54,49 @@ TEST_CASE("programs: the restart delay grows in a crash loop, and is reset by on
   CHECK(delay.after(1s) == 2s);
 }
 
-TEST_CASE("programs: a passed value is also masked when it is escaped for JSON or for a URL") {
-  REQUIRE(::setenv("FAULTLINE_TEST_SECRET", "p\"\xc3\xa4/secret", 1) == 0);
-  const PassedEnvironment passed = PassedEnvironment::of({"FAULTLINE_TEST_SECRET"}).value();
+TEST_CASE("programs: the secrets include the passwords in the values of every program") {
+  std::vector<Program> programs(2);
+  programs[1].pass_environment = {"A", "B", "C", "D"};
+  programs[1].login = true;
+  programs[1].passed_values = {{"A", "amqp://a:one%40@x,amqp://b:two@y"},
+                               {"B", "jdbc:mysql://db/shop?password=three&ssl=true"},
+                               {"C", "shop:fo@ur@tcp(db:3306)/shop"},
+                               {"D", "redis://:fi/ve@cache"},
+                               {login_variable, "alice:six"}};
 
-  for (const char* line :
-       {"p\"\xc3\xa4/secret", "p\\\"\xc3\xa4/secret", "p\\\"\\u00e4/secret", "p%22%C3%A4%2Fsecret"})
-    CHECK(passed.masked(line).find_first_not_of('*') == std::string::npos);
+  const std::vector<std::string> secrets = secrets_of(programs);
+  for (const char* password : {"one%40", "one@", "two", "three", "fo@ur", "fi/ve", "six"})
+    CHECK(std::ranges::count(secrets, password) > 0);
+}
+
+TEST_CASE("programs: shrinking keeps the passed values, and no scenario file has them") {
+  Scenario scenario(application_system());
+  Program& program = spec_of(scenario).programs.emplace_back();
+  program.pass_environment = {"TOKEN"};
+  program.passed_values = {{"TOKEN", "open-sesame"}};
+  CHECK(write_scenario(scenario).find("open-sesame") == std::string::npos);
+
+  const std::vector<Division> divisions = divisions_of(application_system());
+  const Division& settings = *find_division(divisions, "settings");
+  const Scenario smaller = settings.without(scenario, std::vector(settings.count(scenario), true));
+  CHECK(passed_value(spec_of(smaller).programs.at(0), "TOKEN") == "open-sesame");
+}
+
+TEST_CASE("programs: the login in a URL is decoded, and reaches scripts only in variables") {
+  const Program redis = preset_for("redis://:p%40ss'word@cache").value();
+  CHECK(std::ranges::count(parameter_variables(redis, {}), "PARAM_PASSWORD=p@ss'word") == 1);
+  CHECK(fill_template(redis.exports.at("REDIS_URL").text, redis, "redis-0", {}).value() ==
+        "redis://:p%40ss%27word@redis-0:6379/0");
+  CHECK_FALSE(preset_for("postgres://a%00b@db/shop").has_value());
+
+  for (const std::string scheme : {"postgres", "mysql", "redis", "amqp", "s3", "mongodb"}) {
+    const Program server = preset_for(scheme + "://pasted:pasted@host/pasted").value();
+    std::string scripts = server.init + server.query + server.script;
+    for (const auto& [name, file] : server.files) scripts += file.text;
+    if (server.command.front().ends_with("sh")) scripts += server.command.back();
+    CAPTURE(scheme);
+    CHECK(fill_template(scripts, server, "node-0", {}).value().find("pasted") == std::string::npos);
+  }
 }
 
 TEST_CASE(

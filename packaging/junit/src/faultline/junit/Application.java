@@ -70,7 +70,8 @@ public final class Application {
   /** Searches for a failure with {@code faultline app}. */
   public void assertHeld() {
     wasRun = true;
-    var words = new ArrayList<>(List.of("app", "--json", "--no-github"));
+    // JUnit already runs the code of this checkout, whoever owns it.
+    var words = new ArrayList<>(List.of("app", "--json", "--no-github", "--trust-checkout"));
     words.addAll(List.of("--out", newFolder.get().toString()));
     words.addAll(options);
     if (!command().isEmpty())
