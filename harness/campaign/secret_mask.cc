@@ -90,7 +90,8 @@ std::vector<EscapeReading> readings_of(std::string_view text) {
 bool is_at_cut(std::string_view text) {
   constexpr std::size_t escape_bytes_max = 6;
   if (!text.empty() && begins_escape(text.front()))
-    text.remove_prefix(length_of_run(text.substr(0, escape_bytes_max), "\\%xu0123456789abcdefABCDEF"));
+    text.remove_prefix(
+        length_of_run(text.substr(0, escape_bytes_max), "\\%xu0123456789abcdefABCDEF"));
   if (text.starts_with(' ')) text.remove_prefix(1);
   return text.starts_with(ellipses[0]) || text.starts_with(ellipses[1]);
 }
@@ -160,7 +161,8 @@ void find_beginnings(std::string_view text, std::span<const std::string> secrets
                      std::vector<SecretPlace>& places) {
   bool may_begin[256] = {};
   for (const std::string& secret : secrets) may_begin[static_cast<std::uint8_t>(secret[0])] = true;
-  for (const char letter : std::string_view("\\%&+")) may_begin[static_cast<std::uint8_t>(letter)] = true;
+  for (const char letter : std::string_view("\\%&+"))
+    may_begin[static_cast<std::uint8_t>(letter)] = true;
 
   const char* const bytes = text.data();
   for (std::size_t at = 0, end = text.size(); at + 1 < end; ++at) {

@@ -17,9 +17,8 @@ TEST_CASE("secret mask: a secret is found however it is escaped, also twice") {
   const SecretMask mask = mask_for({"p\"\xc3\xa4/s'e<c&ret"});
   for (const char* spelling :
        {"p\"\xc3\xa4/s'e<c&ret", R"(p\"\u00e4\/s'e\u003cc&ret)", R"(p\\\"\\u00E4/s'e<c&ret)",
-        "p%22%C3%A4%2Fs%27e%3Cc%26ret", "p%2522%25c3%25a4/s'e<c&ret",
-        R"(p"\xc3\xa4/s\'e<c&ret)", R"(p&quot;\xc3\xa4/s'e&lt;c&amp;ret)",
-        "p\"\xc3\xa4/s''e<c&ret", "p\" /s'e<c&ret"}) {
+        "p%22%C3%A4%2Fs%27e%3Cc%26ret", "p%2522%25c3%25a4/s'e<c&ret", R"(p"\xc3\xa4/s\'e<c&ret)",
+        R"(p&quot;\xc3\xa4/s'e&lt;c&amp;ret)", "p\"\xc3\xa4/s''e<c&ret", "p\" /s'e<c&ret"}) {
     CAPTURE(spelling);
     CHECK(mask.masked("a " + std::string(spelling) + " b") == "a *** b");
   }
@@ -61,9 +60,10 @@ TEST_CASE("secret mask: a public name is not masked, whenever it becomes known")
 
 TEST_CASE("secret mask: JSON keeps its keys, numbers and escapes") {
   const SecretMask mask = mask_for({"10000000", "warnings", "\"quoted-1", "Bearer-77"});
-  CHECK(mask.masked_document(
-            R"({"warnings": ["a \"quoted-1 warnings"], "ns": 10000000, "Bearer-77": "10000000"})") ==
-        R"({"warnings": ["a *** ***"], "ns": 10000000, "***": "***"})");
+  CHECK(
+      mask.masked_document(
+          R"({"warnings": ["a \"quoted-1 warnings"], "ns": 10000000, "Bearer-77": "10000000"})") ==
+      R"({"warnings": ["a *** ***"], "ns": 10000000, "***": "***"})");
   CHECK(mask.masked_document("{10000000") == "{***");
 }
 
