@@ -49,7 +49,7 @@ struct ReportedProblem {
 constexpr auto reported_problems = std::to_array<ReportedProblem>({
     {"server_not_ready", health::Severity::warning, "wait for it, and stop no other server"},
     {"lagging_voter", health::Severity::warning,
-     "start it or wait for it, and stop no other server"},
+     "wait for it if it runs, or else start it; stop no other server"},
     {"stale_address", health::Severity::warning,
      "check DNS, the firewall, and the server's line in zoo.cfg"},
     {"second_process", health::Severity::warning,
@@ -57,6 +57,13 @@ constexpr auto reported_problems = std::to_array<ReportedProblem>({
     {"unconfirmed_move", health::Severity::warning,
      "if it is a copy, stop it; if the server has moved, change its line in each zoo.cfg, or use "
      "`reconfig`"},
+    {"sole_voter", health::Severity::warning,
+     "start the other participants, and give all servers the same `server.N` lines"},
+    {"unresolved_name", health::Severity::warning,
+     "put the name back into DNS; or give the server its new name, in each zoo.cfg or with "
+     "`reconfig`"},
+    {"no_quorum_in_settings", health::Severity::warning,
+     "put the `server.N` lines back into that file; the server needs no restart"},
     {"full_limit", health::Severity::critical,
      "delete znodes or close sessions, add space, or raise the limit"},
     {"unusable_store", health::Severity::warning,
@@ -66,6 +73,11 @@ constexpr auto reported_problems = std::to_array<ReportedProblem>({
 // The risks that a Faultline server reports in lines such as "Risk: ID SENTENCE", and their fixes.
 constexpr auto reported_risks = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"different_store", "correct these files; if they are right, restart that server"},
+    {"members_differ",
+     "finish the rolling change, or correct that file and restart the server; the voters change "
+     "only when the files of a majority agree"},
+    {"unreadable_settings", "check that file before you restart the server"},
+    {"participant_without_vote", "start that server, or remove its line; if it runs, read its log"},
 });
 
 /// Returns the id and the sentence of each line that begins with `key`.

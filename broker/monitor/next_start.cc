@@ -3,9 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
-#include "runtime/name_checker.h"
+#include "quorum/node/voter_names.h"
 #include "runtime/sync.h"
 
 namespace faultline {
@@ -14,7 +15,6 @@ namespace {
 using FindingKind = raft::NodeProblem::Kind;
 
 constexpr Duration settings_read_interval = 1s;
-constexpr Duration name_check_interval = 2s;
 constexpr const char* bootstrap_key = "controller.quorum.bootstrap.servers";
 
 /// Returns phrases such as "lacks voter 4".
@@ -87,17 +87,7 @@ Result<> NextStart::follow_settings(const ReadSettings& read) {
 }
 
 Result<> NextStart::follow_names(const raft::Core& core) {
-  for (;;) {
-    std::map<std::string, std::string> unresolved;
-    for (const raft::Voter& voter : raft::VoterSet(core.voters())) {
-      const Result<Endpoint> address = parse_endpoint(voter.endpoint);
-      const Result<> resolved = address ? check_name(env_.network, address->host) : Result<>();
-      if (!resolved && resolved.error() == Errc::cancelled) return resolved;
-      if (!resolved) unresolved[voter.endpoint] = resolved.error().detail;
-    }
-    unresolved_ = std::move(unresolved);
-    TRY(sleep_until(after(env_.clock.now(), name_check_interval)));
-  }
+  return quorum::watch_voter_names(env_, core, unresolved_);
 }
 
 std::vector<raft::NodeProblem> NextStart::findings(const raft::Core& core) const {
@@ -111,15 +101,7 @@ std::vector<raft::NodeProblem> NextStart::findings(const raft::Core& core) const
                   "are not known"});
   }
 
-  for (const raft::Voter& voter : core.voters()) {
-    const auto error = unresolved_.find(voter.endpoint);
-    if (error == unresolved_.end()) continue;
-    found.push_back({FindingKind::unresolved_name, voter.key.node,
-                     fmt::format("the quorum's log has voter {} at {}, which node {} cannot "
-                                 "resolve ({}): a node that restarts will not find it",
-                                 voter.key.node.value(), voter.endpoint, core.self().node.value(),
-                                 error->second)});
-  }
+  std::ranges::move(quorum::unresolved_names(core, unresolved_), std::back_inserter(found));
   return found;
 }
 

@@ -58,9 +58,13 @@ inline constexpr std::array of_zookeeper{
     &zookeeper_3144,   &zookeeper_3145,    &zookeeper_4799,    &clickhouse_28190, &clickhouse_28197,
     &clickhouse_90016, &clickhouse_116690, &clickhouse_121361, &zetcd_b9d30b0};
 
-/// Only an operator's procedures show this bug, so it is not in the list above.
+// Only an operator's procedures show the following bugs, so they are not in the list above.
+
 inline constexpr Bug ready_before_voting{
     "ready-before-voting", "a server with a new disk is ready and healthy before it votes",
     "`health` succeeds only if the next server may be stopped"};
+inline constexpr Bug leaders_file_decides{
+    "leaders-file-decides", "the leader makes the servers in its own zoo.cfg the voters",
+    "the voters change only when the files of several of them agree"};
 
 }  // namespace faultline::bugs

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <variant>
 
 #include "base/text.h"
 
@@ -15,15 +14,7 @@ constexpr std::int64_t an_hour_ms = 3'600'000;
 
 constexpr std::int64_t default_metrics_port = 7000;
 
-struct ConfigKey {
-  std::string_view name;
-  std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*>
-      member;
-  std::int64_t min = 0;
-  std::int64_t max = INT64_MAX / 4;
-};
-
-constexpr auto config_keys = std::to_array<ConfigKey>({
+constexpr auto config_keys = std::to_array<ServerKey>({
     {"tickTime", &ServerConfig::tick_ms, 10, an_hour_ms},
     {"minSessionTimeout", &ServerConfig::session_timeout_ms_min, -1, INT32_MAX},
     {"maxSessionTimeout", &ServerConfig::session_timeout_ms_max, -1, INT32_MAX},
@@ -88,7 +79,7 @@ std::string_view without_prefix(std::string_view key) {
   return key.starts_with(prefix) ? key.substr(prefix.size()) : key;
 }
 
-Result<> set_value(ServerConfig& config, const ConfigKey& key, std::string_view value) {
+Result<> set_value(ServerConfig& config, const ServerKey& key, std::string_view value) {
   const auto expected = [&](const std::string& what) {
     return Error(Errc::invalid_argument,
                  fmt::format("{}: expected {}, got '{}'", key.name, what, value));
@@ -115,14 +106,16 @@ tls::ClientAuth client_auth_named(std::string_view name) {
 
 }  // namespace
 
+std::span<const ServerKey> server_keys() { return config_keys; }
+
 bool ServerConfig::has_key(std::string_view key) {
-  return std::ranges::count(config_keys, without_prefix(key), &ConfigKey::name) > 0;
+  return std::ranges::count(config_keys, without_prefix(key), &ServerKey::name) > 0;
 }
 
 Result<> ServerConfig::set(std::string_view key, std::string_view value) {
   key = without_prefix(key);
   if (has_key(key))
-    return set_value(*this, *std::ranges::find(config_keys, key, &ConfigKey::name), value);
+    return set_value(*this, *std::ranges::find(config_keys, key, &ServerKey::name), value);
   if (key.starts_with("server.")) {
     const auto [server, member] = TRY(parse_member(key, value));
     members[server] = member;

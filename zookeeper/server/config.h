@@ -5,8 +5,10 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "base/cluster_key.h"
@@ -104,5 +106,17 @@ struct ServerConfig {
   }
   tls::Settings tls_settings() const;
 };
+
+/// A key of zoo.cfg, and the member that it sets.
+struct ServerKey {
+  std::string_view name;
+  std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*>
+      member;
+  std::int64_t min = 0;  // The range of a number.
+  std::int64_t max = INT64_MAX / 4;
+};
+
+/// Returns the keys that take effect, except for the `server.N` lines.
+std::span<const ServerKey> server_keys();
 
 }  // namespace faultline::zookeeper

@@ -145,6 +145,9 @@ std::string problem_lines(const Service& service) {
   const std::string name = fmt::format("server {}", config.id);
 
   std::string text = fmt::format("Voters: {}\n", node.core().voters().size());
+  for (const MemberFinding& found : service.next_start.findings())
+    text += fmt::format("{}: {} {}\n", found.forbids_restart ? "Problem" : "Risk", found.id,
+                        found.what);
   for (const raft::NodeProblem& problem : node.problems())
     text += problem_line(to_string(problem.kind), problem.what);
   if (const std::string why = service.why_not_ready(); !why.empty())

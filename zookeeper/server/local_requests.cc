@@ -6,6 +6,7 @@
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
 #include "zookeeper/server/connection.h"
+#include "zookeeper/server/membership.h"
 #include "zookeeper/server/service.h"
 #include "zookeeper/tree/reads.h"
 
@@ -77,9 +78,14 @@ ErrorCode Connection::refusal_of(const Reconfig& change) const {
   if (static_cast<std::size_t>(live) <= count_participants(*members) / 2)
     return ErrorCode::new_config_no_quorum;
 
+  const Members present = service_.replica.state().configuration().members;
+  const bool removes_voter =
+      !std::ranges::includes(participants_of(*members), participants_of(present));
+  if (removes_voter && !majority_answers(service_.env.tasks, service_.replica.node(), *members))
+    return ErrorCode::new_config_no_quorum;
+
   // A server that does not run yet may join, as in Apache ZooKeeper. It gets no vote until it
   // answers at its address (membership.h).
-  const Members present = service_.replica.state().configuration().members;
   for (const std::int32_t id : live_servers) {
     if (present.contains(id) || !members->contains(id) || is_wildcard(members->at(id).address))
       continue;

@@ -15,17 +15,6 @@ bool is_participant(const Members& members, raft::NodeId node) {
   return member != members.end() && !member->second.is_observer;
 }
 
-/// Returns whether the member lists differ. A wildcard address matches any address, because a
-/// server's configuration file may use a wildcard for its own address.
-bool differs(const Members& logged, const Members& configured) {
-  return !std::ranges::equal(logged, configured, [](const auto& a, const auto& b) {
-    Member same_address = b.second;
-    if (is_wildcard(a.second.address) || is_wildcard(b.second.address))
-      same_address.address = a.second.address;
-    return a.first == b.first && a.second == same_address;
-  });
-}
-
 /// Returns the participants that follow this leader without a vote.
 std::vector<raft::ReplicaKey> waiting_for_vote(const raft::Core& core, const Members& members,
                                                Time heard_since) {
@@ -39,18 +28,20 @@ std::vector<raft::ReplicaKey> waiting_for_vote(const raft::Core& core, const Mem
 }
 
 /// Returns the address for the server's entry in the log, if the server answers at its address in
-/// the configuration. This server's file only fills in for a wildcard, because the file may be
-/// older than a reconfig. Suspends.
+/// the configuration. With reconfig, this server's file only fills in for a wildcard, because the
+/// file may be older than a reconfig. Without it, the file may have its own name for the server.
+/// Suspends.
 std::optional<std::string> confirmed_address(quorum::Node& node, const raft::ReplicaKey& key,
                                              const Endpoint& member) {
   const quorum::NodeConfig& config = node.config();
   if (!is_wildcard(member)) {
-    if (!node.check_address(key, member)) return std::nullopt;
-    return config.settings_confirm_moves ? "" : to_string(member);
+    if (node.check_address(key, member))
+      return config.settings_confirm_moves ? "" : to_string(member);
+    if (!config.settings_confirm_moves) return std::nullopt;
   }
 
   const auto own_line = config.bootstrap.find(key.node);
-  if (own_line == config.bootstrap.end()) return std::nullopt;
+  if (own_line == config.bootstrap.end() || own_line->second == member) return std::nullopt;
   return node.check_address(key, own_line->second) ? std::optional<std::string>("") : std::nullopt;
 }
 
@@ -77,6 +68,38 @@ bool admit(Replica& replica, const Members& members, Time heard_since) {
     }
   }
   return false;
+}
+
+/// Returns what /zookeeper/config should say instead of `logged`.
+Members wanted_members(const raft::Core& core, const Members& logged, const ServerConfig& config,
+                       const MemberFiles& files) {
+  // Known bug: an outdated file removes voters as soon as its server leads.
+  if (bug(bugs::leaders_file_decides) && !config.is_reconfig_enabled) return config.members;
+
+  ServerIds voters;
+  for (const raft::Voter& voter : core.voters()) voters.insert(voter.key.node.value());
+  if (const std::optional<Members> agreed = agreed_members(logged, voters, files)) return *agreed;
+
+  // If reconfig is enabled, the files define only the first members.
+  if (logged.empty())
+    return config.is_reconfig_enabled || participants_of(config.members) == voters ? config.members
+                                                                                   : logged;
+  if (!config.is_reconfig_enabled) return logged;
+  return at_current_addresses(logged, core.voters_at_commit(), config.members);
+}
+
+/// Removes one voter that is no participant. It stays for as long as a participant that should
+/// replace it has no vote, if the ensemble would otherwise not survive a crash.
+void dismiss(Replica& replica, const Members& members) {
+  constexpr std::size_t voters_for_one_crash = 3;
+  const raft::VoterSet voters = replica.core().voters();
+  if (voters.size() <= std::min(count_participants(members), voters_for_one_crash)) return;
+
+  for (const raft::Voter& voter : voters) {
+    if (!is_participant(members, voter.key.node) &&
+        replica.node().remove_voter(voter.key).rejection == raft::Rejection::none)
+      return;
+  }
 }
 
 }  // namespace
@@ -111,16 +134,11 @@ Members at_current_addresses(const Members& members, const raft::VoterSet& voter
   return current;
 }
 
-void reconcile_members(Replica& replica, const ServerConfig& config, const Clock& clock) {
+void reconcile_members(Replica& replica, const ServerConfig& config, const MemberFiles& files,
+                       const Clock& clock) {
   if (config.members.empty()) return;
   const Members members = replica.state().configuration().members;
-  // If reconfig is enabled, the configuration files define only the initial members.
-  Members wanted = members;
-  if (members.empty() || (!config.is_reconfig_enabled && differs(members, config.members))) {
-    wanted = config.members;
-  } else if (config.is_reconfig_enabled) {
-    wanted = at_current_addresses(members, replica.core().voters_at_commit(), config.members);
-  }
+  const Members wanted = wanted_members(replica.core(), members, config, files);
   if (wanted != members) {
     const std::string text = to_string(Configuration{wanted});
     return replica.propose_once({{.kind = Command::Kind::configure,
@@ -128,12 +146,24 @@ void reconcile_members(Replica& replica, const ServerConfig& config, const Clock
                                   .text = text}});
   }
 
-  if (admit(replica, members, clock.now() - replica.core().config().election_timeout)) return;
-  for (const raft::Voter& voter : raft::VoterSet(replica.core().voters())) {
-    if (!is_participant(members, voter.key.node) &&
-        replica.node().remove_voter(voter.key).rejection == raft::Rejection::none)
-      return;
+  if (!admit(replica, members, clock.now() - replica.core().config().election_timeout))
+    dismiss(replica, members);
+}
+
+bool majority_answers(Tasks& tasks, quorum::Node& node, const Members& members) {
+  std::size_t missing = count_participants(members) / 2 + 1;
+  TaskGroup asking(tasks);
+  for (const std::int32_t id : participants_of(members)) {
+    asking.spawn("inquiry", [&, id] {
+      const raft::NodeId peer(id);
+      const Endpoint address = node.endpoint_of(peer).value_or(members.at(id).address);
+      const bool answers =
+          peer == node.core().self().node || node.check_address({peer, {}}, address);
+      if (answers && missing > 0 && --missing == 0) asking.cancel();
+    });
   }
+  asking.join();
+  return missing == 0;
 }
 
 bool waits_for_vote(const Replica& replica, const ServerConfig& config) {

@@ -4,13 +4,19 @@
 #pragma once
 
 #include "zookeeper/server/config.h"
+#include "zookeeper/server/member_files.h"
 #include "zookeeper/server/replica.h"
 
 namespace faultline::zookeeper {
 
 /// Makes the next change, if one is due. Suspends while it checks the address of a new voter.
 /// Requires: replica.is_active_leader().
-void reconcile_members(Replica& replica, const ServerConfig& config, const Clock& clock);
+void reconcile_members(Replica& replica, const ServerConfig& config, const MemberFiles& files,
+                       const Clock& clock);
+
+/// Returns whether a majority of the participants of `members` answers this server now. A list of
+/// the servers that were heard lately still has one that has just crashed. Suspends.
+bool majority_answers(Tasks& tasks, quorum::Node& node, const Members& members);
 
 /// Returns `members` with the addresses that the quorum's log has for the voters, which differ
 /// after a move or a restore on other machines. If no voter is left at its old address, the members

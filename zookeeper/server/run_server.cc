@@ -47,7 +47,8 @@ Result<> run_rounds(Service& service) {
 Result<> run_membership(Service& service) {
   for (;;) {
     if (service.replica.is_active_leader())
-      reconcile_members(service.replica, service.config, service.env.clock);
+      reconcile_members(service.replica, service.config, service.sessions.files_of_voters(),
+                        service.env.clock);
     TRY(sleep_until(after(service.now(), service.config.round_interval())));
   }
 }
@@ -167,6 +168,8 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
 
   Parts parts(env.tasks);
   if (monitor.is_wanted()) parts.start("monitor", [&] { return monitor.run(service, tls.get()); });
+  if (monitor.is_wanted() && !config.members.empty())
+    parts.start("next start", [&] { return service.next_start.run(observer.read_config); });
   parts.start("quorum", [&] { return replica.node().run(); });
   parts.start("proposer", [&] { return replica.proposer().run(); });
   parts.start("session reports", [&] { return service.sessions.run_reports(); });

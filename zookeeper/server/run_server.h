@@ -19,7 +19,7 @@ struct ServerObserver {
   std::function<void()> on_closing = [] {};
   /// If this function is set, the cluster key can be replaced while the server runs.
   quorum::ReadKey read_key = {};
-  /// If this function is set, `faultline health` checks the stores that the settings name now.
+  /// If this function is set, `faultline health` also checks what the next start would load.
   ReadConfig read_config = {};
 };
 

@@ -25,6 +25,7 @@ Service::Service(Env& environment, const ServerConfig& settings, Replica& own_re
       config(settings),
       replica(own_replica),
       sessions(env, config, replica, disk),
+      next_start(env, config, replica),
       watches(config.watch_bytes_max),
       memory(config.traffic_bytes_max),
       disk_(disk),

@@ -11,6 +11,7 @@
 #include "tls/context.h"
 #include "zookeeper/server/config.h"
 #include "zookeeper/server/connection.h"
+#include "zookeeper/server/next_start.h"
 #include "zookeeper/server/replica.h"
 #include "zookeeper/server/session_tracker.h"
 #include "zookeeper/server/store_check.h"
@@ -30,6 +31,7 @@ class Service {
   const ServerConfig& config;
   Replica& replica;
   SessionTracker sessions;
+  NextStart next_start;
   WatchTable watches;
   MemoryPool memory;                   // The memory for requests and responses.
   MemoryAccount event_memory{memory};  // The memory of all EventBatches.

@@ -9,6 +9,14 @@ namespace {
 
 constexpr TracePoint session_expires{"zookeeper.session_expires", TraceLevel::notice};
 
+// A file has at most 255 lines, each with two host names.
+constexpr std::size_t file_bytes_max = std::size_t{256} << 10;
+
+std::string reported_file(const ServerConfig& config) {
+  if (config.is_reconfig_enabled || config.members.empty()) return {};
+  return to_string(Configuration{config.members});
+}
+
 }  // namespace
 
 SessionTracker::SessionTracker(Env& env, const ServerConfig& config, Replica& replica,
@@ -18,6 +26,7 @@ SessionTracker::SessionTracker(Env& env, const ServerConfig& config, Replica& re
       replica_(replica),
       disk_(disk),
       started_at_(env.clock.now()),
+      own_file_(reported_file(config)),
       last_report_at_(started_at_) {
   replica.node().on_note([this](const raft::ReplicaKey& from, const Slice& bytes) {
     if (const Result<Note> note = from_jute<Note>(bytes)) take(from, *note);
@@ -48,6 +57,7 @@ Result<> SessionTracker::run_reports() {
       Note report{.made_at_ns = last_report_at_.time_since_epoch().count()};
       for (const auto& [session, since] : active_) report.sessions.push_back(session);
       if (!disk_.suffices_for(DiskUse::produced, 0)) report.full_servers = {config_.id};
+      report.file = own_file_;
       send(*leader, report);
     }
     TRY(sleep_until(after(env_.clock.now(), config_.round_interval())));
@@ -68,6 +78,29 @@ void SessionTracker::take(const raft::ReplicaKey& from, const Note& note) {
   unconfirmed_[from] = note.made_at_ns;
   reported_at_[from.node.value()] = env_.clock.now();
   reported_full_[from.node.value()] = !note.full_servers.empty();
+  take_file(from, note.file);
+}
+
+void SessionTracker::take_file(const raft::ReplicaKey& from, const std::string& text) {
+  const raft::VoterSet& voters = replica_.core().voters();
+  std::erase_if(reported_files_, [&](const auto& file) { return !voters.contains(file.first); });
+  if (!voters.contains(from) || text.size() > file_bytes_max) return;
+
+  ReportedFile& file = reported_files_[from];
+  file.at = env_.clock.now();
+  if (file.text == text) return;
+  file.text = text;
+  const Result<Configuration> parsed = parse_configuration(text);
+  file.members = parsed ? parsed->members : Members();
+}
+
+MemberFiles SessionTracker::files_of_voters() const {
+  MemberFiles files;
+  for (const auto& [voter, file] : reported_files_) {
+    const bool is_recent = env_.clock.now() <= after(file.at, config_.tick());
+    if (is_recent && count_participants(file.members) > 0) files[voter.node.value()] = file.members;
+  }
+  return files;
 }
 
 void SessionTracker::take_confirmation(const Note& confirmation) {

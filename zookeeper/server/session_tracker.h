@@ -11,15 +11,18 @@
 // docs/internals/decisions/0028-zookeeper.md.
 //
 // A report also says whether its server's disk is full, and a confirmation names all such servers.
+// Without reconfig, a report has the members of the server's zoo.cfg too (member_files.h).
 #pragma once
 
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "reserve/disk_budget.h"
 #include "zookeeper/server/config.h"
+#include "zookeeper/server/member_files.h"
 #include "zookeeper/server/replica.h"
 #include "zookeeper/server/session_timers.h"
 
@@ -46,6 +49,8 @@ class SessionTracker {
   /// Returns whether `server` is alive and has not reported a full disk. Before the first
   /// confirmation, returns true for every server.
   bool may_have_space(std::int32_t server) const;
+  /// On the leader, returns the files of the voters that have reported within the last tick.
+  MemberFiles files_of_voters() const;
 
  private:
   struct Note {
@@ -55,6 +60,7 @@ class SessionTracker {
     std::vector<std::int32_t> live_servers{};
     /// In a report, this list holds the sender or is empty. Older servers neither send nor read it.
     std::vector<std::int32_t> full_servers{};
+    std::string file{};  // The `server.N` lines. Older servers neither send nor read them.
 
     static bool fields(auto& io, auto& self) {
       if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers))
@@ -62,12 +68,23 @@ class SessionTracker {
       if constexpr (std::remove_reference_t<decltype(io)>::reads) {
         if (io.remaining() == 0) return true;
       }
-      return io(self.full_servers);
+      if (!io(self.full_servers)) return false;
+      if constexpr (std::remove_reference_t<decltype(io)>::reads) {
+        return io.remaining() == 0 || io(self.file);
+      } else {
+        return self.file.empty() || io(self.file);
+      }
     }
+  };
+  struct ReportedFile {
+    std::string text;
+    Members members;  // This is empty if the text cannot be parsed.
+    Time at;
   };
 
   void send(const raft::ReplicaKey& to, const Note& note);
   void take(const raft::ReplicaKey& from, const Note& note);
+  void take_file(const raft::ReplicaKey& from, const std::string& text);
   void take_confirmation(const Note& confirmation);
   SessionTimers* timers();
   void confirm_and_expire();
@@ -79,6 +96,7 @@ class SessionTracker {
   Replica& replica_;
   const DiskBudget& disk_;
   const Time started_at_;
+  const std::string own_file_;  // This is empty if the files do not decide who votes.
 
   // State of every server.
   /// Maps each active session to the time of the last report before its activity.
@@ -94,6 +112,7 @@ class SessionTracker {
   std::map<raft::ReplicaKey, std::int64_t> unconfirmed_;  // The time of each server's last report.
   std::map<std::int32_t, Time> reported_at_;
   std::map<std::int32_t, bool> reported_full_;
+  std::map<raft::ReplicaKey, ReportedFile> reported_files_;
 };
 
 }  // namespace faultline::zookeeper

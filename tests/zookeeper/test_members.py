@@ -1,0 +1,108 @@
+"""The `server.N` lines of an ensemble without reconfig are changed by rolling restarts.
+
+FAULTLINE_PREVIOUS names an older program, from which the last test upgrades.
+"""
+
+import json
+import os
+import subprocess
+
+from bench.versus.clusters import wait_for
+from zookeeper import wire
+from zookeeper.case import FAULTLINE, TIMEOUT, Case
+from zookeeper.ensemble import faultline_command
+
+# Elections take half a tick.
+SHORT_TICK = "tickTime=1000"
+
+
+class Members(Case):
+    def found(self, members, nodes=(1, 2, 3, 4, 5), program=FAULTLINE):
+        self.prepare(SHORT_TICK, nodes=nodes).command = faultline_command(program)
+        for node in members:
+            self.ensemble.configure(node, members)
+        self.ensemble.start(members)
+        self.await_health(members)
+
+    def health(self, nodes):
+        """Returns the exit status, and the ids of the problems and of the advice."""
+        servers = ",".join(self.ensemble.addresses[node] for node in nodes)
+        command = [FAULTLINE, "health", "--zookeeper", servers, "--json"]
+        done = subprocess.run(command, capture_output=True, timeout=TIMEOUT)
+        report = json.loads(done.stdout)
+        ids = ({each["id"] for each in report.get(kind, [])} for kind in ("problems", "advice"))
+        return done.returncode, *ids
+
+    def await_health(self, nodes, advice=()):
+        wait_for(f"health with {advice}", lambda: self.health(nodes) == (0, set(), set(advice)))
+
+    def restart(self, node, members):
+        self.ensemble.kill(node)
+        self.ensemble.configure(node, members)
+        self.ensemble.start([node])
+
+    def roll(self, nodes, members):
+        for node in nodes:
+            self.restart(node, members)
+            wait_for("health", lambda: self.health(nodes)[0] == 0)
+
+    def test_an_outdated_file_is_named_and_changes_no_vote_when_its_server_leads(self):
+        present = (3, 4, 5)
+        self.found(present)
+        self.restart(3, (1, 2, 3))
+        self.await_health(present, ["members_differ"])
+
+        while (leader := self.ensemble.leader()) != 3:
+            self.restart(leader, present)
+            self.await_health(present, ["members_differ"])
+        self.succeed(self.session(3), wire.create("/before"))
+        self.await_voters(3)
+
+        self.ensemble.kill(3)
+        self.succeed(self.session(4), wire.create("/after"))
+
+    def test_an_ensemble_grows_and_shrinks(self):
+        three, five = (1, 2, 3), (1, 2, 3, 4, 5)
+        self.found(three)
+        self.roll(three, five)
+        self.await_health(three, ["participant_without_vote"])
+        self.ensemble.start([4, 5])
+        self.await_voters(5)
+        self.await_health(five)
+
+        self.roll(three, three)
+        self.await_voters(3)
+        self.ensemble.kill(4, 5)
+        self.await_health(three)
+
+    def test_a_single_voter_of_three_participants_is_not_healthy(self):
+        self.found((1,))
+        self.restart(1, (1, 2, 3))
+        wait_for("the problem", lambda: self.health([1])[:2] == (1, {"sole_voter"}))
+
+    def test_health_reads_the_file_that_the_next_start_would_load(self):
+        three = (1, 2, 3)
+        self.found(three)
+        self.ensemble.configure(2, (1, 2))
+        self.await_health(three, ["members_differ"])
+        self.ensemble.configure(2, (1, 3))
+        self.await_health(three, ["unreadable_settings"])
+        self.ensemble.configure(2, (2,))
+        wait_for("the problem", lambda: self.health(three)[:2] == (1, {"no_quorum_in_settings"}))
+        self.ensemble.configure(2, three)
+        self.await_health(three)
+
+    def test_an_ensemble_is_upgraded_and_then_grows(self):
+        three, four = (1, 2, 3), (1, 2, 3, 4)
+        self.found(three, four, os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE))
+        self.ensemble.command = faultline_command(FAULTLINE)
+        for node in three:
+            self.succeed(self.session(node), wire.create(f"/{node}", b"kept"))
+            self.restart(node, three)
+            self.await_health(three)
+
+        self.roll(three, four)
+        self.ensemble.start([4])
+        self.await_voters(4)
+        session = self.session(4)
+        self.assertEqual([session.data(f"/{node}") for node in three], [b"kept"] * 3)
