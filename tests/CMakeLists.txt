@@ -41,6 +41,7 @@ foreach(folder
     unit/reports
     unit/harness/campaign
     unit/harness/outputs
+    unit/harness/operations
     unit/harness/property
     cli
     supervisor

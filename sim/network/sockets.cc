@@ -145,7 +145,8 @@ Result<NameCache::Addresses> SimNetwork::look_up(const std::string& name, const 
 
   const DnsRecords& records = dns.is_stale ? host_.stale_records : internet_.dns_records;
   const auto record = records.find(name);
-  if (record == records.end()) return Error(Errc::unreachable, name + ": unknown name", true);
+  if (record == records.end() || record->second.empty())
+    return Error(Errc::unreachable, name + ": unknown name", true);
   return NameCache::Addresses{record->second};
 }
 

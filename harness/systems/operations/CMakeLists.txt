@@ -2,5 +2,6 @@ faultline_component(operations harness/systems/operations COLD
   DEPS harness admin health client server zookeeper_server zookeeper_client
   PRIVATE_LIBS fmt::fmt)
 faultline_built_in_scenarios(system.cc procedures/)
-# Its names of ZooKeeper's wire would meet those of Kafka's.
-set_source_files_properties(zookeeper_service.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Their names of ZooKeeper's wire would meet those of Kafka's.
+set_source_files_properties(zookeeper_service.cc zookeeper_settings.cc
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

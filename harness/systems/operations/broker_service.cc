@@ -1,5 +1,4 @@
-// The Service of a cluster of brokers, with the settings of docs/broker/production.md except for
-// TLS and logins.
+// The Service of a cluster of brokers.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +10,9 @@
 #include "broker/health/diagnosis.h"
 #include "broker/node/format.h"
 #include "broker/server/run_broker.h"
+#include "harness/systems/operations/broker_commands.h"
 #include "harness/systems/operations/service.h"
+#include "harness/systems/operations/settings.h"
 
 namespace faultline::harness::operations {
 namespace {
@@ -19,7 +20,6 @@ namespace {
 using admin::Administration;
 using client::ClientResult;
 
-constexpr const char* topic = "orders";
 constexpr std::int32_t partitions = 3;
 constexpr const char* metadata_target = "the metadata";
 
@@ -55,11 +55,6 @@ Result<Value> as_printed(ClientResult<Value> result) {
   }
 }
 
-ClientResult<bool> is_voter(const Administration& cluster, std::int32_t id) {
-  const client::QuorumDescription quorum = TRY(cluster.admin.describe_quorum(cluster.deadline()));
-  return std::ranges::count(quorum.voters, id, &client::QuorumReplica::id) > 0;
-}
-
 class BrokerService final : public Service {
  public:
   explicit BrokerService(const Cluster& cluster) : cluster_(cluster) {}
@@ -88,10 +83,8 @@ class BrokerService final : public Service {
   }
 
   Result<> add_voter(Env& env, const Site& site, std::int32_t id, const Endpoint& at) override {
-    return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
-      if (TRY(is_voter(cluster, id))) return {};
-      return admin::add_voter(cluster, id, at);
-    });
+    return command(env, site,
+                   [&](const Administration& cluster) { return ensure_voter(cluster, id, at); });
   }
 
   Result<> remove_voter(Env& env, const Site& site, std::int32_t id) override {
@@ -108,15 +101,8 @@ class BrokerService final : public Service {
   }
 
   Result<> drain(Env& env, const Site& site, std::int32_t id) override {
-    return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
-      Error unfinished(Errc::closed, "partitions are being moved");
-      if (!TRY(cluster.admin.list_reassignments(cluster.deadline())).empty()) return unfinished;
-      const controller::Assignment moves =
-          TRY(controller::plan_drain(TRY(admin::describe_layout(cluster)), {id}, false));
-      if (moves.empty()) return {};
-      TRY(cluster.admin.alter_reassignments({moves.begin(), moves.end()}, cluster.deadline()));
-      return unfinished;
-    });
+    return command(env, site,
+                   [&](const Administration& cluster) { return drain_broker(cluster, id); });
   }
 
   Result<> unregister(Env& env, const Site& site, std::int32_t id) override {
@@ -124,6 +110,24 @@ class BrokerService final : public Service {
       TRY(admin::forget_broker(cluster, id));
       return {};
     });
+  }
+
+  Result<> run(Env& env, const Site& site, Command which, const Member& subject) override {
+    return command(env, site, [&](const Administration& cluster) {
+      return run_broker_command(cluster, which, subject);
+    });
+  }
+
+  Result<std::set<std::int32_t>> voters(Env& env, const Site& site) override {
+    std::set<std::int32_t> ids;
+    TRY(command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      const client::QuorumDescription quorum =
+          TRY(cluster.admin.describe_quorum(cluster.deadline()));
+      if (quorum.leader < 0) return Error(Errc::closed, "the quorum has no leader");
+      for (const client::QuorumReplica& voter : quorum.voters) ids.insert(voter.id);
+      return {};
+    }));
+    return ids;
   }
 
   Result<> prepare(Env& env, const Site& site) override {
@@ -164,27 +168,11 @@ class BrokerService final : public Service {
 
  private:
   BrokerConfig config_of(const Site& site, const Member& member) const {
-    const std::string bound = cluster_.listen_on_all_addresses.low ? "0.0.0.0" : member.host;
     BrokerConfig config;
-    config.node_id = member.id;
-    config.cluster_id = site.credentials;
+    for (const auto& [key, value] : broker_settings().edited_file_of(cluster_, site, member))
+      ENSURE(set_broker_config(config, key, value).has_value());
     std::ranges::copy(id_from(site.credentials).bytes, config.cluster_key.emplace().secret.begin());
-    config.listeners = to_string(Endpoint{bound, client_port});
-    config.advertised_listeners = to_string(Endpoint{member.host, client_port});
-
-    config.process_roles = member.serves_clients ? "broker" : "controller";
-    if (member.is_voter && member.serves_clients) config.process_roles = "broker,controller";
-    if (member.is_voter) config.controller_listeners = to_string(Endpoint{bound, quorum_port});
-    std::vector<std::string> voters;
-    for (const auto& [id, listed] : member.listed) {
-      if (listed.is_voter) voters.push_back(fmt::format("{}@{}", id, to_string(listed.address)));
-    }
-    config.controller_quorum_bootstrap_servers = fmt::format("{}", fmt::join(voters, ","));
-
-    config.topic_defaults.min_insync_replicas = 2;
-    config.disk_reserve_bytes = 0;
     config.reports_changes = true;
-    if (!member.is_upgraded) config.metadata_version_max = 1;
     return config;
   }
 

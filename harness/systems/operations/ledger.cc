@@ -43,21 +43,30 @@ void Ledger::acknowledge(std::int64_t value, bool is_readable) {
 
 void Ledger::expect_service(const std::vector<std::string>& targets, Duration bound) {
   // A stricter bound does not apply to the time that has already passed.
-  if (bound < bound_) served_at_.clear();
+  if (bound < bound_ || !needs_each_target_) served_at_.clear();
+  needs_each_target_ = true;
   bound_ = bound;
   for (const std::string& target : targets) served_at_.try_emplace(target, now());
 }
 
-bool Ledger::check_service() {
-  const auto stalled = std::ranges::find_if(
-      served_at_, [this](const auto& target) { return now() - target.second > bound_; });
-  if (stalled == served_at_.end()) return true;
+void Ledger::expect_some_service(const std::vector<std::string>& targets) {
+  expect_service(targets);
+  needs_each_target_ = false;
+}
 
-  run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
-               .sentence = fmt::format("no write to {} was acknowledged for {}", stalled->first,
-                                       in_seconds(bound_)),
-               .seen = checkers::Sighting{stalled->second, now()},
-               .variant = "outage"});
+bool Ledger::check_service() {
+  if (served_at_.empty()) return true;
+  const auto [oldest, newest] =
+      std::ranges::minmax_element(served_at_, {}, [](const auto& target) { return target.second; });
+  const auto& [target, served_at] = needs_each_target_ ? *oldest : *newest;
+  if (now() - served_at <= bound_) return true;
+
+  run_.report(
+      {.anomaly = std::string(checkers::anomaly::no_progress),
+       .sentence = fmt::format("no write{} was acknowledged for {}",
+                               needs_each_target_ ? " to " + target : "", in_seconds(bound_)),
+       .seen = checkers::Sighting{served_at, now()},
+       .variant = "outage"});
   allow_outage();
   return false;
 }

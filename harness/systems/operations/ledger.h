@@ -28,6 +28,8 @@ class Ledger {
 
   /// From now on, each of `targets` must acknowledge a write at least once in every `bound`.
   void expect_service(const std::vector<std::string>& targets, Duration bound = outage_max);
+  /// From now on it is enough if any of `targets` does so.
+  void expect_some_service(const std::vector<std::string>& targets);
   /// Starts each bound again, because a machine has just failed. Each failover takes its own time,
   /// and the next machine can fail before a client has found the new leader.
   void allow_failover() {
@@ -62,6 +64,7 @@ class Ledger {
   std::set<std::int64_t> kept_;             // The writes that the cluster must have.
   std::map<std::string, Time> served_at_;   // The last sign of service, by target.
   Duration bound_ = outage_max;
+  bool needs_each_target_ = true;
 };
 
 }  // namespace faultline::harness::operations

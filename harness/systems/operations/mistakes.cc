@@ -80,26 +80,43 @@ void Operator::mistype_settings(Member& member) {
        member.machine);
 }
 
-/// Returns the nodes to list in a new node's settings. A stale file is copied from the oldest node.
-/// If it names no running voter, the new node cannot join, and the operator corrects it at once.
-NodeList Operator::settings_for_new_node() const {
-  const NodeList& copied = site_.members.front().listed;
-  const bool names_voter = std::ranges::any_of(site_.members, [&](const Member& member) {
-    return member.is_voter && copied.contains(member.id) &&
-           copied.at(member.id).address == member.quorum_address();
-  });
-  const bool is_stale = makes(Mistake::stale_settings) && !has_static_voters() && names_voter;
-  return is_stale ? copied : site_.nodes();
+/// Returns whether the node keeps its old list of nodes. Where the files decide who votes, no
+/// change could happen without them, so there the operator forgets only the oldest node.
+bool Operator::forgets_file_of(std::int32_t id) const {
+  return makes(Mistake::stale_settings) && (!has_static_voters() || id == site_.members.front().id);
 }
 
-/// Returns false if `health` fails for so long that the operator looks for a mistake.
-Result<bool> Operator::becomes_healthy() {
-  const Time give_up = after(run_.world.now(), intruder_time);
-  while (!service_.check_health(*env_, site_)) {
-    TRY(pause(1s));
+/// If stale files exist and `is_done` stays false, the operator corrects them. A node that cannot
+/// join comes first, and the others only if that was not enough.
+Result<> Operator::correct_stale_files(const std::function<bool()>& is_done) {
+  const NodeList correct = planned_nodes_.value_or(site_.nodes());
+  std::vector<std::int32_t> stale = ids_of(
+      [&](const Member& node) { return correct.contains(node.id) && node.listed != correct; });
+  std::ranges::sort(stale, {},
+                    [&](std::int32_t id) { return std::pair(member(id).machine->is_ready(), id); });
+
+  for (const std::int32_t id : stale) {
+    if (TRY(happens_soon(is_done))) break;
+    note("operator.file_corrected", "got the present list of nodes", member(id).machine);
+    member(id).listed = correct;
+    TRY(stop({member(id)}));
+    start(site_, member(id));
+  }
+  return {};
+}
+
+/// Returns false if `is_done` stays false for so long that the operator looks for a mistake.
+Result<bool> Operator::happens_soon(const std::function<bool()>& is_done) {
+  const Time give_up = after(std::max(run_.world.now(), mistake_ends_), intruder_time);
+  while (!is_done()) {
+    TRY(pause(200ms));
     if (run_.world.now() >= give_up) return false;
   }
   return true;
+}
+
+Result<bool> Operator::becomes_healthy() {
+  return happens_soon([this] { return service_.check_health(*env_, site_).has_value(); });
 }
 
 Result<> Operator::correct_typo(std::int32_t id, const NodeList& correct) {

@@ -11,7 +11,6 @@ namespace {
 
 constexpr std::int64_t brokers_min = 3;  // The topic has this many replicas.
 constexpr std::size_t voters_min = 3;
-constexpr std::size_t voters_max = 7;
 constexpr Duration retry_pause = 200ms;
 constexpr Duration idle_time = 5s;
 
@@ -50,10 +49,15 @@ Site Operator::plan_site(std::string name, std::string credentials) {
 /// Gives the member a new machine and a new address.
 void Operator::place(const Site& site, Member& member) {
   member.machine = &machines_.add();
-  member.host = member.machine->address();
-  if (!spec_.cluster.host_names.low) return;
-  member.host = fmt::format("host-{}.{}", ++hosts_named_, site.name);
-  run_.world.set_dns_record(member.host, member.machine->address());
+  member.host = spec_.cluster.host_names.low ? publish_name(site, *member.machine)
+                                             : member.machine->address();
+}
+
+/// Returns a new name for the machine.
+std::string Operator::publish_name(const Site& site, const Machine& machine) {
+  std::string name = fmt::format("host-{}.{}", ++hosts_named_, site.name);
+  run_.world.set_dns_record(name, machine.address());
+  return name;
 }
 
 std::vector<Endpoint> Operator::client_addresses() const {
@@ -84,7 +88,9 @@ Result<> Operator::take(const Step& step) {
   activity_ = to_string(step);
   note("operator.step", "began to " + activity_);
 
-  if (step.mistake != Mistake::none) ++mistakes_made_[step.mistake];
+  // change_setting() counts its mistake only if it finds a wrong value.
+  if (step.mistake != Mistake::none && step.procedure != Procedure::change_setting)
+    ++mistakes_made_[step.mistake];
   // The leader forgets a retired node after some seconds, and treats it differently afterwards.
   if (makes(Mistake::retired_node_starts) || makes(Mistake::retired_node_formatted))
     TRY(pause(step.variant * 2s));
@@ -124,9 +130,12 @@ Result<> Operator::follow(Procedure procedure) {
           [&](const Member& member) { return member.serves_clients && may_leave(member); },
           &Operator::remove_node);
     case Procedure::move_cluster: return move_cluster();
+    case Procedure::rename_hosts: return rename_hosts();
     case Procedure::back_up: return back_up();
     case Procedure::restore: return restore();
     case Procedure::rehearse_restore: return rehearse_restore();
+    case Procedure::change_setting: return change_setting();
+    case Procedure::run_command: return run_command();
   }
   return {};
 }
@@ -160,7 +169,17 @@ std::vector<std::int32_t> Operator::ids_of(const Filter& qualifies) const {
   return ids;
 }
 
+/// Returns all nodes, beginning with the step's node.
+std::vector<std::int32_t> Operator::ids_in_turn() const {
+  std::vector<std::int32_t> ids = ids_of(is_any);
+  std::ranges::rotate(ids, ids.begin() + step_.node % std::ssize(ids));
+  return ids;
+}
+
 void Operator::start(const Site& site, const Member& member, Preparation preparation) {
+  if (&site == &site_)
+    files_of_node_[member.id].insert(
+        settings_of(spec_.service).file_of(spec_.cluster, site, member));
   run_.events.add({.kind = "operator.start",
                    .node = run_.world.name_of(member.machine->node()),
                    .text = fmt::format("was started as node {} of {}", member.id, site.name),
@@ -180,6 +199,15 @@ Result<> Operator::stop(const std::vector<Member>& members) {
     TRY(pause(10ms));
   } while (std::ranges::any_of(members, runs));
   return {};
+}
+
+/// The variant decides whether the process is killed, which its peers notice at once.
+Result<> Operator::crash(const Member& member) {
+  const bool is_killed = hash_text("crash", static_cast<std::uint64_t>(step_.variant)) % 2 == 0;
+  note("operator.crash", is_killed ? "was killed" : "lost its power", member.machine);
+  is_killed ? member.machine->kill() : member.machine->lose_power();
+  ledger_.allow_failover();
+  return pause(1ms);
 }
 
 Result<> Operator::pause(Duration time) { return sleep_until(after(env_->clock.now(), time)); }
@@ -203,6 +231,8 @@ Result<> Operator::repeat(const std::string& what, const std::function<Result<>(
 }
 
 Result<> Operator::wait_until_healthy(const Site& site) {
+  if (&site == &site_ && has_static_voters())
+    TRY(correct_stale_files([&] { return service_.check_health(*env_, site).has_value(); }));
   return repeat("get `health` to succeed for " + site.name, [&] {
     const Result<> healthy = service_.check_health(*env_, site);
     if (!healthy) forget_intruders(site);

@@ -2,19 +2,25 @@
 // `faultline health` allow it, and never looks inside a server.
 //
 // Files: operator.cc (steps, and the actions that they share), procedures.cc (nodes and voters),
-// backups.cc (procedures that stop the cluster), mistakes.cc.
+// backups.cc (procedures that stop the cluster), setting_changes.cc, commands.cc, mistakes.cc.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "harness/systems/operations/service.h"
+#include "harness/systems/operations/settings.h"
 
 namespace faultline::harness::operations {
+
+inline constexpr std::string_view voters_changed_by_one_file = "voters-changed-by-one-file";
+inline constexpr checkers::RuleSet voters_compared{"lists of the voters that were compared",
+                                                   {voters_changed_by_one_file}};
 
 class Operator {
  public:
@@ -39,18 +45,22 @@ class Operator {
     std::map<std::int32_t, sim::DiskImage> directories;
     Ledger::Mark writes;
   };
+  static constexpr std::size_t voters_max = 7;
   using Filter = std::function<bool(const Member&)>;
 
   // operator.cc
   Site plan_site(std::string name, std::string credentials);
   void place(const Site& site, Member& member);
+  std::string publish_name(const Site& site, const Machine& machine);
   Result<> take(const Step& step);
   Result<> follow(Procedure procedure);
   Result<> for_chosen(const Filter& qualifies, Result<> (Operator::*procedure)(std::int32_t));
   Member& member(std::int32_t id);
   std::vector<std::int32_t> ids_of(const Filter& qualifies) const;
+  std::vector<std::int32_t> ids_in_turn() const;
   void start(const Site& site, const Member& member, Preparation preparation = Preparation::none);
   Result<> stop(const std::vector<Member>& members);
+  Result<> crash(const Member& member);
   Result<> pause(Duration time);
   Result<> repeat(const std::string& what, const std::function<Result<>()>& command);
   Result<> wait_until_healthy(const Site& site);
@@ -66,10 +76,14 @@ class Operator {
   Result<> replace_disk(std::int32_t id);
   Result<> replace_machine(std::int32_t id);
   Result<> rejoin(std::int32_t id);
+  Result<std::int32_t> start_new_node(bool is_voter);
   Result<> add_node(bool is_voter);
+  Result<> roll_out(const NodeList& list);
   Result<> remove_node(std::int32_t id);
   Result<> replace_voter(std::int32_t id);
   Result<> move_voter(std::int32_t id);
+  Result<> rename_hosts();
+  Result<> confirm_addresses(const std::vector<std::int32_t>& ids);
   Result<> announce(const Member& voter,
                     Result<> (Service::*command)(Env&, const Site&, std::int32_t, const Endpoint&));
   void update_settings();
@@ -85,6 +99,18 @@ class Operator {
   Result<> start_from(const Backup& backup, const Site& site);
   void move_to_new_machines(Site& site);
 
+  // setting_changes.cc
+  Result<> change_setting();
+  std::vector<Setting> wrong_settings(const Member& node) const;
+  std::optional<Setting> choose_setting(const Member& node, const std::string& key) const;
+  Result<bool> restart_with(std::int32_t id, Settings edits, bool allows_outage = false);
+  Result<bool> survives_crash(std::int32_t id);
+  Result<std::set<std::int32_t>> current_voters();
+  void check_voters(const std::set<std::int32_t>& expected, std::int32_t changed);
+
+  // commands.cc
+  Result<> run_command();
+
   // mistakes.cc
   void begin_mistake();
   Result<> end_mistake();
@@ -92,7 +118,9 @@ class Operator {
   bool makes(Mistake mistake) const { return step_.mistake == mistake; }
   Endpoint mistyped(const Endpoint& address, std::int32_t id) const;
   void mistype_settings(Member& member);
-  NodeList settings_for_new_node() const;
+  bool forgets_file_of(std::int32_t id) const;
+  Result<> correct_stale_files(const std::function<bool()>& is_done);
+  Result<bool> happens_soon(const std::function<bool()>& is_done);
   Result<bool> becomes_healthy();
   Result<> correct_typo(std::int32_t id, const NodeList& correct);
   void start_intruder(const Site& site, const Member& member, Preparation preparation);
@@ -114,6 +142,8 @@ class Operator {
   std::int32_t last_id_ = 0;
   Site site_;
   std::vector<Member> retired_;  // The nodes that were left behind, with their disks and settings.
+  /// The correct files with which each node was started so far.
+  std::map<std::int32_t, std::set<Settings>> files_of_node_;
   std::optional<Backup> backup_;
   bool are_clients_stopped_ = true;
   bool has_had_intruders_ = false;
@@ -123,6 +153,7 @@ class Operator {
   std::string activity_;
   std::uint64_t steps_taken_ = 0;
   std::map<Mistake, std::uint64_t> mistakes_made_;
+  std::optional<NodeList> planned_nodes_;  // The list that is being rolled out, if any.
   bool has_mistyped_ = false;
   Time mistake_ends_{};  // The time at which intruders are stopped and DNS is repaired.
 };

@@ -17,8 +17,7 @@ Result<> Operator::restart(std::int32_t id) {
 }
 
 Result<> Operator::rolling_restart() {
-  std::vector<std::int32_t> ids = ids_of([](const Member&) { return true; });
-  std::ranges::rotate(ids, ids.begin() + step_.node % std::ssize(ids));
+  const std::vector<std::int32_t> ids = ids_in_turn();
   const std::int32_t first = ids.front();
   const NodeList correct = member(first).listed;
   mistype_settings(member(first));
@@ -81,37 +80,65 @@ Result<> Operator::rejoin(std::int32_t id) {
   return announce(member(id), &Service::add_voter);
 }
 
-Result<> Operator::add_node(bool is_voter) {
+/// Returns the id of the node, once it is ready. A command still has to make it a voter, unless the
+/// settings files decide that.
+Result<std::int32_t> Operator::start_new_node(bool is_voter) {
   TRY(wait_until_healthy(site_));
   Member added{.id = ++last_id_,
                .is_voter = is_voter,
                .serves_clients = !is_voter || !spec_.cluster.dedicated_controllers.low,
                .is_upgraded = site_.members.front().is_upgraded};
   place(site_, added);
-  added.listed = settings_for_new_node();
+  // A stale file is copied from the oldest node.
+  added.listed = makes(Mistake::stale_settings) ? site_.members.front().listed : site_.nodes();
   added.listed[added.id] = {added.quorum_address(), is_voter};
 
   if (has_static_voters()) {
-    for (Member& other : site_.members) other.listed = added.listed;
-    for (const std::int32_t id : ids_of([](const Member&) { return true; })) TRY(restart(id));
+    NodeList grown = site_.nodes();
+    grown[added.id] = added.listed.at(added.id);
+    TRY(roll_out(grown));
   }
   start(site_, added);
   site_.members.push_back(added);
-  TRY(wait_until_ready(added));
 
-  if (is_voter && !has_static_voters()) TRY(announce(added, &Service::add_voter));
+  const auto is_ready = [&] { return added.machine->is_ready(); };
+  TRY(correct_stale_files(is_ready));
+  TRY(wait_until_ready(added));
+  return added.id;
+}
+
+Result<> Operator::add_node(bool is_voter) {
+  const std::int32_t id = TRY(start_new_node(is_voter));
+  if (is_voter && !has_static_voters()) TRY(announce(member(id), &Service::add_voter));
   update_settings();
+  return {};
+}
+
+/// Restarts the nodes of the list that run already, with that list in their files.
+Result<> Operator::roll_out(const NodeList& list) {
+  planned_nodes_ = list;
+  for (const std::int32_t id : ids_of([&](const Member& node) { return list.contains(node.id); })) {
+    if (!forgets_file_of(id)) member(id).listed = list;
+    TRY(restart(id));
+  }
   return {};
 }
 
 Result<> Operator::remove_node(std::int32_t id) {
   const Member leaving = member(id);
   if (has_static_voters()) {
-    const auto stays = [id](const Member& member) { return member.id != id; };
-    for (const std::int32_t other : ids_of(stays)) {
-      member(other).listed.erase(id);
-      TRY(restart(other));
-    }
+    NodeList shrunk = site_.nodes();
+    shrunk.erase(id);
+    TRY(roll_out(shrunk));
+
+    const auto has_left = [&] {
+      const Result<std::set<std::int32_t>> voters = service_.voters(*env_, site_);
+      return voters && !voters->contains(id);
+    };
+    TRY(correct_stale_files(has_left));
+    TRY(repeat(fmt::format("remove voter {}", id), [&] {
+      return has_left() ? Result<>() : Error(Errc::closed, "/zookeeper/config still has it");
+    }));
     TRY(wait_until_healthy(site_));
   } else {
     TRY(repeat(fmt::format("remove voter {}", id),
@@ -159,6 +186,43 @@ Result<> Operator::move_voter(std::int32_t id) {
   return {};
 }
 
+// Each machine gets a second name, a rolling restart brings the new names into use, and the old
+// ones leave DNS. A node may still have the old name's last address, until its next restart.
+Result<> Operator::rename_hosts() {
+  const Site old = site_;
+  NodeList renamed = site_.nodes();
+  for (auto& [id, node] : renamed) node.address.host = publish_name(site_, *member(id).machine);
+
+  planned_nodes_ = renamed;
+  for (const std::int32_t id : ids_in_turn()) {
+    TRY(stop({member(id)}));
+    member(id).host = renamed.at(id).address.host;
+    member(id).listed = renamed;
+    start(site_, member(id));
+    TRY(confirm_addresses({id}));
+    TRY(repeat("get `health` to succeed", [&] { return service_.check_health(*env_, site_); }));
+  }
+  update_settings();
+
+  for (const Member& node : old.members) run_.world.set_dns_record(node.host, "");
+  note("operator.renamed", "removed the old names from DNS");
+  TRY(pause(2s * step_.variant));
+  for (const std::int32_t id : ids_in_turn()) {
+    TRY(confirm_addresses(ids_in_turn()));
+    TRY(restart(id));
+  }
+  return confirm_addresses(ids_in_turn());
+}
+
+/// Tells the quorum the present addresses of these nodes, but only while `health` fails.
+Result<> Operator::confirm_addresses(const std::vector<std::int32_t>& ids) {
+  for (const std::int32_t id : ids) {
+    if (has_static_voters() || TRY(becomes_healthy())) break;
+    if (member(id).is_voter) TRY(announce(member(id), &Service::move_voter));
+  }
+  return {};
+}
+
 /// Runs a command that tells the quorum a voter's address. An operator who has mistyped the address
 /// notices it only if the command or `health` says so.
 Result<> Operator::announce(const Member& voter,
@@ -181,8 +245,10 @@ Result<> Operator::announce(const Member& voter,
 
 /// Rewrites all settings files. A node reads its file at its next start.
 void Operator::update_settings() {
-  if (makes(Mistake::stale_settings) && !has_static_voters()) return;
-  for (Member& member : site_.members) member.listed = site_.nodes();
+  planned_nodes_.reset();
+  for (Member& member : site_.members) {
+    if (!forgets_file_of(member.id)) member.listed = site_.nodes();
+  }
 }
 
 }  // namespace faultline::harness::operations

@@ -41,6 +41,10 @@ class Service {
   virtual Result<> drain(Env&, const Site&, std::int32_t /*id*/) { return {}; }
   /// Makes the cluster forget a node that has stopped.
   virtual Result<> unregister(Env&, const Site&, std::int32_t /*id*/) { return {}; }
+  /// Runs the command once. Most commands are about `subject`.
+  virtual Result<> run(Env& env, const Site& site, Command command, const Member& subject) = 0;
+  /// Returns the ids of the voters, as a client can list them.
+  virtual Result<std::set<std::int32_t>> voters(Env& env, const Site& site) = 0;
 
   // --- clients ---
 

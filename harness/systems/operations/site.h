@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/endpoint.h"
@@ -19,8 +20,14 @@ inline constexpr std::uint16_t quorum_port = 9093;
 struct ListedNode {
   Endpoint address;
   bool is_voter = true;
+
+  bool operator==(const ListedNode&) const = default;
 };
 using NodeList = std::map<std::int32_t, ListedNode>;
+
+/// The keys and values of a settings file.
+using Settings = std::map<std::string, std::string>;
+using Setting = std::pair<std::string, std::string>;
 
 struct Member {
   std::int32_t id = 0;
@@ -31,6 +38,7 @@ struct Member {
   bool is_upgraded = false;
   /// The nodes in the settings file. A process reads them when the operator starts it.
   NodeList listed{};
+  Settings edits{};  // These values replace those of the file that the guide prescribes.
 
   Endpoint quorum_address() const { return {host, quorum_port}; }
 };

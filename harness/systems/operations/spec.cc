@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/suggest.h"
 #include "harness/faults/words.h"
+#include "harness/systems/operations/settings.h"
 
 namespace faultline::harness::operations {
 namespace {
@@ -18,9 +20,16 @@ bool has_procedure(ServiceKind service, Procedure procedure) {
          !is_among(procedure, {upgrade, add_broker, remove_broker});
 }
 
+bool has_command(ServiceKind service, Command command) {
+  if (command == Command::none) return false;
+  return service == ServiceKind::broker ? command != Command::make_observer
+                                        : command <= Command::make_observer;
+}
+
 bool takes_node(Procedure procedure) {
   using enum Procedure;
-  return is_among(procedure, {replace_disk, replace_machine, replace_voter, move_voter});
+  return is_among(procedure,
+                  {replace_disk, replace_machine, replace_voter, move_voter, change_setting});
 }
 
 bool is_about_dns(Mistake mistake) { return mistake >= Mistake::slow_dns; }
@@ -28,6 +37,11 @@ bool is_about_dns(Mistake mistake) { return mistake >= Mistake::slow_dns; }
 /// Returns whether the operator can make this mistake during this procedure.
 bool can_happen(Mistake mistake, Procedure procedure) {
   using enum Procedure;
+  const bool is_wrong_value = mistake >= Mistake::previous_value && mistake <= Mistake::other_value;
+  if (is_wrong_value || procedure == change_setting)
+    return is_wrong_value && procedure == change_setting;
+  if (procedure == run_command) return mistake == Mistake::after_crash || mistake == Mistake::none;
+  if (mistake == Mistake::after_crash) return false;
   if (mistake == Mistake::stale_settings)
     return is_among(procedure,
                     {add_voter, remove_voter, replace_voter, move_voter, rehearse_restore});
@@ -55,38 +69,109 @@ bool retires_node(const Step& step) {
                   {remove_voter, replace_voter, move_voter, remove_broker, move_cluster});
 }
 
+/// Returns whether the step leaves the nodes with other settings files than they had.
+bool rewrites_files(const Step& step) {
+  using enum Procedure;
+  return retires_node(step) ||
+         is_among(step.procedure, {upgrade, add_voter, add_broker, rename_hosts});
+}
+
 /// Samples a mistake that has an effect after the steps so far. Few sequences leave retired nodes,
 /// so those that do use them often.
 Mistake sample_mistake(const OperationsSpec& spec, Procedure procedure, RandomStream& random) {
-  const bool wakes_retired = std::ranges::any_of(spec.steps, retires_node) && random.chance({1, 3});
+  const bool wakes_retired = std::ranges::any_of(spec.steps, retires_node) &&
+                             can_happen(Mistake::retired_node_starts, procedure) &&
+                             random.chance({1, 3});
   std::vector<Mistake> mistakes;
   for (const auto& [mistake, name] : names_of(Mistake())) {
-    const bool has_effect = spec.cluster.host_names.low || !is_about_dns(mistake);
-    if (has_effect && can_happen(mistake, procedure) &&
-        needs_retired_node(mistake) == wakes_retired)
+    if (is_about_dns(mistake) && !spec.cluster.host_names.low) continue;
+    if (mistake == Mistake::previous_value && std::ranges::none_of(spec.steps, rewrites_files))
+      continue;
+    if (can_happen(mistake, procedure) && needs_retired_node(mistake) == wakes_retired)
       mistakes.push_back(mistake);
   }
   return mistakes[random.below(mistakes.size())];
 }
 
-/// A forgetful operator never updates the list of nodes in the settings.
-Step sample_step(const OperationsSpec& spec, bool is_forgetful, RandomStream random) {
+/// `change_setting` and `run_command` each stand for many different steps, so they get a larger
+/// share than the other procedures.
+Procedure sample_procedure(const OperationsSpec& spec, RandomStream& random) {
+  const bool has_commands = spec.service == ServiceKind::broker || spec.cluster.reconfig.low;
+  if (random.chance({1, 3})) return Procedure::change_setting;
+  if (has_commands && random.chance({1, 4})) return Procedure::run_command;
+
   std::vector<Procedure> procedures;
   for (const auto& [procedure, name] : names_of(Procedure())) {
-    if (has_procedure(spec.service, procedure)) procedures.push_back(procedure);
+    if (procedure == Procedure::rename_hosts && !spec.cluster.host_names.low) continue;
+    if (procedure < Procedure::change_setting && has_procedure(spec.service, procedure))
+      procedures.push_back(procedure);
   }
+  return procedures[random.below(procedures.size())];
+}
+
+Command sample_command(ServiceKind service, RandomStream& random) {
+  std::vector<Command> commands;
+  for (const auto& [command, name] : names_of(Command())) {
+    if (has_command(service, command)) commands.push_back(command);
+  }
+  return commands[random.below(commands.size())];
+}
+
+/// A forgetful operator never updates the list of nodes in the settings.
+Step sample_step(const OperationsSpec& spec, bool is_forgetful, RandomStream random) {
   Step step;
-  step.procedure = procedures[random.below(procedures.size())];
-  if (random.chance({4, 5})) step.mistake = sample_mistake(spec, step.procedure, random);
+  step.procedure = sample_procedure(spec, random);
+  const bool is_generated = step.procedure >= Procedure::change_setting;
+  if (is_generated || random.chance({4, 5}))
+    step.mistake = sample_mistake(spec, step.procedure, random);
   if (is_forgetful && can_happen(Mistake::stale_settings, step.procedure))
     step.mistake = Mistake::stale_settings;
+  if (step.procedure == Procedure::run_command) {
+    step.command = sample_command(spec.service, random);
+    step.mistake = Mistake::after_crash;
+  }
 
   step.node = random.between(0, 7);
-  step.variant = random.between(0, 5);
+  step.variant = random.between(0, is_generated ? 999'999 : 5);
   step.each_node = random.chance({1, 2}) && takes_node(step.procedure);
   // A node that is down for longer than the longest allowed outage shows whether it was needed.
-  if (random.chance({1, 4})) step.down_for = 12s;
+  if (random.chance({1, is_generated ? 2U : 4U})) step.down_for = 12s;
   return step;
+}
+
+void check_setting(ServiceKind service, const Step& step, const std::string& path,
+                   Problems& problems) {
+  if (step.procedure != Procedure::change_setting)
+    return problems.add(path, "only 'change_setting' takes this key");
+
+  const std::map<std::string, SettingValues> keys = values_of_new_node(service);
+  if (!keys.contains(step.setting)) {
+    std::vector<std::string_view> names;
+    for (const auto& [name, values] : keys) names.emplace_back(name);
+    const std::string closest(closest_word(step.setting, names));
+    return problems.add(path, "this server has no setting '" + step.setting + "' with an effect" +
+                                  (closest.empty() ? "" : "; did you mean '" + closest + "'?"));
+  }
+  for (const Exemption& exemption : settings_of(service).exemptions) {
+    if (exemption.key == step.setting && exemption.values == Exemption::Values::all)
+      problems.add(path, "this setting is never changed, because " + std::string(exemption.reason));
+  }
+}
+
+void check_command(const OperationsSpec& spec, const Step& step, const std::string& path,
+                   Problems& problems) {
+  if (step.procedure != Procedure::run_command) {
+    if (step.command != Command::none) problems.add(path, "only 'run_command' takes this key");
+  } else if (!has_command(spec.service, step.command)) {
+    std::string names;
+    for (const auto& [command, name] : names_of(Command())) {
+      if (has_command(spec.service, command))
+        names += (names.empty() ? "" : ", ") + std::string(name);
+    }
+    problems.add(path, "'run_command' needs a command of this service: " + names);
+  } else if (spec.service == ServiceKind::zookeeper && !spec.cluster.reconfig.low) {
+    problems.add(path, "ZooKeeper's commands need cluster.reconfig = true");
+  }
 }
 
 void fix_flag(SampledScenario& sampled, const std::string& what, Range<bool>& flag) {
@@ -118,9 +203,12 @@ EnumNames<Procedure> names_of(Procedure) {
       {add_broker, "add_broker"},
       {remove_broker, "remove_broker"},
       {move_cluster, "move_cluster"},
+      {rename_hosts, "rename_hosts"},
       {back_up, "back_up"},
       {restore, "restore"},
       {rehearse_restore, "rehearse_restore"},
+      {change_setting, "change_setting"},
+      {run_command, "run_command"},
   });
   return names;
 }
@@ -135,9 +223,40 @@ EnumNames<Mistake> names_of(Mistake) {
       {retired_node_formatted, "retired_node_formatted"},
       {copied_directory, "copied_directory"},
       {neighbouring_cluster, "neighbouring_cluster"},
+      {previous_value, "previous_value"},
+      {neighbours_value, "neighbours_value"},
+      {other_value, "other_value"},
+      {after_crash, "after_crash"},
       {slow_dns, "slow_dns"},
       {silent_dns, "silent_dns"},
       {stale_dns, "stale_dns"},
+  });
+  return names;
+}
+
+EnumNames<Command> names_of(Command) {
+  using enum Command;
+  static constexpr auto names = std::to_array<std::pair<Command, std::string_view>>({
+      {none, "none"},
+      {add_voter, "add_voter"},
+      {remove_voter, "remove_voter"},
+      {make_observer, "make_observer"},
+      {move_voter, "move_voter"},
+      {unregister, "unregister"},
+      {drain, "drain"},
+      {cordon, "cordon"},
+      {uncordon, "uncordon"},
+      {elect_leaders, "elect_leaders"},
+      {elect_unclean, "elect_unclean"},
+      {create_topic, "create_topic"},
+      {delete_topic, "delete_topic"},
+      {add_partitions, "add_partitions"},
+      {set_config, "set_config"},
+      {set_quota, "set_quota"},
+      {set_password, "set_password"},
+      {add_acl, "add_acl"},
+      {delete_group, "delete_group"},
+      {abort_transaction, "abort_transaction"},
   });
   return names;
 }
@@ -149,6 +268,8 @@ void describe(Fields& fields, Step& step) {
   fields.add("each_node", step.each_node);
   fields.add("down_for", step.down_for, {.max = Duration(10min).count()});
   fields.add("variant", step.variant);
+  fields.add("setting", step.setting);
+  fields.add("command", step.command);
 }
 
 void describe(Fields& fields, Cluster& cluster) {
@@ -182,14 +303,22 @@ void check_spec(const OperationsSpec& spec, Problems& problems) {
     const std::string procedure(name_of(step.procedure));
     if (!has_procedure(spec.service, step.procedure))
       problems.add(path + ".do", "only brokers have the procedure '" + procedure + "'");
-    if (!can_happen(step.mistake, step.procedure)) {
+    if (step.procedure == Procedure::change_setting && step.mistake == Mistake::none) {
+      problems.add(
+          path,
+          "'change_setting' needs the mistake previous_value, neighbours_value or other_value");
+    } else if (!can_happen(step.mistake, step.procedure)) {
       problems.add(path + ".mistake", "this mistake cannot be made during '" + procedure +
                                           "', only during: " + procedures_with(step.mistake));
     }
     if (is_about_dns(step.mistake) && !cluster.host_names.low)
       problems.add(path + ".mistake", "this mistake needs cluster.host_names = true");
+    if (step.procedure == Procedure::rename_hosts && !cluster.host_names.low)
+      problems.add(path + ".do", "this procedure needs cluster.host_names = true");
     if (step.each_node && !takes_node(step.procedure))
       problems.add(path + ".each_node", "'" + procedure + "' does not take this key");
+    if (!step.setting.empty()) check_setting(spec.service, step, path + ".setting", problems);
+    check_command(spec, step, path + ".command", problems);
   }
 }
 
@@ -214,6 +343,8 @@ void sample_spec(SampledScenario& sampled) {
 
 std::string to_string(const Step& step) {
   std::string text = spoken(name_of(step.procedure));
+  if (!step.setting.empty()) text += " " + step.setting;
+  if (step.command != Command::none) text += " '" + spoken(name_of(step.command)) + "'";
   if (step.each_node) text += " for each node";
   if (step.mistake != Mistake::none) text += " (" + spoken(name_of(step.mistake)) + ")";
   return text;

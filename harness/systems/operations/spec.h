@@ -31,9 +31,12 @@ enum class Procedure : std::uint8_t {
   add_broker,
   remove_broker,
   move_cluster,
+  rename_hosts,
   back_up,
   restore,
   rehearse_restore,
+  change_setting,
+  run_command,
 };
 EnumNames<Procedure> names_of(Procedure);
 
@@ -46,11 +49,43 @@ enum class Mistake : std::uint8_t {
   retired_node_formatted,
   copied_directory,
   neighbouring_cluster,
+  previous_value,
+  neighbours_value,
+  other_value,
+  after_crash,
   slow_dns,
   silent_dns,
   stale_dns,
 };
 EnumNames<Mistake> names_of(Mistake);
+
+/// The administrative commands that change a cluster.
+enum class Command : std::uint8_t {
+  none,
+  add_voter,
+  remove_voter,
+  make_observer,  // Only ZooKeeper has this command, and only brokers have the following ones.
+  move_voter,
+  unregister,
+  drain,
+  cordon,
+  uncordon,
+  elect_leaders,
+  elect_unclean,
+  create_topic,
+  delete_topic,
+  add_partitions,
+  set_config,
+  set_quota,
+  set_password,
+  add_acl,
+  delete_group,
+  abort_transaction,
+};
+EnumNames<Command> names_of(Command);
+inline bool needs_spare_topic(Command command) {
+  return command == Command::delete_topic || command == Command::add_partitions;
+}
 
 struct Step {
   Procedure procedure = Procedure::wait;
@@ -59,6 +94,8 @@ struct Step {
   bool each_node = false;    // If true, the procedure is applied to all of those nodes in turn.
   Duration down_for{};       // How long a node stays down before the operator starts it again.
   std::int64_t variant = 0;  // Selects the details of the mistake, such as which typo is made.
+  std::string setting;       // The key of `change_setting`. If it is empty, `variant` selects one.
+  Command command = Command::none;  // The command of `run_command`.
 };
 
 struct Cluster {

@@ -17,12 +17,16 @@ Catalog operations_catalog() {
       .name = "operations",
       .bugs = {bugs::of_quorum_operations.begin(), bugs::of_quorum_operations.end()},
       .probes = {probes::of_quorum_operations.begin(), probes::of_quorum_operations.end()},
+      .rules = {{voters_changed_by_one_file, checkers::Severity::safety, "operator",
+                 "the settings file of one node does not change who votes",
+                 "docs/zookeeper/reference.md"}},
       .scenario_folder = "procedures/",
       .scenarios = {
 #include "scenarios.inc"
       }};
-  catalog.bugs.insert(catalog.bugs.end(),
-                      {&bugs::late_lookup_discarded, &bugs::ready_before_voting});
+  catalog.bugs.insert(
+      catalog.bugs.end(),
+      {&bugs::late_lookup_discarded, &bugs::leaders_file_decides, &bugs::ready_before_voting});
   return catalog;
 }
 

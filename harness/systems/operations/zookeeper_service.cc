@@ -1,12 +1,15 @@
-// The Service of a ZooKeeper ensemble, with the default settings and a cluster key.
+// The Service of a ZooKeeper ensemble with a cluster key.
 #include <fmt/format.h>
 
 #include "admin/ensemble_health.h"
 #include "base/endian.h"
 #include "base/text.h"
 #include "harness/systems/operations/service.h"
+#include "harness/systems/operations/settings.h"
+#include "harness/systems/operations/zookeeper_settings.h"
 #include "quorum/node/recovery.h"
 #include "zookeeper/client/client.h"
+#include "zookeeper/protocol/path.h"
 #include "zookeeper/server/directory.h"
 #include "zookeeper/server/run_server.h"
 #include "zookeeper/tree/acl.h"
@@ -16,9 +19,6 @@ namespace {
 
 using zookeeper::ErrorCode;
 using zookeeper::OpCode;
-
-constexpr std::string_view superuser = "super:simulated";
-constexpr std::uint16_t election_port = 3888;
 
 Result<> recover(Env& env) {
   const std::optional<zookeeper::Identity> identity = TRY(zookeeper::read_identity(env));
@@ -54,9 +54,7 @@ class ZooKeeperService final : public Service {
   }
 
   Result<> add_voter(Env& env, const Site& site, std::int32_t id, const Endpoint& at) override {
-    return reconfig(env, site,
-                    {.joining = fmt::format("server.{}={}:{};{}", id, to_string(at), election_port,
-                                            client_port)});
+    return join(env, site, id, at, "participant");
   }
 
   Result<> remove_voter(Env& env, const Site& site, std::int32_t id) override {
@@ -67,6 +65,26 @@ class ZooKeeperService final : public Service {
   Result<> move_voter(Env& env, const Site& site, std::int32_t id, const Endpoint& at) override {
     TRY(remove_voter(env, site, id));
     return add_voter(env, site, id, at);
+  }
+
+  Result<> run(Env& env, const Site& site, Command command, const Member& subject) override {
+    if (command == Command::remove_voter) return remove_voter(env, site, subject.id);
+    return join(env, site, subject.id, subject.quorum_address(),
+                command == Command::make_observer ? "observer" : "participant");
+  }
+
+  Result<std::set<std::int32_t>> voters(Env& env, const Site& site) override {
+    const std::string path(zookeeper::config_path);
+    const zookeeper::Response znode = TRY(read_synced(env, site, OpCode::get_data, path));
+    const zookeeper::Configuration logged =
+        TRY(zookeeper::parse_configuration(as_text(znode.data.value_or(Slice()).bytes())));
+    if (logged.members.empty()) return Error(Errc::closed, "the server knows no ensemble");
+
+    std::set<std::int32_t> ids;
+    for (const auto& [id, member] : logged.members) {
+      if (!member.is_observer) ids.insert(id);
+    }
+    return ids;
   }
 
   std::vector<std::string> targets() const override { return {"the tree"}; }
@@ -87,12 +105,7 @@ class ZooKeeperService final : public Service {
   }
 
   Result<std::set<std::int64_t>> read_all(Env& env, const Site& site) override {
-    const std::unique_ptr<zookeeper::Client> session = connect(env, site.client_addresses());
-    const Time deadline = after(env.clock.now(), command_timeout);
-    TRY(checked(session->call({.code = OpCode::sync, .path = "/"}, deadline)));
-    const zookeeper::Response children =
-        TRY(checked(session->call({.code = OpCode::get_children, .path = "/"}, deadline)));
-
+    const zookeeper::Response children = TRY(read_synced(env, site, OpCode::get_children, "/"));
     std::set<std::int64_t> values;
     for (const std::string& name : children.names) {
       if (const auto value = integer_value<std::int64_t>(name)) values.insert(*value);
@@ -102,21 +115,9 @@ class ZooKeeperService final : public Service {
 
  private:
   zookeeper::ServerConfig config_of(const Site& site, const Member& member) const {
-    zookeeper::ServerConfig config;
-    config.id = member.id;
-    config.listens_on_all_addresses = cluster_.listen_on_all_addresses.low;
-    NodeList listed = member.listed;
-    // A server listens at the address in its own line, so that line cannot be wrong.
-    if (!config.listens_on_all_addresses || !listed.contains(member.id))
-      listed[member.id] = {member.quorum_address(), member.is_voter};
-    for (const auto& [id, node] : listed)
-      config.members[id] = {node.address, election_port, !node.is_voter, std::nullopt};
-
-    config.client_port = client_port;
-    config.is_reconfig_enabled = cluster_.reconfig.low;
-    config.super_digest = zookeeper::digest_identity(superuser).id;
+    zookeeper::ServerConfig config =
+        *read_zookeeper_file(zookeeper_settings().edited_file_of(cluster_, site, member));
     store_be(config.cluster_key.emplace().secret.data(), hash_text(site.credentials));
-    config.disk_reserve_bytes = 0;
     config.reports_changes = true;
     return config;
   }
@@ -128,6 +129,21 @@ class ZooKeeperService final : public Service {
                                          .backoff = 100ms};
     return std::make_unique<zookeeper::Client>(
         env, config, env.random.stream("client " + std::to_string(++clients_)));
+  }
+
+  Result<zookeeper::Response> read_synced(Env& env, const Site& site, OpCode code,
+                                          const std::string& path) {
+    const std::unique_ptr<zookeeper::Client> session = connect(env, site.client_addresses());
+    const Time deadline = after(env.clock.now(), command_timeout);
+    TRY(checked(session->call({.code = OpCode::sync, .path = path}, deadline)));
+    return checked(session->call({.code = code, .path = path}, deadline));
+  }
+
+  Result<> join(Env& env, const Site& site, std::int32_t id, const Endpoint& at,
+                std::string_view role) {
+    return reconfig(env, site,
+                    {.joining = fmt::format("server.{}={}:{}:{};{}", id, to_string(at),
+                                            election_port, role, client_port)});
   }
 
   Result<> reconfig(Env& env, const Site& site, const zookeeper::Reconfig& change) {

@@ -1,0 +1,1 @@
+faultline_test(operator DEPS operations)
