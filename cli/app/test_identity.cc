@@ -151,9 +151,9 @@ std::string report_key_of(const AppOptions& options, const harness::Scenario& fa
     const Checkout checkout;
     text += hash_of_variables(options, fault_free, checkout);
     for (const harness::Program& program : spec_of(fault_free).programs)
-      text += checkout.portable(fmt::format("{} {} {} {} {}", program.name, program.command,
-                                            program.reads, program.writes,
-                                            harness::name_of(program.guarantee)));
+      text += checkout.portable(fmt::format(
+          "{} {} {} {} {} {} {} {}", program.name, program.command, program.reads, program.writes,
+          program.input, program.setup, program.dead_letter, harness::name_of(program.guarantee)));
     for (const auto& [name, value] : options.tested.environment)
       text += checkout.portable(fmt::format(" {}={}", name, value.text));
   }

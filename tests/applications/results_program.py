@@ -19,6 +19,17 @@ for number in range(3):
     producer.produce("out", f"item-{number}")
     producer.flush()
 """
+COPIER = """
+import confluent_kafka
+servers = {"bootstrap.servers": "localhost:9092"}
+consumer = confluent_kafka.Consumer({**servers, "group.id": "g", "auto.offset.reset": "earliest"})
+producer = confluent_kafka.Producer(servers)
+consumer.subscribe(["in"])
+while True:
+    if message := consumer.poll(1):
+        producer.produce("out", message.value())
+        producer.flush()
+"""
 IDEMPOTENT = SENDER.replace('9092"', '9092", "enable.idempotence": True')
 OPTIONS = ("--writes", "out", "--settle", "5s", "--jobs", 1)
 ONE_LOSS = (*OPTIONS, "--faults", "lost-response", "--runs", 1)
@@ -117,6 +128,14 @@ class Reports(InFolder):
         self.assertFalse((self.folder / first).exists())
         replayed = self.call(1, "run", second["failure"]["report"], "--allow-commands")
         self.assertIn("event for event", replayed)
+
+    def test_another_input_file_is_another_test(self):
+        reports = set()
+        for name in ("a.txt", "b.txt"):
+            (self.folder / name).write_text("one\ntwo\nthree\n")
+            words = *ONE_LOSS, "--guarantee", "exactly-once", "--reads", "in", "--input", name
+            reports.add(self.app(1, *words, "--", PYTHON, "-c", COPIER)["failure"]["report"])
+        self.assertEqual(len(reports), 2)
 
     def test_a_run_without_a_verdict_makes_the_report_stale_too(self):
         self.run_sender(1, "send.py", SENDER)

@@ -16,10 +16,12 @@ constexpr std::size_t value_bytes_shown = 200;
 constexpr std::array reading_functions{"read",    "get",   "contains", "fetch",
                                        "dequeue", "drain", "poll",     "pop"};
 
-std::string shown(const nlohmann::json& value) {
-  const std::string text = value.dump(-1, ' ', true);
-  return text.size() > value_bytes_shown ? text.substr(0, value_bytes_shown) + " ..." : text;
+std::string shortened_text(std::string_view text) {
+  return std::string(text.substr(0, value_bytes_shown)) +
+         (text.size() > value_bytes_shown ? " ..." : "");
 }
+
+std::string shown(const nlohmann::json& value) { return shortened_text(value.dump(-1, ' ', true)); }
 
 }  // namespace
 
@@ -30,8 +32,7 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
 
   const auto refuse = [&](std::string_view why) {
     if (mistake_.empty())
-      mistake_ =
-          fmt::format("{} printed {}: {}", node.name(), line.substr(0, value_bytes_shown), why);
+      mistake_ = fmt::format("{} printed {}: {}", node.name(), shortened_text(line), why);
     return true;
   };
   if (output != sim::process::Output::standard)
