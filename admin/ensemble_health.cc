@@ -64,6 +64,9 @@ constexpr auto reported_problems = std::to_array<ReportedProblem>({
      "`reconfig`"},
     {"no_quorum_in_settings", health::Severity::warning,
      "put the `server.N` lines back into that file; the server needs no restart"},
+    {"unusable_settings", health::Severity::warning,
+     "correct these files, which need valid values and the server's own `server.N` line; the "
+     "server needs no restart"},
     {"full_limit", health::Severity::critical,
      "delete znodes or close sessions, add space, or raise the limit"},
     {"unusable_store", health::Severity::warning,
@@ -76,7 +79,6 @@ constexpr auto reported_risks = std::to_array<std::pair<std::string_view, std::s
     {"members_differ",
      "finish the rolling change, or correct that file and restart the server; the voters change "
      "only when the files of a majority agree"},
-    {"unreadable_settings", "check that file before you restart the server"},
     {"participant_without_vote", "start that server, or remove its line; if it runs, read its log"},
 });
 

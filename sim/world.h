@@ -111,7 +111,8 @@ class World {
 
   // --- DNS ---
   /// Makes `name` resolve to `address`, which is one of a node's `hosts`. Only the names that have
-  /// a record are looked up; the `hosts` of nodes act as numeric addresses.
+  /// a record are looked up; the `hosts` of nodes act as numeric addresses. With an empty address,
+  /// the name no longer resolves.
   void set_dns_record(const std::string& name, const std::string& address);
   /// Applies to the lookups that the node begins from now on.
   void set_dns(NodeId node, const DnsOptions& options);

@@ -69,11 +69,25 @@ std::vector<raft::NodeProblem> compare_with_voters(const BrokerConfig& settings,
            fmt::format("{} {}", bootstrap_key, fmt::join(differences, "; "))}};
 }
 
+std::string refusal_of_start(BrokerConfig next, const BrokerConfig& running) {
+  if (next.node_id != running.node_id)
+    return fmt::format("node.id is {}, but the data directory belongs to this node", next.node_id);
+  const bool names_clusters = !next.cluster_id.empty() && !running.cluster_id.empty();
+  if (names_clusters && next.cluster_id != running.cluster_id)
+    return "cluster.id is not that of the data directory";
+
+  next.cluster_key = running.cluster_key;
+  const Result<> valid = next.validate();
+  return valid ? "" : valid.error().detail;
+}
+
 Result<> NextStart::run(const raft::Core& core, const ReadSettings& read) {
   if (running_.is_alone()) return sleep_until(no_deadline);  // It dials no voter.
   TaskGroup reading(env_.tasks);
   if (read) reading.spawn("settings", [&] { static_cast<void>(follow_settings(read)); });
-  return follow_names(core);
+  return quorum::watch_voter_names(
+      env_, [&] { return core.voters(); },
+      [this](quorum::LookupErrors errors) { unresolved_ = std::move(errors); });
 }
 
 Result<> NextStart::follow_settings(const ReadSettings& read) {
@@ -81,17 +95,20 @@ Result<> NextStart::follow_settings(const ReadSettings& read) {
     Result<BrokerConfig> settings = read();
     can_read_settings_ = settings && settings->bootstrap_servers();
     next_ = can_read_settings_ ? *std::move(settings) : running_;
+    refusal_ = can_read_settings_ ? refusal_of_start(next_, running_) : "";
     next_.node_id = running_.node_id;
     TRY(sleep_until(after(env_.clock.now(), settings_read_interval)));
   }
 }
 
-Result<> NextStart::follow_names(const raft::Core& core) {
-  return quorum::watch_voter_names(env_, core, unresolved_);
-}
-
 std::vector<raft::NodeProblem> NextStart::findings(const raft::Core& core) const {
   std::vector<raft::NodeProblem> found = compare_with_voters(next_, core.voters());
+  if (!refusal_.empty()) {
+    found.insert(found.begin(),
+                 {FindingKind::unusable_settings, core.self().node,
+                  fmt::format("node {} would refuse to start with its settings file: {}",
+                              running_.node_id, refusal_)});
+  }
   // The file may be meant for the next version, so this is no reason to stop an upgrade. The error
   // is left out, because it may quote a password.
   if (!can_read_settings_) {
@@ -101,7 +118,9 @@ std::vector<raft::NodeProblem> NextStart::findings(const raft::Core& core) const
                   "are not known"});
   }
 
-  std::ranges::move(quorum::unresolved_names(core, unresolved_), std::back_inserter(found));
+  std::ranges::move(
+      quorum::unresolved_names(core.self().node, core.voters(), "the quorum's log", unresolved_),
+      std::back_inserter(found));
   return found;
 }
 

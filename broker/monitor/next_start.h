@@ -25,6 +25,10 @@ using ReadSettings = std::function<Result<BrokerConfig>()>;
 std::vector<raft::NodeProblem> compare_with_voters(const BrokerConfig& settings,
                                                    const raft::VoterSet& voters);
 
+/// Returns why a node that runs with `running` would not start with `next`, or an empty string.
+/// This is a pure function.
+std::string refusal_of_start(BrokerConfig next, const BrokerConfig& running);
+
 class NextStart {
  public:
   /// `running` has the settings of this process, and must outlive this object.
@@ -37,7 +41,6 @@ class NextStart {
 
  private:
   Result<> follow_settings(const ReadSettings& read);
-  Result<> follow_names(const raft::Core& core);
 
   // These members never change.
   Env& env_;
@@ -46,6 +49,7 @@ class NextStart {
   // These members change, and exist only in memory.
   BrokerConfig next_;
   bool can_read_settings_ = true;
+  std::string refusal_;
   std::map<std::string, std::string> unresolved_;  // The lookup's error for each voter's address.
 };
 

@@ -39,7 +39,12 @@ class TlsCheckRun {
   /// Compares the stores in use with those of `next`. A node starts with the stores of its
   /// properties, and needs them to reach the metadata that may name other ones.
   Result<> look_ahead(const BrokerConfig& next) {
-    for (const auto& [listener, role] : TRY(listeners_with_tls(next))) {
+    const std::map<std::string, tls::Role> listeners = TRY(listeners_with_tls(next));
+    for (const auto& [listener, context] : tls_.contexts()) {
+      if (!listeners.contains(listener)) report_end_of_tls(listener, *context);
+    }
+
+    for (const auto& [listener, role] : listeners) {
       const Result<tls::Settings> settings = tls_settings_of(next, listener, {});
       if (settings) {
         compare_stores(listener, role, *settings);
@@ -90,6 +95,16 @@ class TlsCheckRun {
   }
 
  private:
+  /// The other nodes shut out a node without TLS, unless the cluster is still being moved to TLS.
+  void report_end_of_tls(const std::string& listener, const tls::Context& running) {
+    const bool connects_nodes = std::ranges::any_of(peers(), [&](const TlsPeer& peer) {
+      return tls_.own_listener_for(peer.listener) == listener;
+    });
+    const bool is_shut_out = connects_nodes && !running.settings().allows_plaintext;
+    add(is_shut_out ? TlsFinding::Kind::unusable_store : TlsFinding::Kind::different_store, -1,
+        listener, "its properties", "they have no TLS for this listener any more");
+  }
+
   void compare_stores(const std::string& listener, tls::Role role, const tls::Settings& settings) {
     const std::string files = tls::files_of(settings);
     const tls::Context* const running = tls_.context_of(listener);
@@ -228,8 +243,10 @@ protocol::TlsReport TlsCheck::run(const protocol::TlsCheckRequest& request) {
   broker_.tls().refresh();
   const Result<BrokerConfig> next = read_config_ ? read_config_() : broker_.config();
   if (const Result<> looked = next ? check.look_ahead(*next) : next.error(); !looked && has_tls) {
+    // The error of a line that does not parse is left out, because it may quote a key or a
+    // password.
     check.add(TlsFinding::Kind::not_checked, -1, "", "",
-              "its present properties cannot be used: " + looked.error().detail);
+              "its present properties cannot be used" + (next ? ": " + looked.error().detail : ""));
     static_cast<void>(check.look_ahead(broker_.config()));
   }
   check.check_dynamic_stores();

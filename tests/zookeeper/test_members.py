@@ -36,6 +36,9 @@ class Members(Case):
     def await_health(self, nodes, advice=()):
         wait_for(f"health with {advice}", lambda: self.health(nodes) == (0, set(), set(advice)))
 
+    def await_problem(self, nodes, problem):
+        wait_for(problem, lambda: self.health(nodes)[:2] == (1, {problem}))
+
     def restart(self, node, members):
         self.ensemble.kill(node)
         self.ensemble.configure(node, members)
@@ -78,7 +81,7 @@ class Members(Case):
     def test_a_single_voter_of_three_participants_is_not_healthy(self):
         self.found((1,))
         self.restart(1, (1, 2, 3))
-        wait_for("the problem", lambda: self.health([1])[:2] == (1, {"sole_voter"}))
+        self.await_problem([1], "sole_voter")
 
     def test_health_reads_the_file_that_the_next_start_would_load(self):
         three = (1, 2, 3)
@@ -86,9 +89,14 @@ class Members(Case):
         self.ensemble.configure(2, (1, 2))
         self.await_health(three, ["members_differ"])
         self.ensemble.configure(2, (1, 3))
-        self.await_health(three, ["unreadable_settings"])
+        self.await_problem(three, "unusable_settings")
         self.ensemble.configure(2, (2,))
-        wait_for("the problem", lambda: self.health(three)[:2] == (1, {"no_quorum_in_settings"}))
+        self.await_problem(three, "no_quorum_in_settings")
+        correct, wrong = self.ensemble.lines[3], self.ensemble.lines[4].replace(".4=", ".3=")
+        self.ensemble.lines[3] = wrong
+        self.ensemble.configure(2, three)
+        self.await_problem(three, "stale_address")
+        self.ensemble.lines[3] = correct
         self.ensemble.configure(2, three)
         self.await_health(three)
 

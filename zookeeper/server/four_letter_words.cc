@@ -145,7 +145,7 @@ std::string problem_lines(const Service& service) {
   const std::string name = fmt::format("server {}", config.id);
 
   std::string text = fmt::format("Voters: {}\n", node.core().voters().size());
-  for (const MemberFinding& found : service.next_start.findings())
+  for (const MemberFinding& found : service.next_start.findings(service.sessions.live_servers()))
     text += fmt::format("{}: {} {}\n", found.forbids_restart ? "Problem" : "Risk", found.id,
                         found.what);
   for (const raft::NodeProblem& problem : node.problems())

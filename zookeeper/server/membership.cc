@@ -1,6 +1,7 @@
 #include "zookeeper/server/membership.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -45,10 +46,24 @@ std::optional<std::string> confirmed_address(quorum::Node& node, const raft::Rep
   return node.check_address(key, own_line->second) ? std::optional<std::string>("") : std::nullopt;
 }
 
+/// Repeats a change of the voters until they have responded to it, or the leader refuses it. The
+/// next round could come too late for those responses, because a check of an address may take
+/// seconds. Suspends. Returns whether the change has started.
+bool change_voters(Replica& replica, const Members& members, const Clock& clock,
+                   const std::function<raft::ProposalOutcome()>& propose) {
+  while (replica.is_active_leader() && replica.state().configuration().members == members) {
+    const raft::Rejection rejection = propose().rejection;
+    if (rejection != raft::Rejection::awaiting_responses) return rejection == raft::Rejection::none;
+    if (!sleep_until(after(clock.now(), 20ms))) break;
+  }
+  return false;
+}
+
 /// Starts to make one recently heard participant a voter. If that server is already a voter with an
 /// older directory, removes the old voter first. Suspends. Returns whether a change has started.
-bool admit(Replica& replica, const Members& members, Time heard_since) {
+bool admit(Replica& replica, const Members& members, const Clock& clock) {
   quorum::Node& node = replica.node();
+  const Time heard_since = clock.now() - node.core().config().election_timeout;
   for (const raft::ReplicaKey& key : waiting_for_vote(node.core(), members, heard_since)) {
     const std::optional<std::string> address =
         confirmed_address(node, key, members.at(key.node.value()).address);
@@ -59,9 +74,11 @@ bool admit(Replica& replica, const Members& members, Time heard_since) {
 
     const raft::Voter* const former = node.core().voters().find(key.node);
     if (former == nullptr) {
-      if (node.add_voter({key, *address}).rejection == raft::Rejection::none) return true;
+      if (change_voters(replica, members, clock, [&] { return node.add_voter({key, *address}); }))
+        return true;
     } else if (former->key != node.core().self() && former->key != key) {
-      if (node.remove_voter(raft::ReplicaKey(former->key)).rejection != raft::Rejection::none)
+      const raft::ReplicaKey lost = former->key;
+      if (!change_voters(replica, members, clock, [&] { return node.remove_voter(lost); }))
         continue;
       reachable(probes::voter_replaced);
       return true;
@@ -81,23 +98,24 @@ Members wanted_members(const raft::Core& core, const Members& logged, const Serv
   if (const std::optional<Members> agreed = agreed_members(logged, voters, files)) return *agreed;
 
   // If reconfig is enabled, the files define only the first members.
-  if (logged.empty())
-    return config.is_reconfig_enabled || participants_of(config.members) == voters ? config.members
-                                                                                   : logged;
+  const bool is_first_file =
+      config.is_reconfig_enabled || participants_of(config.members) == voters;
+  if (logged.empty()) return is_first_file ? config.members : logged;
   if (!config.is_reconfig_enabled) return logged;
   return at_current_addresses(logged, core.voters_at_commit(), config.members);
 }
 
 /// Removes one voter that is no participant. It stays for as long as a participant that should
 /// replace it has no vote, if the ensemble would otherwise not survive a crash.
-void dismiss(Replica& replica, const Members& members) {
+void dismiss(Replica& replica, const Members& members, const Clock& clock) {
   constexpr std::size_t voters_for_one_crash = 3;
   const raft::VoterSet voters = replica.core().voters();
   if (voters.size() <= std::min(count_participants(members), voters_for_one_crash)) return;
 
   for (const raft::Voter& voter : voters) {
-    if (!is_participant(members, voter.key.node) &&
-        replica.node().remove_voter(voter.key).rejection == raft::Rejection::none)
+    if (!is_participant(members, voter.key.node) && change_voters(replica, members, clock, [&] {
+          return replica.node().remove_voter(voter.key);
+        }))
       return;
   }
 }
@@ -146,8 +164,7 @@ void reconcile_members(Replica& replica, const ServerConfig& config, const Membe
                                   .text = text}});
   }
 
-  if (!admit(replica, members, clock.now() - replica.core().config().election_timeout))
-    dismiss(replica, members);
+  if (!admit(replica, members, clock)) dismiss(replica, members, clock);
 }
 
 bool majority_answers(Tasks& tasks, quorum::Node& node, const Members& members) {

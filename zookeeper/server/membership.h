@@ -9,7 +9,8 @@
 
 namespace faultline::zookeeper {
 
-/// Makes the next change, if one is due. Suspends while it checks the address of a new voter.
+/// Makes the next change, if one is due. Suspends while it checks the address of a new voter,
+/// and while the voters respond to a change.
 /// Requires: replica.is_active_leader().
 void reconcile_members(Replica& replica, const ServerConfig& config, const MemberFiles& files,
                        const Clock& clock);

@@ -2,39 +2,77 @@
 
 #include <fmt/format.h>
 
-#include "quorum/node/voter_names.h"
+#include <algorithm>
+
 #include "zookeeper/server/member_files.h"
 
 namespace faultline::zookeeper {
+namespace {
+
+constexpr Duration check_interval = 1s;
+
+}  // namespace
 
 Result<> NextStart::run(const ReadConfig& read) {
-  constexpr Duration read_interval = 1s;
-  quorum::LookupErrors errors;
-  TaskGroup resolving(env_.tasks);
-  resolving.spawn("voter names", [&] {
-    static_cast<void>(quorum::watch_voter_names(env_, replica_.core(), errors));
+  is_running_ = true;
+  TaskGroup checking(env_.tasks);
+  checking.spawn("addresses", [this] { static_cast<void>(try_unusual_addresses()); });
+  checking.spawn("voter names", [this] {
+    static_cast<void>(quorum::watch_voter_names(
+        env_, [this] { return voters_to_dial(); },
+        [this](quorum::LookupErrors errors) { lookup_errors_ = std::move(errors); }));
   });
 
-  for (;;) {
-    if (read) {
-      const Result<ServerConfig> settings = read();
-      next_ = settings ? std::optional(*settings) : std::nullopt;
-    }
+  while (read) {
+    const Result<ServerConfig> settings = read();
+    next_ = settings ? std::optional(*settings) : std::nullopt;
+    TRY(sleep_until(after(env_.clock.now(), check_interval)));
+  }
+  return sleep_until(no_deadline);
+}
 
-    // Without reconfig, a server dials the line in its file, and not the address in the log.
-    const ServerConfig& next = next_ ? *next_ : running_;
-    std::vector<raft::NodeProblem> names = quorum::unresolved_names(replica_.core(), errors);
-    std::erase_if(names, [&](const raft::NodeProblem& name) {
-      const auto line = next.members.find(name.node.value());
-      return !next.is_reconfig_enabled && line != next.members.end() &&
-             !errors.contains(to_string(line->second.address));
-    });
-    replica_.node().publish_findings(std::move(names));
-    TRY(sleep_until(after(env_.clock.now(), read_interval)));
+/// Without reconfig, a server dials the line in its file, and not the address in the log.
+raft::VoterSet NextStart::voters_to_dial() const {
+  const ServerConfig& next = next_ ? *next_ : running_;
+  const raft::VoterSet& logged = replica_.core().voters();
+  std::vector<raft::Voter> voters(logged.begin(), logged.end());
+  for (raft::Voter& voter : voters) {
+    const auto line = next.members.find(voter.key.node.value());
+    if (!next.is_reconfig_enabled && line != next.members.end())
+      voter.endpoint = to_string(line->second.address);
+  }
+  return raft::VoterSet(std::move(voters));
+}
+
+/// Returns the other voters for which the file has another address than /zookeeper/config. That may
+/// be this server's own name for the voter, or an outdated address. Only an inquiry can tell.
+std::map<std::int32_t, Endpoint> NextStart::unusual_addresses() const {
+  const ServerConfig& next = next_ ? *next_ : running_;
+  const Members logged = replica_.state().configuration().members;
+  std::map<std::int32_t, Endpoint> addresses;
+  for (const auto& [id, line] : next.members) {
+    const bool is_dialled = !next.is_reconfig_enabled && id != running_.id &&
+                            replica_.core().voters().find(raft::NodeId(id)) != nullptr;
+    if (is_dialled && logged.contains(id) && logged.at(id).address != line.address)
+      addresses[id] = line.address;
+  }
+  return addresses;
+}
+
+Result<> NextStart::try_unusual_addresses() {
+  for (;;) {
+    std::map<std::pair<std::int32_t, Endpoint>, std::string> tried;
+    for (const auto& [id, address] : unusual_addresses()) {
+      const Result<> answered = replica_.node().check_address({raft::NodeId(id), {}}, address);
+      tried[{id, address}] = answered ? "" : answered.error().detail;
+    }
+    tried_ = std::move(tried);
+    TRY(sleep_until(after(env_.clock.now(), check_interval)));
   }
 }
 
-std::vector<MemberFinding> NextStart::findings() const {
+std::vector<MemberFinding> NextStart::findings(
+    const std::vector<std::int32_t>& live_servers) const {
   const raft::Core& core = replica_.core();
   const Members logged = replica_.state().configuration().members;
   if (logged.empty()) return {};
@@ -51,10 +89,12 @@ std::vector<MemberFinding> NextStart::findings() const {
          true});
   }
   add_differences(logged, found);
+  if (is_running_) {
+    add_names(live_servers, found);
+    add_addresses(live_servers, found);
+  }
   if (!core.leads()) return found;
 
-  for (const raft::NodeProblem& problem : replica_.node().findings())
-    found.push_back({to_string(problem.kind), problem.what, true});
   for (const std::int32_t id : participants) {
     if (core.voters().find(raft::NodeId(id)) == nullptr)
       found.push_back({"participant_without_vote",
@@ -63,13 +103,54 @@ std::vector<MemberFinding> NextStart::findings() const {
   return found;
 }
 
+void NextStart::add_names(const std::vector<std::int32_t>& live_servers,
+                          std::vector<MemberFinding>& found) const {
+  // A server that has just started may run only because its peers have dialled it.
+  if (!lookup_errors_) {
+    found.push_back(
+        {"server_not_ready",
+         fmt::format("server {} has not resolved the names of its peers yet", running_.id), true});
+    return;
+  }
+
+  const std::string_view source = running_.is_reconfig_enabled ? "the quorum's log" : "zoo.cfg";
+  for (const raft::NodeProblem& name : quorum::unresolved_names(
+           raft::NodeId(running_.id), voters_to_dial(), source, *lookup_errors_)) {
+    // A name that is gone because its server is down, as on Kubernetes, needs no fix of its own.
+    if (std::ranges::count(live_servers, name.node.value()) > 0)
+      found.push_back({to_string(name.kind), name.what, true});
+  }
+}
+
+void NextStart::add_addresses(const std::vector<std::int32_t>& live_servers,
+                              std::vector<MemberFinding>& found) const {
+  for (const auto& [id, address] : unusual_addresses()) {
+    if (std::ranges::count(live_servers, id) == 0) continue;
+    const auto tried = tried_.find({id, address});
+    if (tried == tried_.end()) {
+      found.push_back(
+          {"server_not_ready",
+           fmt::format("server {} has not tried its address of server {} yet", running_.id, id),
+           true});
+    } else if (!tried->second.empty()) {
+      found.push_back({"stale_address",
+                       fmt::format("after a restart, server {} would not find server {} at the "
+                                   "address in its zoo.cfg: {}",
+                                   running_.id, id, tried->second),
+                       true});
+    }
+  }
+}
+
 void NextStart::add_differences(const Members& logged, std::vector<MemberFinding>& found) const {
   const std::string file = fmt::format("the zoo.cfg of server {}", running_.id);
-  if (!next_) {
-    // The file may be meant for the next version. The error is left out, because any client can
-    // read this text, and it may quote a password.
+  if (!next_ || (!next_->members.empty() && next_->id != running_.id)) {
+    // The error is left out, because any client can read this text, and it may quote a password.
     found.push_back(
-        {"unreadable_settings", "the running program cannot load " + file + " as it is now"});
+        {"unusable_settings",
+         fmt::format("server {} would refuse to start with its present zoo.cfg and myid",
+                     running_.id),
+         true});
   } else if (next_->members.empty() && replica_.core().voters().size() > 1) {
     found.push_back({"no_quorum_in_settings",
                      file + " describes a standalone server, so the server would refuse to start",

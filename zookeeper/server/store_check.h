@@ -34,7 +34,7 @@ class StoreCheck {
   const ServerConfig& config_;
   const ReadConfig& read_config_;
   tls::Context& context_;
-  /// Any client can ask for the check, and parsing refused stores takes milliseconds. So a problem
+  /// Any client can ask for the check, and parsing refused stores takes milliseconds. So a result
   /// is repeated until this time without a new check.
   Time repeats_until_{};
   std::optional<StoreProblem> problem_;

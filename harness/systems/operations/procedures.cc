@@ -144,6 +144,12 @@ Result<> Operator::remove_node(std::int32_t id) {
     TRY(repeat(fmt::format("remove voter {}", id),
                [&] { return service_.remove_voter(*env_, site_, id); }));
   }
+  // To the cluster, retired brokers that run again are new brokers. A drain would give them
+  // replicas, and the operator would then kill several replicas of a partition at once.
+  if (is_broker() && makes(Mistake::retired_node_starts) && retired_.size() > 1) {
+    TRY(end_mistake());
+    TRY(wait_until_healthy(site_));
+  }
   TRY(repeat(fmt::format("drain node {}", id), [&] { return service_.drain(*env_, site_, id); }));
 
   std::erase_if(site_.members, [id](const Member& member) { return member.id == id; });
@@ -181,6 +187,7 @@ Result<> Operator::move_voter(std::int32_t id) {
   for (const std::int32_t other : ids_of([id](const Member& member) { return member.id != id; })) {
     TRY(stop({member(other)}));
     start(site_, member(other));
+    TRY(correct_stale_files([&] { return member(other).machine->is_ready(); }));
     TRY(wait_until_ready(member(other)));
   }
   return {};

@@ -7,32 +7,40 @@
 
 namespace faultline::quorum {
 
-Result<> watch_voter_names(Env& env, const raft::Core& core, LookupErrors& errors) {
+Result<> watch_voter_names(Env& env, const std::function<raft::VoterSet()>& voters,
+                           const std::function<void(LookupErrors)>& on_checked) {
   constexpr Duration check_interval = 2s;
   for (;;) {
-    LookupErrors found;
-    for (const raft::Voter& voter : raft::VoterSet(core.voters())) {
-      const Result<Endpoint> address = parse_endpoint(voter.endpoint);
-      Result<> resolved = address ? check_name(env.network, address->host) : Result<>();
-      if (!resolved && resolved.error() == Errc::cancelled) return resolved;
-      if (!resolved) found[voter.endpoint] = resolved.error().detail;
+    // The lookups run together, because a slow name server takes seconds for each.
+    LookupErrors errors;
+    TaskGroup lookups(env.tasks);
+    for (const raft::Voter& voter : voters()) {
+      lookups.spawn("voter name", [&, endpoint = voter.endpoint] {
+        const Result<Endpoint> address = parse_endpoint(endpoint);
+        const Result<> resolved = address ? check_name(env.network, address->host) : Result<>();
+        if (!resolved && resolved.error() != Errc::cancelled)
+          errors[endpoint] = resolved.error().detail;
+      });
     }
-    errors = std::move(found);
+    lookups.join();
+
+    on_checked(std::move(errors));
     TRY(sleep_until(after(env.clock.now(), check_interval)));
   }
 }
 
-std::vector<raft::NodeProblem> unresolved_names(const raft::Core& core,
+std::vector<raft::NodeProblem> unresolved_names(raft::NodeId self, const raft::VoterSet& voters,
+                                                std::string_view source,
                                                 const LookupErrors& errors) {
   std::vector<raft::NodeProblem> found;
-  for (const raft::Voter& voter : core.voters()) {
+  for (const raft::Voter& voter : voters) {
     const auto error = errors.find(voter.endpoint);
     if (error == errors.end()) continue;
-    found.push_back({raft::NodeProblem::Kind::unresolved_name, voter.key.node,
-                     fmt::format("the quorum's log has voter {} at {}, which node {} cannot "
-                                 "resolve ({}): a node that restarts will not find it",
-                                 voter.key.node.value(), voter.endpoint, core.self().node.value(),
-                                 error->second)});
+    found.push_back(
+        {raft::NodeProblem::Kind::unresolved_name, voter.key.node,
+         fmt::format("{} has voter {} at {}, which node {} cannot "
+                     "resolve ({}): a node that restarts will not find it",
+                     source, voter.key.node.value(), voter.endpoint, self.value(), error->second)});
   }
   return found;
 }

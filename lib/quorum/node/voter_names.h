@@ -1,14 +1,15 @@
-// Finds the voters whose host names in the quorum's log no longer resolve.
+// Finds the voters whose host names no longer resolve.
 //
 // A running node does not notice such a name, because it keeps the name's last good address. After
 // a restart it would not find that voter.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "quorum/raft/core.h"
 #include "quorum/raft/identity.h"
 #include "runtime/env.h"
 
@@ -16,11 +17,15 @@ namespace faultline::quorum {
 
 using LookupErrors = std::map<std::string, std::string>;  // The key is a voter's address.
 
-/// Resolves the voters' names every two seconds, and keeps `errors` up to date. Suspends. Errors:
-/// cancelled.
-Result<> watch_voter_names(Env& env, const raft::Core& core, LookupErrors& errors);
+/// Resolves the names of `voters()` every two seconds, and passes the errors of each round to
+/// `on_checked`. Suspends. Errors: cancelled.
+Result<> watch_voter_names(Env& env, const std::function<raft::VoterSet()>& voters,
+                           const std::function<void(LookupErrors)>& on_checked);
 
-/// Returns a finding for each present voter that has one of these errors.
-std::vector<raft::NodeProblem> unresolved_names(const raft::Core& core, const LookupErrors& errors);
+/// Returns a finding of node `self` for each voter that has one of these errors. `source` says
+/// where the addresses come from, such as "the quorum's log".
+std::vector<raft::NodeProblem> unresolved_names(raft::NodeId self, const raft::VoterSet& voters,
+                                                std::string_view source,
+                                                const LookupErrors& errors);
 
 }  // namespace faultline::quorum

@@ -39,6 +39,7 @@ struct NodeProblem {
     sole_voter,
     no_quorum_in_settings,
     different_voters,  // This is the only kind that allows stopping a node.
+    unusable_settings,
   };
 
   Kind kind = Kind::lagging_voter;

@@ -224,6 +224,8 @@ class Brokers(Identities, unittest.TestCase):
         running = settings.read_text()
         settings.write_text(re.sub(r"controller\.quorum\.bootstrap\.servers=.*\n", "", running))
         eventually("the problem", lambda: "no_quorum_in_settings" in self.live.problems())
+        settings.write_text(running + "broker.session.timeout.ms=100\n")
+        eventually("the problem", lambda: "unusable_settings" in self.live.problems())
         settings.write_text(running)
         self.live.wait_until_healthy()
 

@@ -180,6 +180,22 @@ TEST_CASE("mistakes: settings are compared with the voters in the log") {
   CHECK(findings_with("", {1, 2, 3}) == "no_quorum_in_settings");
 }
 
+TEST_CASE("mistakes: settings with which the node would not start are found") {
+  BrokerConfig running;
+  running.cluster_id = "ours";
+  const auto refusal_with = [&](std::string_view key, std::string_view value) {
+    BrokerConfig next = running;
+    REQUIRE(set_broker_config(next, key, value).has_value());
+    return refusal_of_start(next, running);
+  };
+
+  CHECK(refusal_with("num.partitions", "3").empty());
+  CHECK(refusal_with("cluster.id", "").empty());
+  CHECK(refusal_with("node.id", "2").starts_with("node.id"));
+  CHECK(refusal_with("cluster.id", "theirs").starts_with("cluster.id"));
+  CHECK(refusal_with("broker.session.timeout.ms", "100").starts_with("broker.session"));
+}
+
 TEST_CASE("ready: a broker that learns of a controller that it cannot reach is not ready") {
   MonitoredCluster cluster;
   const std::int32_t leader = cluster.active_controller().value();

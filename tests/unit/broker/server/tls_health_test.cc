@@ -40,6 +40,13 @@ class TlsCluster {
     return cluster_.world.secret_files(cluster_.node(id));
   }
 
+  /// Gives the node a settings file that differs from its running settings.
+  void edit_file(std::int32_t id, const std::function<void(BrokerConfig&)>& edit) {
+    BrokerConfig next = cluster_.broker(id).config();
+    edit(next);
+    cluster_.broker(id).tls_check().read_config_with([next] { return next; });
+  }
+
   /// Returns the ids of the problems and the risks, and keeps both.
   Ids health() {
     const std::string keys = store(9, old_ca);
@@ -92,6 +99,17 @@ TEST_CASE("tls: health fails while a refused store is on disk, and names the nod
   CHECK(cluster.problems.empty());
 
   cluster.files(2)["keys"] = cluster.store(2, cluster.old_ca);
+  CHECK(cluster.health().empty());
+}
+
+TEST_CASE("tls: health fails for an outdated file without TLS between the nodes") {
+  TlsCluster cluster("none");
+  cluster.edit_file(2, [](BrokerConfig& config) {
+    config.listener_security_protocol_map = "PLAINTEXT:SSL,CONTROLLER:PLAINTEXT";
+  });
+  CHECK(cluster.health() == TlsCluster::Ids{"unusable_store"});
+
+  cluster.edit_file(2, [](BrokerConfig&) {});
   CHECK(cluster.health().empty());
 }
 
