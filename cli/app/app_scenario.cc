@@ -135,13 +135,31 @@ void hide_password(std::string_view word, harness::Program& server, harness::Pro
   if (is_checked) server.parameters["password"] = {"$" + variable};
 }
 
+/// Splits a list of servers at its commas, except for those inside a login. A password from a
+/// variable is not escaped, and an error about its second half would print it.
+std::vector<std::string_view> servers_in(std::string_view list) {
+  std::vector<std::string_view> servers;
+  std::optional<std::size_t> last_url;
+  for (const std::string_view item : list_items(list)) {
+    const bool is_url = item.find("://") != std::string_view::npos;
+    if (is_url) last_url = servers.size();
+    if (is_url || !last_url || item.find('@') == std::string_view::npos) {
+      servers.push_back(item);
+      continue;
+    }
+    servers.resize(*last_url + 1);
+    servers.back() = {servers.back().begin(), item.end()};
+  }
+  return servers;
+}
+
 /// Returns the programs for one --with argument, which is a TOML file or a list of presets and
 /// URLs.
 Result<std::vector<harness::Program>> programs_named(const std::string& argument,
                                                      harness::Program& tested) {
   std::vector<harness::Program> programs;
   if (!argument.ends_with(".toml")) {
-    for (const std::string_view word : list_items(argument))
+    for (const std::string_view word : servers_in(argument))
       hide_password(word, programs.emplace_back(TRY(harness::preset_for(word))), tested);
     return programs;
   }

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <set>
+#include <vector>
 
 #include "base/shell_quote.h"
 #include "base/text.h"
@@ -47,9 +48,16 @@ Result<> check_owner(const std::filesystem::path& file, bool trusts_checkout) {
     int (*read_status)(const char*, struct stat*);
   };
   // The owner of the folder could replace the file, and the files that it names.
-  const Part parts[] = {{"it", file, ::lstat},
-                        {"the file that it links to", file, ::stat},
-                        {"its folder", file.parent_path() / ".", ::stat}};
+  std::vector<Part> parts{{"it", file, ::lstat},
+                          {"the file that it links to", file, ::stat},
+                          {"its folder", file.parent_path() / ".", ::stat}};
+
+  // In a folder that all users may write to, another user could supply the file's variables.
+  const std::filesystem::path dotenv = file.parent_path() / ".env";
+  if (std::error_code ignored; std::filesystem::is_regular_file(dotenv, ignored)) {
+    parts.push_back({"the .env beside it", dotenv, ::lstat});
+    parts.push_back({"the file that its .env links to", dotenv, ::stat});
+  }
 
   const std::set<uid_t> owners = trusted_owners(trusts_checkout);
   for (const Part& part : parts) {

@@ -15,7 +15,7 @@ namespace faultline::cli {
 /// Looks in the working directory, and then in the folders above it.
 std::optional<std::filesystem::path> find_project_file();
 
-/// Checks the owner of the file, of its folder, and of the symbolic link if it is one. With
+/// Checks the owner of the file, of its folder, of its .env, and of symbolic links among them. With
 /// `trusts_checkout`, the owner of the working directory is accepted too. Errors: invalid_argument,
 /// with the fix.
 Result<> check_owner(const std::filesystem::path& file, bool trusts_checkout);

@@ -77,7 +77,8 @@ std::string hash_of_variables(const AppOptions& options, const harness::Scenario
   }
 
   std::uint64_t hash = hash_text(options.login);
-  for (const auto& [name, value] : values) hash = hash_text(checkout.portable(value), hash);
+  for (const auto& [name, value] : values)
+    hash = hash_text(name + "=" + checkout.portable(value), hash);
   for (const std::string& server : options.with) hash = hash_text(checkout.portable(server), hash);
   return fmt::format("{:04x}", hash & 0xffffu);
 }
@@ -151,9 +152,11 @@ std::string report_key_of(const AppOptions& options, const harness::Scenario& fa
     const Checkout checkout;
     text += hash_of_variables(options, fault_free, checkout);
     for (const harness::Program& program : spec_of(fault_free).programs)
-      text += checkout.portable(fmt::format(
-          "{} {} {} {} {} {} {} {}", program.name, program.command, program.reads, program.writes,
-          program.input, program.setup, program.dead_letter, harness::name_of(program.guarantee)));
+      text += checkout.portable(
+          fmt::format("{} {} {} {} {} {} {} {} {} {}", program.name, program.command, program.reads,
+                      program.writes, program.input, program.input_template, program.enqueue,
+                      program.setup, program.dead_letter, harness::name_of(program.guarantee)));
+    for (const std::string& rule : options.responses) text += checkout.portable(rule);
     for (const auto& [name, value] : options.tested.environment)
       text += checkout.portable(fmt::format(" {}={}", name, value.text));
   }

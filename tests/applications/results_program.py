@@ -129,6 +129,14 @@ class Reports(InFolder):
         replayed = self.call(1, "run", second["failure"]["report"], "--allow-commands")
         self.assertIn("event for event", replayed)
 
+    def test_another_name_of_a_variable_is_another_test(self):
+        words = *ONE_LOSS, "--guarantee", "exactly-once", "--env"
+        reports = {
+            self.app(1, *words, variable, "--", PYTHON, "-c", SENDER)["failure"]["report"]
+            for variable in ("FAST=1", "SAFE=1")
+        }
+        self.assertEqual(len(reports), 2)
+
     def test_another_input_file_is_another_test(self):
         reports = set()
         for name in ("a.txt", "b.txt"):

@@ -68,7 +68,10 @@ class FoundFile(InFolder):
         target = self.folder / "target.toml"
         target.write_text(RUNS)
         self.file.symlink_to(target)
-        for path, part in ((self.file, "it"), (target, "links to"), (self.folder, "its folder")):
+        dotenv = self.folder / ".env"
+        dotenv.write_text("MODE=planted\n")
+        parts = (self.file, "it"), (target, "links to"), (self.folder, "its folder")
+        for path, part in (*parts, (dotenv, ".env beside it")):
             os.chown(path, OTHER, -1, follow_symlinks=False)
             self.assert_refused(self.app(), f"{part} belongs to another user")
             os.chown(path, 0, -1, follow_symlinks=False)
@@ -165,6 +168,18 @@ class Variables(InFolder):
 
 class Secrets(InFolder):
     PASSWORD = 'Zq81"x<Wv7@Lm9Tk4Rb'
+
+    def test_a_comma_in_a_password_does_not_split_its_url(self):
+        self.file.write_text(RUNS + 'with = ["redis://:${PASSWORD}@cache"]\n')
+        text = self.app("--exec", "--", "echo", "started", PASSWORD="42,Zq81xWv7Lm")
+        self.assertIn("started", text)
+        self.assertNotIn("Zq81", text)
+
+    def test_a_login_in_the_url_of_an_input_is_refused(self):
+        url = "http://bob:Zq81xWv7Lm@localhost:8000/orders"
+        text = self.app("--reads", url, "--writes", "out", "--", "true")
+        self.assertIn("take it out of the URL", text)
+        self.assertNotIn("Zq81", text)
 
     def test_no_output_has_a_part_of_a_secret_and_the_report_replays(self):
         # The lines and the records are shortened at various places of the password.

@@ -235,8 +235,11 @@ class ProgramChecker {
       require(
           is_input, key,
           "name the calls of a mock server as NAME:METHOD /PATH, after --with http://NAME:PORT");
-      require(parse_url(channel.text) && channel.text.starts_with("http:"), key,
-              "expected http://HOST:PORT/PATH");
+      const std::optional<Url> url = parse_url(channel.text);
+      require(url && channel.text.starts_with("http:"), key, "expected http://HOST:PORT/PATH");
+      require(!url || (url->user.empty() && url->password.empty()), key,
+              "the requests are sent without a login, and a report would store it: take it out of "
+              "the URL");
       require(program_.input_time != Duration{}, "input_time",
               "no request can be sent before the program starts");
       return require(std::ranges::none_of(all_, has_last_values), "guarantee",
