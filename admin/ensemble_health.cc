@@ -79,6 +79,10 @@ constexpr auto reported_risks = std::to_array<std::pair<std::string_view, std::s
     {"members_differ",
      "finish the rolling change, or correct that file and restart the server; the voters change "
      "only when the files of a majority agree"},
+    {"restart_pending", "the file is correct now; restart that server"},
+    {"not_a_member",
+     "if it was removed, stop it once its mode is observer; otherwise add its line to the other "
+     "files, and restart those servers"},
     {"participant_without_vote", "start that server, or remove its line; if it runs, read its log"},
 });
 

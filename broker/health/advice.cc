@@ -86,13 +86,12 @@ void add_differences(const client::QuorumDescription& quorum, std::vector<Advice
   for (const auto& difference : quorum.differences)
     nodes_with[difference.what].push_back(difference.node_id);
   for (const auto& [what, nodes] : nodes_with) {
-    all.push_back(
-        {"different_voters",
-         fmt::format("on node{} {}, {}", nodes.size() == 1 ? "" : "s", fmt::join(nodes, ", "),
-                     what),
-         "correct the file, which needs no restart; if the file is right, change the voters with "
-         "`faultline quorum add`, `remove` or `move`",
-         {}});
+    all.push_back({"different_voters",
+                   fmt::format("on node{} {}, {}", nodes.size() == 1 ? "" : "s",
+                               fmt::join(nodes, ", "), what),
+                   "if the file is right, change the voters with `faultline quorum add`, `remove` "
+                   "or `move`; otherwise correct the file, which needs no restart",
+                   {}});
   }
 }
 

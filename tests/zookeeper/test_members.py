@@ -53,6 +53,9 @@ class Members(Case):
         present = (3, 4, 5)
         self.found(present)
         self.restart(3, (1, 2, 3))
+        self.ensemble.configure(3, present)
+        self.await_health(present, ["restart_pending"])
+        self.ensemble.configure(3, (1, 2, 3))
         self.await_health(present, ["members_differ"])
 
         while (leader := self.ensemble.leader()) != 3:
@@ -75,6 +78,7 @@ class Members(Case):
 
         self.roll(three, three)
         self.await_voters(3)
+        self.await_health(five, ["not_a_member"])
         self.ensemble.kill(4, 5)
         self.await_health(three)
 

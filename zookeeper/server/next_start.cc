@@ -163,14 +163,19 @@ void NextStart::add_differences(const Members& logged, std::vector<MemberFinding
   const auto differs = [&](const ServerConfig& settings) {
     return !settings.is_reconfig_enabled && participants_of(settings.members) != participants;
   };
-  const bool next_differs = next_ && differs(*next_);
-  if (!next_differs && !differs(running_)) return;
-  found.push_back(
-      {"members_differ",
-       fmt::format("{} {} the participants {}, but the ensemble has {}", file,
-                   next_differs ? "has" : "had, when the server started,",
-                   fmt::join(participants_of((next_differs ? *next_ : running_).members), ", "),
-                   fmt::join(participants, ", "))});
+  const auto compared = [&](std::string_view verb, const ServerConfig& settings) {
+    return fmt::format("{} {} the participants {}, but the ensemble has {}", file, verb,
+                       fmt::join(participants_of(settings.members), ", "),
+                       fmt::join(participants, ", "));
+  };
+  if (!running_.is_reconfig_enabled && !logged.contains(running_.id)) {
+    found.push_back(
+        {"not_a_member", fmt::format("server {} is not in /zookeeper/config", running_.id)});
+  } else if (next_ && differs(*next_)) {
+    found.push_back({"members_differ", compared("has", *next_)});
+  } else if (next_ && differs(running_)) {
+    found.push_back({"restart_pending", compared("had, when the server started,", running_)});
+  }
 }
 
 }  // namespace faultline::zookeeper

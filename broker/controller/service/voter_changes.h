@@ -37,7 +37,8 @@ inline ApiError api_error_of(const raft::ProposalOutcome& outcome) {
               "the node is no controller: process.roles in its properties has to name that role"};
     case raft::Rejection::already_voter:
       return {ErrorCode::duplicate_voter,
-              "the node is a voter already; `faultline quorum move` changes its address"};
+              "the node is a voter already; `faultline quorum move` changes its address, and a "
+              "node with a new directory needs `faultline quorum remove` first"};
     case raft::Rejection::not_a_voter:
       return {ErrorCode::voter_not_found, "there is no such voter"};
     case raft::Rejection::last_voter: return {ErrorCode::invalid_request, "it is the only voter"};
