@@ -3,11 +3,11 @@
 #include <array>
 #include <string>
 
-#include "../server/cluster_world.h"
 #include "broker/health/advice.h"
 #include "broker/health/diagnosis.h"
 #include "broker/monitor/next_start.h"
 #include "catch2.h"
+#include "cluster_world.h"
 
 using namespace faultline;
 
