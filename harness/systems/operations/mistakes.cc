@@ -44,11 +44,14 @@ Result<> Operator::end_mistake() {
 }
 
 /// An intruder with the id of a retired broker looks like a new broker, and may have registered,
-/// also in a backup. Once it has been stopped, the operator does what `health` says about it.
+/// also in a backup. So may a controller with a wrong role. Once it has been stopped, the operator
+/// does what `health` says about it.
 void Operator::forget_intruders(const Site& site) {
   if (!has_had_intruders_ || run_.world.now() < mistake_ends_) return;
   for (std::int32_t id = 1; id <= last_id_; ++id) {
-    if (!site.nodes().contains(id) && service_.drain(*env_, site, id))
+    const auto node = std::ranges::find(site.members, id, &Member::id);
+    const bool is_broker_now = node != site.members.end() && node->serves_clients;
+    if (!is_broker_now && service_.drain(*env_, site, id))
       static_cast<void>(service_.unregister(*env_, site, id));
   }
 }

@@ -218,6 +218,10 @@ Result<> Operator::rename_hosts() {
     TRY(confirm_addresses(ids_in_turn()));
     TRY(restart(id));
   }
+
+  // Stale DNS hides the removal of the names, and slow DNS delays the servers' checks.
+  constexpr Duration time_to_notice = 15s;
+  TRY(pause(std::max(mistake_ends_ - run_.world.now(), Duration{}) + time_to_notice));
   return confirm_addresses(ids_in_turn());
 }
 

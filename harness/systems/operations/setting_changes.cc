@@ -25,6 +25,7 @@ Result<> Operator::change_setting() {
     if (changed.empty()) ++mistakes_made_[step_.mistake];
     changed.push_back(id);
     key = wrong->first;
+    has_had_intruders_ = has_had_intruders_ || !member(id).serves_clients;
 
     note("operator.setting", fmt::format("got {}={} in its settings", key, wrong->second),
          member(id).machine);
