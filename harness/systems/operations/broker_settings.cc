@@ -16,6 +16,7 @@ using enum Exemption::Values;
 
 constexpr std::string_view deletes_records = "old records are deleted, as the setting asks";
 constexpr std::string_view refuses_records = "the limit refuses the clients' records";
+constexpr std::string_view refuses_connections = "the limit refuses the clients' connections";
 constexpr std::string_view not_simulated = "a simulated machine has one directory";
 
 // docs/testing/operations.md has the same list, and a test compares the two.
@@ -28,6 +29,8 @@ constexpr auto broker_exemptions = std::to_array<Exemption>({
     {"min.insync.replicas", all,
      "a lower value lets one replica acknowledge; a higher one refuses writes after a crash"},
     {"message.max.bytes", lower, refuses_records},
+    {"max.connections", lower, refuses_connections},
+    {"max.connections.per.ip", lower, refuses_connections},
     {"metadata.version.max", higher, "an upgrade of the cluster cannot be undone"},
     {"broker.session.timeout.ms", higher, "the failover after a power loss takes that long"},
     {"controller.quorum.fetch.timeout.ms", higher, "an election takes that long"},
