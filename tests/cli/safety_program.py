@@ -1,6 +1,7 @@
 """safety_program.py PROGRAM: a report runs no command without consent, keeps no secret, and
 replaces no file of the user."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -124,10 +125,16 @@ class ReportOfProgram(InFolder):
                 stdout=subprocess.DEVNULL,
                 env=os.environ | {"PASSWORD": SECRET},
             )
-            self.assertIn(b"Run it?", os.read(master, 65536))
-            self.assertEqual(ran.returncode, status)
-            os.close(master)
+            # A terminal passes its output on asynchronously, so one read may return only a part.
+            # Once the other end is closed, EIO follows the last byte.
             os.close(terminal)
+            shown = b""
+            with contextlib.suppress(OSError):
+                while part := os.read(master, 65536):
+                    shown += part
+            os.close(master)
+            self.assertIn(b"Run it?", shown)
+            self.assertEqual(ran.returncode, status)
 
     def test_a_report_never_switches_isolation_off_and_cannot_hide_its_command(self):
         page = (self.folder / "report/report.html").read_text()
