@@ -495,6 +495,21 @@ void check_transactions(const Observation& seen, Problems& problems) {
                       {partitions.begin(), partitions.end()}});
 }
 
+// Metadata omits the topics that a client may not describe, and the quorum is hidden too. So a
+// cluster that denies everything would otherwise look like an empty, healthy one.
+void check_access(const Observation& seen, Problems& problems) {
+  if (seen.denied.empty()) return;
+  problems.push_back(
+      {"access_denied",
+       Severity::warning,
+       fmt::format("this client may not check {}, so it is not known whether a node may stop",
+                   fmt::join(seen.denied, ", ")),
+       "log in as a user with Describe on the cluster and its topics; if you have just set "
+       "authorizer.class.name, add the ACLs of your clients before you restart another node",
+       {},
+       {}});
+}
+
 }  // namespace
 
 Problem other_history(const std::string& what) {
@@ -503,6 +518,7 @@ Problem other_history(const std::string& what) {
 
 std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;
+  check_access(seen, problems);
   if (seen.quorum) {
     check_quorum(seen, problems);
     check_sole_voter(*seen.quorum, problems);

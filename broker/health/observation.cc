@@ -51,8 +51,11 @@ class Observer {
   /// Returns whether `result` has a value. If not, records that `check` could not be made.
   template <class Value>
   bool checked(const char* check, const client::ClientResult<Value>& result) {
-    if (!result) seen_.not_checked.try_emplace(check, to_string(result.error()));
-    return result.has_value();
+    if (result) return true;
+    seen_.not_checked.try_emplace(check, to_string(result.error()));
+    if (result.error().code == protocol::ErrorCode::cluster_authorization_failed)
+      seen_.denied.insert(check);
+    return false;
   }
 
   void ask_for_fenced() {

@@ -46,6 +46,8 @@ struct Observation {
   /// The checks that could not be made, each with the reason: the cluster does not serve the
   /// request, or refuses this client.
   std::map<std::string, std::string> not_checked;
+  /// The checks among those for which this client lacks a right on the cluster.
+  std::set<std::string> denied;
 };
 
 /// Queries the cluster's health. `deadline` returns the deadline for an operation that begins now.

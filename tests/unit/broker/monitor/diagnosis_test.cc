@@ -74,6 +74,14 @@ TEST_CASE("health: a failed repair and an open quorum port are reported with the
   CHECK(problems_in(seen) == "failed_repair 2; open_quorum_port 1 3; ");
 }
 
+TEST_CASE("health: a denied check is a problem, and a check that is not served is none") {
+  health::Observation seen = healthy_cluster();
+  seen.not_checked["the metadata quorum"] = "some error";
+  CHECK(problems_in(seen).empty());
+  seen.denied = {"the metadata quorum"};
+  CHECK(problems_in(seen) == "access_denied; ");
+}
+
 TEST_CASE("health: a replica being added by a reassignment does not count as missing") {
   health::Observation seen = healthy_cluster();
   seen.topics["t"].partitions[0].isr = {1, 2};
