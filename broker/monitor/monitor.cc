@@ -64,7 +64,7 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop, const ReadSettings& rea
   parts.start("cluster reporter", [&] { return cluster_.run(broker); });
   if (config_.has_broker_role())
     parts.start("advertised addresses", [&] { return advertised_.run(broker); });
-  parts.start("next start", [&] { return next_start_.run(broker.quorum().core(), read_settings); });
+  parts.start("next start", [&] { return next_start_.run(broker, read_settings); });
   parts.start("findings", [&] { return publish_findings(broker); });
   parts.start("metrics", [&] { return endpoint_.serve(server); });
 
@@ -76,7 +76,7 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop, const ReadSettings& rea
 Result<> BrokerMonitor::publish_findings(Broker& broker) {
   for (;;) {
     std::vector<raft::NodeProblem> found = advertised_.findings(broker);
-    std::ranges::move(next_start_.findings(broker.quorum().core()), std::back_inserter(found));
+    std::ranges::move(next_start_.findings(broker), std::back_inserter(found));
     broker.quorum().publish_findings(std::move(found));
     TRY(sleep_until(after(env_.clock.now(), publish_interval)));
   }

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "broker/node/broker.h"
 #include "quorum/node/voter_names.h"
 #include "runtime/sync.h"
 
@@ -81,13 +82,28 @@ std::string refusal_of_start(BrokerConfig next, const BrokerConfig& running) {
   return valid ? "" : valid.error().detail;
 }
 
-Result<> NextStart::run(const raft::Core& core, const ReadSettings& read) {
+std::map<std::int32_t, std::string> NextStart::possible_leaders(Broker& broker) const {
+  std::map<std::int32_t, std::string> addresses;
+  if (!running_.has_broker_role()) return addresses;
+  for (const auto& [id, record] : broker.image().brokers()) {
+    if (id == running_.node_id || !record.active() || record.endpoints.empty()) continue;
+    const metadata::Endpoint& first = record.endpoints.front();
+    addresses[id] = to_string(Endpoint{first.host, static_cast<std::uint16_t>(first.port)});
+  }
+  return addresses;
+}
+
+Result<> NextStart::run(Broker& broker, const ReadSettings& read) {
   if (running_.is_alone()) return sleep_until(no_deadline);  // It dials no voter.
   TaskGroup reading(env_.tasks);
   if (read) reading.spawn("settings", [&] { static_cast<void>(follow_settings(read)); });
-  return quorum::watch_voter_names(
-      env_, [&] { return core.voters(); },
-      [this](quorum::LookupErrors errors) { unresolved_ = std::move(errors); });
+  const auto addresses = [&] {
+    std::vector<std::string> all = quorum::addresses_of(broker.quorum().core().voters());
+    for (const auto& [id, address] : possible_leaders(broker)) all.push_back(address);
+    return all;
+  };
+  return quorum::watch_names(
+      env_, addresses, [this](quorum::LookupErrors errors) { unresolved_ = std::move(errors); });
 }
 
 Result<> NextStart::follow_settings(const ReadSettings& read) {
@@ -101,7 +117,8 @@ Result<> NextStart::follow_settings(const ReadSettings& read) {
   }
 }
 
-std::vector<raft::NodeProblem> NextStart::findings(const raft::Core& core) const {
+std::vector<raft::NodeProblem> NextStart::findings(Broker& broker) const {
+  const raft::Core& core = broker.quorum().core();
   std::vector<raft::NodeProblem> found = compare_with_voters(next_, core.voters());
   if (!refusal_.empty()) {
     found.insert(found.begin(),
@@ -121,6 +138,17 @@ std::vector<raft::NodeProblem> NextStart::findings(const raft::Core& core) const
   std::ranges::move(
       quorum::unresolved_names(core.self().node, core.voters(), "the quorum's log", unresolved_),
       std::back_inserter(found));
+  for (const auto& [id, address] : possible_leaders(broker)) {
+    const auto error = unresolved_.find(address);
+    const auto is_same = [node = raft::NodeId(id)](const raft::NodeProblem& known) {
+      return known.kind == FindingKind::unresolved_name && known.node == node;
+    };
+    if (error == unresolved_.end() || std::ranges::any_of(found, is_same)) continue;
+    found.push_back({FindingKind::unresolved_name, raft::NodeId(id),
+                     fmt::format("broker {} advertises {}, which node {} cannot resolve ({}): it "
+                                 "cannot follow a partition that broker {} comes to lead",
+                                 id, address, running_.node_id, error->second, id)});
+  }
   return found;
 }
 

@@ -18,6 +18,8 @@
 
 namespace faultline {
 
+class Broker;
+
 /// Returns the settings that a start would load now. Does not suspend.
 using ReadSettings = std::function<Result<BrokerConfig>()>;
 
@@ -34,13 +36,15 @@ class NextStart {
   /// `running` has the settings of this process, and must outlive this object.
   NextStart(Env& env, const BrokerConfig& running) : env_(env), running_(running), next_(running) {}
 
-  /// Reads the settings and resolves the voters' names again and again. Without `read`, the next
-  /// start has the running settings. Errors: cancelled.
-  Result<> run(const raft::Core& core, const ReadSettings& read);
-  std::vector<raft::NodeProblem> findings(const raft::Core& core) const;
+  /// Reads the settings, and resolves the names of the voters and brokers, again and again. Without
+  /// `read`, the next start has the running settings. Errors: cancelled.
+  Result<> run(Broker& broker, const ReadSettings& read);
+  std::vector<raft::NodeProblem> findings(Broker& broker) const;
 
  private:
   Result<> follow_settings(const ReadSettings& read);
+  /// Returns the address of each broker from which this one fetches if that broker comes to lead.
+  std::map<std::int32_t, std::string> possible_leaders(Broker& broker) const;
 
   // These members never change.
   Env& env_;
@@ -50,7 +54,7 @@ class NextStart {
   BrokerConfig next_;
   bool can_read_settings_ = true;
   std::string refusal_;
-  std::map<std::string, std::string> unresolved_;  // The lookup's error for each voter's address.
+  std::map<std::string, std::string> unresolved_;  // The lookup's error for each address.
 };
 
 }  // namespace faultline

@@ -188,6 +188,8 @@ class Operator:
             text = " ".join(each["what"] + each["fix"] for each in problems)
             named = any(str(path) in text for paths in servers.paths[node] for path in paths)
             named = named or (node in servers.serving and not servers.responds(node))
+            # A controller that every other node refuses cannot report the names of its files.
+            named = named or (node not in servers.serving and f"stores of node {node}," in text)
             require(named, f"health names no file of node {node}: {text}")
             return f"stopped by health ({problems[0]['what']})"
         if way == "properties and restart":

@@ -18,8 +18,8 @@ Result<> NextStart::run(const ReadConfig& read) {
   TaskGroup checking(env_.tasks);
   checking.spawn("addresses", [this] { static_cast<void>(try_unusual_addresses()); });
   checking.spawn("voter names", [this] {
-    static_cast<void>(quorum::watch_voter_names(
-        env_, [this] { return voters_to_dial(); },
+    static_cast<void>(quorum::watch_names(
+        env_, [this] { return quorum::addresses_of(voters_to_dial()); },
         [this](quorum::LookupErrors errors) { lookup_errors_ = std::move(errors); }));
   });
 

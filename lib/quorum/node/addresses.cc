@@ -315,6 +315,11 @@ std::vector<raft::NodeProblem> Node::problems(std::uint64_t read_round) const {
       lags("does not respond to the leader");
     } else if (peer.match < std::max(leader->first, core_.voters_changed_at())) {
       lags("has not caught up with the leader");
+    } else if (const raft::Process* const process = process_of(node);
+               voter.endpoint.empty() && process != nullptr && !process->address.empty() &&
+               process->address == configured_address(node)) {
+      // A later leader cannot record this address if its own settings no longer list the voter.
+      lags("is not in the quorum's log with its address yet");
     } else if (check != address_checks_.end() && check->second.failures >= failures_of_stale) {
       found.push_back({Kind::stale_address, node, check->second.error});
     } else if (voter.endpoint.empty() && process_of(node) != nullptr &&

@@ -7,15 +7,23 @@
 
 namespace faultline::quorum {
 
-Result<> watch_voter_names(Env& env, const std::function<raft::VoterSet()>& voters,
-                           const std::function<void(LookupErrors)>& on_checked) {
+std::vector<std::string> addresses_of(const raft::VoterSet& voters) {
+  std::vector<std::string> addresses;
+  for (const raft::Voter& voter : voters) addresses.push_back(voter.endpoint);
+  return addresses;
+}
+
+Result<> watch_names(Env& env, const std::function<std::vector<std::string>()>& addresses,
+                     const std::function<void(LookupErrors)>& on_checked) {
   constexpr Duration check_interval = 2s;
+  constexpr Duration change_interval = 100ms;
   for (;;) {
     // The lookups run together, because a slow name server takes seconds for each.
+    const std::vector<std::string> checked = addresses();
     LookupErrors errors;
     TaskGroup lookups(env.tasks);
-    for (const raft::Voter& voter : voters()) {
-      lookups.spawn("voter name", [&, endpoint = voter.endpoint] {
+    for (const std::string& endpoint : checked) {
+      lookups.spawn("name lookup", [&] {
         const Result<Endpoint> address = parse_endpoint(endpoint);
         const Result<> resolved = address ? check_name(env.network, address->host) : Result<>();
         if (!resolved && resolved.error() != Errc::cancelled)
@@ -25,7 +33,10 @@ Result<> watch_voter_names(Env& env, const std::function<raft::VoterSet()>& vote
     lookups.join();
 
     on_checked(std::move(errors));
-    TRY(sleep_until(after(env.clock.now(), check_interval)));
+    const Time due = after(env.clock.now(), check_interval);
+    do {
+      TRY(sleep_until(after(env.clock.now(), change_interval)));
+    } while (env.clock.now() < due && addresses() == checked);
   }
 }
 

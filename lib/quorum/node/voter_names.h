@@ -15,12 +15,14 @@
 
 namespace faultline::quorum {
 
-using LookupErrors = std::map<std::string, std::string>;  // The key is a voter's address.
+using LookupErrors = std::map<std::string, std::string>;  // The key is HOST:PORT.
 
-/// Resolves the names of `voters()` every two seconds, and passes the errors of each round to
-/// `on_checked`. Suspends. Errors: cancelled.
-Result<> watch_voter_names(Env& env, const std::function<raft::VoterSet()>& voters,
-                           const std::function<void(LookupErrors)>& on_checked);
+std::vector<std::string> addresses_of(const raft::VoterSet& voters);
+
+/// Resolves the names in `addresses()` every two seconds, and soon after they have changed. Passes
+/// the errors of each round to `on_checked`. Suspends. Errors: cancelled.
+Result<> watch_names(Env& env, const std::function<std::vector<std::string>()>& addresses,
+                     const std::function<void(LookupErrors)>& on_checked);
 
 /// Returns a finding of node `self` for each voter that has one of these errors. `source` says
 /// where the addresses come from, such as "the quorum's log".

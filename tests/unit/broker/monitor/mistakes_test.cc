@@ -161,6 +161,17 @@ TEST_CASE("mistakes: health fails while a node cannot resolve a name in the quor
   CHECK(cluster.report().empty());
 }
 
+TEST_CASE("mistakes: health fails while a broker cannot resolve the name of another broker") {
+  MonitoredCluster cluster;
+  cluster.world.set_dns(cluster.node(2), {.is_stale = true});
+  cluster.world.set_dns_record("third", "broker-3");
+  cluster.advertise(3, "PLAINTEXT://third:9092");
+  CHECK(cluster.report() == "unresolved_name; ");
+  cluster.world.set_dns(cluster.node(2), {});
+  cluster.world.run_for(3s);
+  CHECK(cluster.report().empty());
+}
+
 TEST_CASE("mistakes: settings that list other voters are only advice") {
   MonitoredCluster cluster;
   cluster.restart(3, [](BrokerConfig& config) {
