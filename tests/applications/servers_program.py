@@ -158,6 +158,10 @@ class Servers(unittest.TestCase):
         damaged = command(1, ["echo", '{"type": "ok", "f": "read",}'])
         self.assertIn("expected one JSON object", self.journal(1, *SYNCING, *damaged))
 
+    def test_a_damaged_event_is_cut_with_the_mark_that_the_mask_of_secrets_needs(self):
+        damaged = command(1, ["echo", '{"type": "ok", "f": "' + "x" * 300])
+        self.assertIn("xxx ...: expected", self.journal(1, *SYNCING, *damaged))
+
     def test_programs_that_are_stopped_at_the_end_come_back_or_end(self):
         stops = [
             f'{{at="900ms", kind="stop", node="{node}", restart_after="2m"}}'

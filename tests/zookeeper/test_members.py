@@ -104,6 +104,13 @@ class Members(Case):
         self.ensemble.configure(2, three)
         self.await_health(three)
 
+    def test_a_wrong_line_is_not_quoted_to_clients(self):
+        self.found((1, 2, 3))
+        with open(self.ensemble.directory / "zoo-2.cfg", "a") as file:
+            file.write("tickTime=Zq81xWv7Lm\n")
+        self.await_problem((1, 2, 3), "unusable_settings")
+        self.assertNotIn("Zq81", wire.four_letters(self.ensemble.addresses[2], "srvr"))
+
     def test_an_ensemble_is_upgraded_and_then_grows(self):
         three, four = (1, 2, 3), (1, 2, 3, 4)
         self.found(three, four, os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE))

@@ -91,3 +91,9 @@ class Tls(Case):
         wait_for("a risk", lambda: "Risk: different_store server 1" in summary())
         self.store.write_bytes(good)
         wait_for("the repair", lambda: "_store" not in summary())
+
+    def test_srvr_tells_that_a_restart_would_lose_the_secure_port(self):
+        file = self.ensemble.directory / "zoo-1.cfg"
+        file.write_text(file.read_text().replace("secureClientPort=", "#secureClientPort="))
+        risk = "Risk: different_store server 1 would start without secureClientPort"
+        wait_for("a risk", lambda: risk in wire.four_letters(self.ensemble.addresses[1], "srvr"))

@@ -1,1 +1,1 @@
-faultline_test(zookeeper DEPS zookeeper_server zookeeper_tree)
+faultline_test(zookeeper DEPS zookeeper_server zookeeper_tree sim tls)
