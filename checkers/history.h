@@ -147,8 +147,9 @@ struct LogOperation {
   PartitionIndex end_partition;
   /// For a poll, the *exact end*: the log end of `end_partition`, as returned by
   /// ListOffsets(latest) during this operation. All retained records below this offset were
-  /// returned. For a read_committed poll, it is the last stable offset. The value is `no_offset` if
-  /// the exact end is unknown; an empty poll does not establish it.
+  /// returned, unless the poll has no records and only asked for the end. For a read_committed
+  /// poll, it is the last stable offset. The value is `no_offset` if the exact end is unknown; an
+  /// empty poll does not establish it.
   std::int64_t end_offset = no_offset;
   std::uint32_t error = 0;    // An index into LogHistory::errors, where entry 0 is empty.
   std::uint32_t details = 0;  // An index into LogHistory::details, where entry 0 is empty.

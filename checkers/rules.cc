@@ -283,6 +283,10 @@ constexpr std::array built_in_rules{
     Rule{anomaly::stale_read, safety, "log",
          "a consumer that keeps polling gets the next record within the configured time",
          "docs/checkers/history-format.md"},
+    Rule{anomaly::stale_end, safety, "log",
+         "ListOffsets never returns an older end of the log than a client has already seen",
+         "Kafka does not promise it of a deposed leader; a failure only by checks.forbid or "
+         "--guarantee linearizable"},
     Rule{anomaly::split_ownership, safety, "log",
          "in a generation of a group, a partition has one owner", "Kafka documentation, Consumer"},
     Rule{anomaly::unowned_partition, safety, "log",
@@ -406,6 +410,11 @@ constexpr std::array built_in_rules{
     Rule{anomaly::property_broken, liveness, "harness",
          "each metric stays within the bounds that a [[property]] of the scenario states",
          "docs/testing/properties.md"},
+    Rule{anomaly::property_violated, safety, "harness",
+         "the command of a [[property]] of the scenario finds no violation in the history",
+         "docs/testing/properties.md"},
+    Rule{anomaly::property_not_checked, unknown, "harness",
+         "the command of a [[property]] runs to its end", "docs/testing/properties.md"},
     Rule{anomaly::vacuous, vacuous, "harness",
          "a run does enough for its verdict to mean something", "docs/testing/scenarios.md"},
 };
@@ -423,6 +432,7 @@ std::string_view to_string(Severity severity) {
     case liveness: return "liveness";
     case internal: return "internal";
     case vacuous: return "vacuous";
+    case unknown: return "unknown";
   }
   return "";
 }

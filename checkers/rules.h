@@ -146,6 +146,7 @@ inline constexpr std::string_view int_nonmonotonic_poll = "int-nonmonotonic-poll
 inline constexpr std::string_view poll_skip = "poll-skip";
 inline constexpr std::string_view int_poll_skip = "int-poll-skip";
 inline constexpr std::string_view stale_read = "stale-read";
+inline constexpr std::string_view stale_end = "stale-end";
 
 // Clients of a log see errors in groups and in exactly-once processing.
 inline constexpr std::string_view split_ownership = "split-ownership";
@@ -196,6 +197,8 @@ inline constexpr std::string_view server_exited = "server-exited";
 inline constexpr std::string_view write_stall = "write-stall";
 inline constexpr std::string_view slow_produce = "slow-produce";
 inline constexpr std::string_view property_broken = "property-broken";
+inline constexpr std::string_view property_violated = "property-violated";
+inline constexpr std::string_view property_not_checked = "property-not-checked";
 inline constexpr std::string_view vacuous = "vacuous";
 
 }  // namespace anomaly
@@ -206,6 +209,7 @@ enum class Severity : std::uint8_t {
   liveness,  // Something required did not happen in time.
   internal,  // The run cannot be trusted.
   vacuous,   // The run did too little for the verdict to mean anything.
+  unknown,   // A check that was asked for could not be made.
 };
 std::string_view to_string(Severity severity);
 

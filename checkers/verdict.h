@@ -89,6 +89,17 @@ struct Vacuity {
   std::vector<std::string> never_read_to_end;
 };
 
+/// How much of a log's history was checked for linearizability.
+struct LinearizabilityCoverage {
+  struct Gap {
+    std::string partition;
+    std::string reason;  // Says what was not checked, and why.
+  };
+
+  std::uint64_t operations = 0;  // The successful operations that had to fit one order.
+  std::vector<Gap> gaps;
+};
+
 struct Verdict {
   enum class Outcome : std::uint8_t { valid, invalid, unknown };
 
@@ -101,6 +112,7 @@ struct Verdict {
   std::vector<AnomalyCount> counts;
   Vacuity vacuity;
   Impact impact;  // The impact, which is set for the history of a log, a queue or a set.
+  LinearizabilityCoverage linearizability;  // Only LogPromises::real_time fills this in.
 
   /// Returns how often the anomaly `name` occurred.
   std::uint64_t count(std::string_view name) const;

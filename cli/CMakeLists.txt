@@ -1,7 +1,7 @@
 # The commands of the harness are a library, so that a program which tests a system of its own has
 # them too.
 faultline_component(commands cli SUBFOLDERS common testing COLD
-  DEPS campaign reports html base
+  DEPS campaign real reports html base
   PRIVATE_LIBS CLI11::CLI11)
 
 # The program. Its sources include each other's headers as cli/NAME/NAME.h, through an include root
@@ -27,7 +27,7 @@ target_link_libraries(faultline
     faultline::health faultline::client faultline::asio faultline::zookeeper_system
     faultline::programs_system faultline::application faultline::queue_client
     faultline::mongodb faultline::project
-    faultline::admin faultline::operations)
+    faultline::admin faultline::operations faultline::proxy)
 faultline_compile(faultline cold)
 # The loader resolves all symbols at the start and makes their table read-only, so that a stray
 # write cannot redirect a call.

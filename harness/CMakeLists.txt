@@ -52,6 +52,7 @@ function(faultline_built_in_scripts SOURCE)
 endfunction()
 
 add_subdirectory(programs)
+add_subdirectory(real)
 add_subdirectory(systems/quorum)
 add_subdirectory(systems/kafka)
 add_subdirectory(systems/kafka/assess)

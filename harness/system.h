@@ -66,6 +66,8 @@ class Deployment {
   /// Carries out `stop` and the faults of programs. After `wipe`, `rename_host` and the faults of
   /// an operator, the node is down with its new disk, and the harness will start it again.
   virtual void on_fault(const FaultSpec& /*fault*/, const std::string& /*node*/) {}
+  /// A fault has paused `node`, or has let it resume.
+  virtual void on_pause(const std::string& /*node*/, bool /*is_paused*/) {}
   /// Called ten times a second from the start of the workload to the audit. Check invariants here.
   virtual void on_tick() {}
 
@@ -129,7 +131,9 @@ struct ExternalProgram {
   /// Everything that determines the program's behaviour: its command, directory, variables and
   /// files.
   std::string description;
-  bool is_isolated = true;  // The program is isolated from this machine's network and files.
+  /// False if the scenario switches off the isolation that such a program otherwise has from this
+  /// machine's network and files.
+  bool is_isolated = true;
 
   bool operator==(const ExternalProgram&) const = default;
 };
@@ -156,6 +160,8 @@ class System {
   virtual Spec default_spec() const { return {}; }
   /// Reports problems in the system's tables.
   virtual void check(const Scenario& /*scenario*/, Problems& /*problems*/) const {}
+  /// Makes the paths in the system's tables absolute. `folder` is that of the scenario's file.
+  virtual void resolve_paths(Scenario& /*scenario*/, const std::string& /*folder*/) const {}
   /// Turns the ranges in the system's tables into the values for one seed.
   virtual void sample(SampledScenario& /*drawn*/) const {}
 
@@ -183,6 +189,13 @@ class System {
   }
   /// Returns the name of the request that begins with these bytes, or an empty string if none does.
   virtual std::string_view request_in(Bytes /*head*/) const { return {}; }
+
+  /// Removes from the system's own tables what only the simulator can do, for `run --real`.
+  /// Returns: the names of those parts. Errors: unsupported, if what is left would not be the same
+  /// test. The detail is a message for the user.
+  virtual Result<std::vector<std::string>> fit_to_real_servers(Scenario& /*scenario*/) const {
+    return Error(Errc::unsupported, "only brokers and ZooKeeper servers run as real processes");
+  }
 
   // --- shrinking ---
 

@@ -24,6 +24,9 @@ struct Cause {
   std::string subject;  // A name such as "orders-0". It is empty if there is no single subject.
   std::string text;     // "broker-1 lost power with 161 records of orders-0 unsynced"
   std::string id{};     // The kind of the event, or the name of the violated rule.
+  /// The step put data or a guarantee at risk, or is an operation that shows the violation. A
+  /// shortened chain keeps it.
+  bool is_damage = false;
 };
 
 /// The `Cause::id` of the first error that a program received after a fault.

@@ -80,29 +80,8 @@ std::size_t line_count(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count(text, '\n'));
 }
 
-// The first links show the faults and the last ones the impact, so the middle is left out first.
-std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
-  const bool is_of_program = std::ranges::any_of(
-      chain, [](const Cause& cause) { return cause.id.starts_with("program."); });
-  std::vector<std::string> links;
-  std::vector<std::size_t> optional;
-  std::size_t lines = 0;
-  for (const Cause& cause : chain) {
-    const bool is_needed = cause.kind == Cause::Kind::fault || cause.id == first_error_id;
-    if (&cause != &chain.back() && !(is_of_program && is_needed)) optional.push_back(links.size());
-    links.push_back(
-        wrapped(fmt::format("  {:>9} {}", instant_text(cause.at), links.empty() ? "  " : "->"),
-                cause.text));
-    lines += line_count(links.back());
-  }
-
-  if (lines > lines_max) ++lines;  // One line says how many links are left out.
-  while (lines > lines_max && !optional.empty()) {
-    const auto middle = optional.begin() + static_cast<std::ptrdiff_t>(optional.size() / 2);
-    lines -= line_count(std::exchange(links[*middle], {}));
-    optional.erase(middle);
-  }
-
+// Returns the lines of the links that are not empty, with one line for each run of empty ones.
+std::string joined_links(const std::vector<std::string>& links) {
   std::string text;
   std::size_t left_out = 0;
   for (const std::string& link : links) {
@@ -114,6 +93,37 @@ std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
     text += link;
   }
   return text;
+}
+
+// The first links show the faults and the last ones the impact, so the middle is left out first. A
+// chain that is still too long without all its optional links is printed anyway.
+std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
+  const bool is_of_program = std::ranges::any_of(
+      chain, [](const Cause& cause) { return cause.id.starts_with("program."); });
+  const auto first_fault = std::ranges::find(chain, Cause::Kind::fault, &Cause::kind);
+  std::vector<std::string> links;
+  std::vector<std::size_t> optional;
+  for (auto cause = chain.begin(); cause != chain.end(); ++cause) {
+    const bool is_needed = is_of_program
+                               ? cause->kind == Cause::Kind::fault || cause->id == first_error_id
+                               : cause == first_fault;
+    if (cause + 1 != chain.end() && !cause->is_damage && !is_needed)
+      optional.push_back(links.size());
+    links.push_back(
+        wrapped(fmt::format("  {:>9} {}", instant_text(cause->at), links.empty() ? "  " : "->"),
+                cause->text));
+  }
+
+  std::string shortest = joined_links(links);
+  while (line_count(shortest) > lines_max && !optional.empty()) {
+    const auto middle = optional.begin() + static_cast<std::ptrdiff_t>(optional.size() / 2);
+    links[*middle].clear();
+    optional.erase(middle);
+    // Leaving out a single line saves nothing, because another line takes its place.
+    if (std::string text = joined_links(links); line_count(text) < line_count(shortest))
+      shortest = std::move(text);
+  }
+  return shortest;
 }
 
 std::string history_text(const Explanation& explanation) {

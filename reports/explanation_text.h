@@ -11,7 +11,8 @@ namespace faultline::reports {
 
 /// Formats the causal chain: one line for each link, with its time. The history of a program's
 /// record, its stack trace and the fix follow. A chain that would have more than `lines_max` lines
-/// loses links in its middle, but keeps a program's faults and its first error.
+/// loses links in its middle. It keeps the steps that did the damage, the first fault, and a
+/// program's faults and its first error.
 std::string chain_text(const Explanation& explanation, std::size_t lines_max = SIZE_MAX);
 /// If the two steps at the first difference begin alike for too long to see it, returns "..." and
 /// the rest of the run's step. Otherwise returns an empty string.

@@ -11,6 +11,7 @@ struct Row {
   std::string text;
   /// Whether the row also appears in the short form, which must fit on one screen.
   bool brief = false;
+  std::string summary{};  // If this is not empty, the short form has it in place of `text`.
 };
 
 /// Returns a row with the items separated by commas, or with "none".

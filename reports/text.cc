@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "reports/finding.h"
 
@@ -92,8 +93,39 @@ std::string findings_text(const Verdict& verdict, const checkers::LogHistory* hi
   return text;
 }
 
-std::vector<Row> vacuity_rows(const Vacuity& did) {
-  const auto records_read = [](std::uint64_t records, std::uint64_t read) {
+Row linearizability_row(std::uint64_t operations, std::span<const checkers::AnomalyCount> found,
+                        std::span<const std::string> gaps, const checkers::Impact& impact) {
+  bool is_violated = false;
+  std::uint64_t stale_ends = 0;
+  for (const checkers::AnomalyCount& count : found) {
+    const bool is_stale_end = count.anomaly == checkers::anomaly::stale_end;
+    if (is_stale_end) stale_ends += count.count;
+    if (is_stale_end ? count.failure : count.anomaly == checkers::anomaly::not_linearizable)
+      is_violated = true;
+  }
+
+  std::string answer = gaps.empty() ? "yes" : "in part";
+  // A bare "yes" would seem to deny the loss of records that were sent with weaker acks.
+  if (impact.acks_1.lost + impact.acks_0.lost > 0) answer += " for acks=all";
+  if (is_violated) answer = "NO";
+  if (stale_ends > 0)
+    answer += fmt::format(", {} {} stale end{}", is_violated ? "with" : "except", stale_ends,
+                          stale_ends == 1 ? "" : "s");
+  std::string text = fmt::format("{}; {} operations checked", answer, operations);
+  if (operations == 0) text = "not checked";
+  const std::string summary = gaps.empty() ? text : text + " (--verbose says why)";
+
+  std::map<std::string_view, std::size_t> counts;
+  for (const std::string& gap : gaps) ++counts[gap];
+  for (const auto& [gap, count] : counts)
+    text += fmt::format("; left out in {} partition{}: {}", count, count == 1 ? "" : "s", gap);
+  return {"linearizable", text, true, summary};
+}
+
+std::vector<Row> vacuity_rows(const Vacuity& did, const checkers::Impact& impact) {
+  // A record may be read and lost afterwards, so a share of read records would hide the loss.
+  const auto records_read = [](std::uint64_t records, std::uint64_t read, std::uint64_t lost) {
+    if (lost > 0) return fmt::format("{} records, {} of them lost", records, lost);
     return fmt::format("{} records, {} of them read ({})", records, read, share(read, records));
   };
   std::vector<Row> rows;
@@ -101,9 +133,13 @@ std::vector<Row> vacuity_rows(const Vacuity& did) {
       {"operations", fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})",
                                  did.operations, did.sends, did.polls, did.ok, did.failed,
                                  did.indefinite, share(did.indefinite, did.operations))});
-  rows.push_back({"acknowledged", records_read(did.acknowledged, did.acknowledged_read), true});
+  rows.push_back({"acknowledged",
+                  records_read(did.acknowledged, did.acknowledged_read,
+                               impact.acks_all.lost + impact.acks_1.lost),
+                  true});
   if (did.sent_acks_0 > 0)
-    rows.push_back({"sent, acks=0", records_read(did.sent_acks_0, did.sent_acks_0_read), true});
+    rows.push_back({"sent, acks=0",
+                    records_read(did.sent_acks_0, did.sent_acks_0_read, impact.acks_0.lost), true});
   rows.push_back({"read", fmt::format("{} records in {} polls", did.records_read, did.ok_polls)});
   rows.push_back({"faults", fmt::format("{}, {} of them during an operation", did.faults,
                                         did.faults_overlapping)});
@@ -113,6 +149,8 @@ std::vector<Row> vacuity_rows(const Vacuity& did) {
   return rows;
 }
 
-std::string vacuity_text(const Vacuity& vacuity) { return rows_text(vacuity_rows(vacuity)); }
+std::string vacuity_text(const Vacuity& vacuity, const checkers::Impact& impact) {
+  return rows_text(vacuity_rows(vacuity, impact));
+}
 
 }  // namespace faultline::reports

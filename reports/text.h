@@ -25,7 +25,12 @@ std::string rows_text(std::span<const Row> rows);
 std::string findings_text(const checkers::Verdict& verdict, const checkers::LogHistory* history);
 
 /// Returns rows that summarise how much the run has tested.
-std::vector<Row> vacuity_rows(const checkers::Vacuity& vacuity);
-std::string vacuity_text(const checkers::Vacuity& vacuity);
+std::vector<Row> vacuity_rows(const checkers::Vacuity& vacuity, const checkers::Impact& impact);
+std::string vacuity_text(const checkers::Vacuity& vacuity, const checkers::Impact& impact);
+
+/// Returns the row that says whether a log was linearizable. `gaps` has a reason for each partition
+/// that was not checked in full.
+Row linearizability_row(std::uint64_t operations, std::span<const checkers::AnomalyCount> found,
+                        std::span<const std::string> gaps, const checkers::Impact& impact);
 
 }  // namespace faultline::reports

@@ -77,9 +77,21 @@ void World::State::run_callback(std::uint32_t slot) {
   callback();
 }
 
+/// Returns whether `due` has come, and no node has to run before it.
+bool World::State::await_pace(Time due) {
+  const Time reached = pace(due);
+  ENSURE(reached <= due);
+  if (reached > kernel.now) {
+    kernel.now = reached;
+    steps_at_this_instant = 0;
+  }
+  return reached == due && ready.empty();
+}
+
 /// Runs the ready nodes and then the next event. Returns false if no event is due by `end`.
 bool World::State::step(Time end) {
   run_ready_nodes();
+  if (pace && !await_pace(std::min(kernel.queue.next(), end))) return true;
   if (kernel.queue.next() > end || kernel.queue.empty()) return false;
   const Event event = kernel.queue.pop();
   if (event.at != kernel.now) steps_at_this_instant = 0;
@@ -116,6 +128,8 @@ void World::schedule(Time at, std::function<void()> callback) {
   s.callbacks[slot] = std::move(callback);
   s.kernel.at(at, EventKind::callback, slot);
 }
+
+void World::set_pace(std::function<Time(Time due)> pace) { state_->pace = std::move(pace); }
 
 NodeId World::add_node(std::string name, std::vector<std::string> hosts, Program program) {
   return add_node(std::move(name), std::move(hosts), std::move(program),

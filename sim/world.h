@@ -85,6 +85,10 @@ class World {
   bool run_until_idle(Time end);
   /// Calls `callback` outside any fiber at time `at`. A time in the past counts as now.
   void schedule(Time at, std::function<void()> callback);
+  /// Lets something outside the world decide when its time passes, which ends its determinism.
+  /// Before time moves on to `due`, the world calls `pace`. That may wake fibers, and returns how
+  /// far time may move now, at most `due`. A null function restores virtual time.
+  void set_pace(std::function<Time(Time due)> pace);
 
   // --- processes and machines ---
   /// Power loss: the process is gone, its peers get no message, and the disk keeps all durable data

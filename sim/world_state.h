@@ -53,6 +53,7 @@ struct World::State {
   void run_ready_nodes();
   void dispatch(const Event& event);
   void run_callback(std::uint32_t slot);
+  bool await_pace(Time due);
   bool step(Time end);
   static void print_context(void* state);
 
@@ -60,6 +61,7 @@ struct World::State {
   Internet internet;
   FiberStackPool& stacks = stacks_of_thread();
   DamageFilter may_damage;
+  std::function<Time(Time due)> pace;
   Ring<Node*> ready;
   std::uint64_t steps_at_this_instant = 0;
   std::vector<std::unique_ptr<Node>> nodes;

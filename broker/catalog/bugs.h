@@ -14,6 +14,8 @@ inline constexpr Bug kip_101{"kip-101", "a follower truncates to its own high wa
 inline constexpr Bug fetch_across_histories{
     "fetch-across-histories", "only the quorum compares histories",
     "a broker also refuses the requests of a broker that has another history"};
+inline constexpr Bug kip_207{"kip-207", "a new leader answers ListOffsets from its own watermark",
+                             "it waits until the watermark has reached the start of its epoch"};
 inline constexpr Bug kip_279{"kip-279",
                              "the response about an epoch's end does not say for which epoch",
                              "the response names the epoch, and the follower asks again"};
@@ -144,6 +146,7 @@ inline constexpr Bug forwarded_as_broker{
 /// Every constant above, in the order in which commands list them.
 inline constexpr std::array of_broker{&kip_101,
                                       &fetch_across_histories,
+                                      &kip_207,
                                       &kip_279,
                                       &kafka_7415,
                                       &kafka_7786,

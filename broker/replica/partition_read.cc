@@ -285,6 +285,8 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
                    "a new leader does not know yet what its predecessor had committed");
 
   if (timestamp == latest_timestamp) {
+    // Known bug: the end goes back, because a follower's watermark lags behind its leader's.
+    if (bug(bugs::kip_207)) return OffsetAndTimestamp{end_for(reader), -1, leader_epoch()};
     if (!end_known) return not_yet;
     return OffsetAndTimestamp{end_for(reader), -1, leader_epoch()};
   }

@@ -6,11 +6,11 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/repair/durable_extents.h"
+#include "broker/replica/trace_points.h"
 
 namespace faultline {
 namespace {
 
-constexpr TracePoint began_leading{"partition.leads", TraceLevel::info};
 constexpr TracePoint began_following{"partition.follows", TraceLevel::info};
 constexpr TracePoint role_ended{"partition.role_ended", TraceLevel::info};
 
@@ -51,10 +51,8 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   in_sync_ = true;
   // Sync the durable extents early, as after an ISR change.
   if (host_.extents != nullptr) host_.extents->sync_soon();
-  host_.env.trace.emit(began_leading, {{"partition", name_},
-                                       {"epoch", state.leader_epoch},
-                                       {"end", log_->log_end()},
-                                       {"watermark", high_watermark()}});
+  emit_event(host_.env.trace,
+             BeganLeading{name_, state.leader_epoch, log_->log_end(), high_watermark()});
 
   auto& rules = std::get<LeaderRole>(role_).rules;
   take(rules.tick(now));

@@ -102,4 +102,17 @@ struct MemberProposed {
       EventField("broker_epoch", &MemberProposed::broker_epoch)};
 };
 
+/// A replica has become the leader of its partition.
+struct BeganLeading {
+  std::string_view partition;
+  std::int32_t epoch = 0;
+  std::int64_t end = 0;
+  std::int64_t watermark = 0;
+
+  static constexpr TracePoint point{"partition.leads", TraceLevel::info};
+  static constexpr std::tuple fields{
+      EventField("partition", &BeganLeading::partition), EventField("epoch", &BeganLeading::epoch),
+      EventField("end", &BeganLeading::end), EventField("watermark", &BeganLeading::watermark)};
+};
+
 }  // namespace faultline

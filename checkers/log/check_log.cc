@@ -74,6 +74,7 @@ Verdict check_run_log(const LogHistory& history, const LogPromises& promises,
   verdict.impact = count_impact(check);
   verdict.impact.by_groups = check_deliveries(check);
   if (rules.empty()) return verdict;
+  if (promises.real_time) verdict.linearizability = check_real_time_order(check);
 
   if (found.has_failure()) {
     verdict.outcome = Verdict::Outcome::invalid;

@@ -79,6 +79,18 @@ struct LinearizabilityRules {
   bool atomic_batches = false;
 };
 
+/// The part of linearizability that a Kafka partition promises (docs/checkers/partitions.md).
+/// It applies to any history, also with transactions, retries and retention. If a partition cannot
+/// be decided, Verdict::linearizability says so, and the outcome stays as the other rules leave it.
+struct RealTimeRules {
+  /// The partitions whose settings allow committed records to vanish. Reads prove nothing there, so
+  /// only the order of the acknowledged appends is checked.
+  std::vector<PartitionIndex> appends_only{};
+  /// The reads of the log end, by ascending operation index, that a deposed leader may have
+  /// answered. If such an end is too low, that is `stale-end` instead of `not-linearizable`.
+  std::vector<std::uint32_t> may_be_stale{};
+};
+
 /// What the configuration under test promises. Sequences, group generations and commits, and the
 /// visibility of transactions are checked whenever the history records them. Every check that needs
 /// a promise has a member here.
@@ -142,6 +154,7 @@ struct LogPromises {
   Dependencies dependencies = Dependencies::none;
   /// If set, each partition must be linearizable.
   std::optional<LinearizabilityRules> linearizable{};
+  std::optional<RealTimeRules> real_time{};
 
   /// The number of findings per anomaly that are reported in full. Further findings are only
   /// counted.

@@ -60,6 +60,9 @@ void find_compaction_errors(const LogCheck& check);
 void find_cycles(const LogCheck& check);
 void check_linearizability(const LogCheck& check);
 
+/// Requires: count_impact() has filled in `check.lost`.
+LinearizabilityCoverage check_real_time_order(const LogCheck& check);
+
 /// Counts the lost records. Also reports the losses that break no promise, as lost-acks-1 or
 /// lost-acks-0.
 /// Requires: the rules have run and filled in `check.lost`.

@@ -10,8 +10,10 @@
 #include "broker/protocol/error_code.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/unregister.h"
+#include "cli/cluster/cluster_proxy.h"
 #include "cli/cluster/ensemble_view.h"
 #include "cli/cluster/local_cluster.h"
+#include "cli/cluster/network_faults.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
 
@@ -65,12 +67,12 @@ Result<std::unique_ptr<LocalCluster>> create_or_open(const ClusterOptions& optio
             : options.brokers;
     return LocalCluster::create(options.directory,
                                 {brokers, options.controllers, options.zookeeper, options.port,
-                                 options.settings, options.secure});
+                                 options.settings, options.secure, options.proxy});
   }
 
   const bool has_creation_options = options.brokers > 0 || options.controllers > 0 ||
                                     options.zookeeper > 0 || options.port > 0 ||
-                                    !options.settings.empty() || options.secure;
+                                    !options.settings.empty() || options.secure || options.proxy;
   if (present && has_creation_options)
     return Error(Errc::already_exists, "there is a cluster in " + options.directory +
                                            " already; `up --dir` alone starts it again, or remove "
@@ -103,7 +105,8 @@ Result<> up(const ClusterOptions& options) {
   if (!ready) {
     // A partly started new cluster is useless, so it is stopped. An existing cluster keeps running:
     // it can serve with a majority, and the user can remove the broken node.
-    if (is_new) static_cast<void>(stop(*cluster, started, options.timeout_ms));
+    if (is_new && stop(*cluster, started, options.timeout_ms))
+      static_cast<void>(cluster->stop_proxy());
     return ready.error();
   }
 
@@ -143,7 +146,7 @@ std::string_view roles_of(const ClusterNode& node) {
 /// Returns an empty string unless the node is a ZooKeeper server that is serving.
 std::string mode_of(const ClusterNode& node) {
   return node.is_zookeeper && state_of(node.process) == ProcessState::running
-             ? zookeeper_mode(node.listener)
+             ? zookeeper_mode(node.bound_listener())
              : "";
 }
 
@@ -159,7 +162,10 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
       {"leaderless", view.leaderless},
       {"failure_reason",
        view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
+      {"faults", ordered_json::array()},
       {"nodes", ordered_json::array()}};
+  for (const LinkFault& fault : cluster.state().faults)
+    json["faults"].push_back(link_fault_text(fault));
 
   for (const auto& [id, node] : cluster.state().nodes) {
     const auto share = view.brokers.find(id);
@@ -201,6 +207,9 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
   }
 
   table.print();
+  for (const LinkFault& fault : cluster.state().faults) fmt::print("{}\n", link_fault_text(fault));
+  if (cluster.state().has_proxy && state_of(cluster.state().proxy) == ProcessState::gone)
+    fmt::print("the proxy is not running; `faultline cluster up` starts it\n");
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
   if (!view.failure_reason.empty())
     fmt::print("the leaders are unknown: {}\n", view.failure_reason);
@@ -209,9 +218,9 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
 Result<> status(const ClusterOptions& options) {
   const std::unique_ptr<const LocalCluster> cluster = TRY(LocalCluster::peek(options.directory));
   const bool has_brokers = cluster->zookeeper_addresses().size() < cluster->state().nodes.size();
-  const ClusterView view =
-      has_brokers ? look_at_cluster(cluster->addresses(), status_timeout_ms, cluster->client_file())
-                  : ClusterView();
+  const ClusterView view = has_brokers ? look_at_cluster(cluster->informants(), status_timeout_ms,
+                                                         cluster->client_file())
+                                       : ClusterView();
   if (options.json) {
     fmt::print("{}\n", reports::json_text(status_json(*cluster, view), 2));
   } else {
@@ -244,9 +253,28 @@ Result<> restart(const ClusterOptions& options) {
   TRY(cluster->node(options.node));
   TRY(stop(*cluster, {options.node}, options.timeout_ms));
   TRY(cluster->start({options.node}));
+  if (cluster->state().is_cut_off(options.node)) {
+    fmt::print("node {} is started; a partition may keep it from serving\n", options.node);
+    return {};
+  }
   TRY(cluster->wait_ready({options.node}, options.timeout_ms));
   TRY(cluster->wait_in_sync(options.node, options.timeout_ms));
   fmt::print("node {} serves\n", options.node);
+  return {};
+}
+
+// ---- the network ----
+
+Result<> hit_links(const ClusterOptions& options) {
+  return add_link_fault(*TRY(LocalCluster::open(options.directory)), options);
+}
+
+Result<> heal(const ClusterOptions& options) {
+  const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
+  const std::vector<LinkFault> faults = cluster->state().faults;
+  if (!faults.empty()) TRY(cluster->set_faults({}));
+  for (const LinkFault& fault : faults) fmt::print("ended: {}\n", link_fault_text(fault));
+  if (faults.empty()) fmt::print("there is no partition and no delay\n");
   return {};
 }
 
@@ -256,7 +284,7 @@ Result<> restart(const ClusterOptions& options) {
 ExitCode ask(const LocalCluster& cluster, std::int64_t timeout_ms,
              const std::function<ClientResult<ExitCode>(const Administration&)>& body) {
   return administer("cluster",
-                    {bootstrap_of(cluster.addresses()), timeout_ms, cluster.client_file()}, body);
+                    {bootstrap_of(cluster.informants()), timeout_ms, cluster.client_file()}, body);
 }
 
 ClientResult<ExitCode> promote_to_voter(const Administration& brokers, const ClusterNode& node) {
@@ -273,6 +301,10 @@ ExitCode add(const ClusterOptions& options) {
     const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
     if (cluster->addresses().empty())
       return Error(Errc::closed, "no broker is running, so the new one cannot join");
+    if (!cluster->state().faults.empty())
+      return Error(Errc::closed,
+                   "a new node would be on no side of the present network faults; "
+                   "`faultline cluster heal` ends them");
 
     const std::int32_t id = TRY(cluster->add_node(options.votes));
     Result<> ready = cluster->start({id});
@@ -361,6 +393,9 @@ ExitCode down(const ClusterOptions& options) {
   for (const auto& [id, node] : (*cluster)->state().nodes)
     (node.is_broker ? brokers : others).push_back(id);
 
+  // A broker that is cut off would wait in vain for that permission.
+  if (!(*cluster)->state().faults.empty()) static_cast<void>((*cluster)->set_faults({}));
+
   ExitCode code = ExitCode::ok;
   for (const std::vector<std::int32_t>& nodes : {brokers, others}) {
     const Result<bool> stopped = stop(**cluster, nodes, options.timeout_ms);
@@ -369,7 +404,8 @@ ExitCode down(const ClusterOptions& options) {
     else if (!*stopped)
       code = ExitCode::failed;
   }
-  return code;
+  const Result<> ended = (*cluster)->stop_proxy();
+  return ended ? code : fail(ended.error());
 }
 
 ExitCode ended(const Result<>& result) { return result ? ExitCode::ok : fail(result.error()); }
@@ -388,6 +424,10 @@ ExitCode cluster(const ClusterOptions& options) {
     case Action::add: return add(options);
     case Action::remove: return remove(options);
     case Action::down: return down(options);
+    case Action::partition:
+    case Action::delay: return ended(hit_links(options));
+    case Action::heal: return ended(heal(options));
+    case Action::proxy: return ended(run_cluster_proxy(options.directory));
   }
   return ExitCode::internal;
 }

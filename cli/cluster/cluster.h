@@ -1,5 +1,5 @@
-// `faultline cluster up | status | kill | pause | resume | restart | add | remove | down` manages
-// servers on the loopback interface. Each server is a separate process.
+// `faultline cluster` starts servers on the loopback interface, and injects faults into them. Each
+// server is a separate process.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,21 @@
 namespace faultline::cli {
 
 struct ClusterOptions {
-  enum class Action : std::uint8_t { up, status, kill, pause, resume, restart, add, remove, down };
+  enum class Action : std::uint8_t {
+    up,
+    status,
+    kill,
+    pause,
+    resume,
+    restart,
+    add,
+    remove,
+    down,
+    partition,
+    delay,
+    heal,
+    proxy
+  };
 
   Action action = Action::status;
   std::string directory;
@@ -25,10 +39,16 @@ struct ClusterOptions {
   std::uint16_t port = 0;             // The port of the first node. If 0, `up` chooses free ports.
   std::vector<std::string> settings;  // The KEY=VALUE settings that `up` gives to every node.
   bool secure = false;                // If true, `up` enables TLS, SCRAM and ACLs.
-  bool votes = false;                 // If true, `add` makes the new node a controller and a voter.
-  bool force = false;                 // If true, `remove` proceeds even if the node holds replicas.
-  bool json = false;                  // If true, `status` prints JSON.
-  std::int64_t timeout_ms = 30'000;   // The time to wait until nodes are ready or stopped.
+  bool proxy = false;                 // If true, `up` puts the nodes behind the proxy at once.
+  /// The two sides of `partition` and `delay`, as lists of ids, "servers" and "clients".
+  std::string nodes;
+  std::string peers = "servers,clients";
+  bool is_one_way = false;
+  std::int64_t delay_ms = 0;
+  bool votes = false;                // If true, `add` makes the new node a controller and a voter.
+  bool force = false;                // If true, `remove` proceeds even if the node holds replicas.
+  bool json = false;                 // If true, `status` prints JSON.
+  std::int64_t timeout_ms = 30'000;  // The time to wait until nodes are ready or stopped.
 };
 
 ExitCode cluster(const ClusterOptions& options);

@@ -7,6 +7,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
@@ -32,6 +33,8 @@ ordered_json to_json(const ClusterNode& node) {
           {"port", node.listener.port},
           {"controller_port", node.controller_listener.port},
           {"metrics_port", node.metrics_listener.port},
+          {"back_port", node.back_port},
+          {"controller_back_port", node.controller_back_port},
           {"pid", node.process.pid},
           {"beginning", node.process.beginning},
           {"formatted", node.is_formatted},
@@ -51,6 +54,8 @@ ClusterNode node_from(const ordered_json& json) {
   node.controller_listener.host = node.listener.host;
   json.at("controller_port").get_to(node.controller_listener.port);
   node.metrics_listener = {node.listener.host, json.value("metrics_port", std::uint16_t{0})};
+  node.back_port = json.value("back_port", std::uint16_t{0});
+  node.controller_back_port = json.value("controller_back_port", std::uint16_t{0});
   json.at("pid").get_to(node.process.pid);
   json.at("beginning").get_to(node.process.beginning);
   json.at("formatted").get_to(node.is_formatted);
@@ -58,7 +63,47 @@ ClusterNode node_from(const ordered_json& json) {
   return node;
 }
 
+ordered_json proxy_json(const ClusterState& state) {
+  ordered_json json{{"pid", state.proxy.pid},
+                    {"beginning", state.proxy.beginning},
+                    {"revision", state.revision},
+                    {"faults", ordered_json::array()}};
+  for (const LinkFault& fault : state.faults)
+    json["faults"].push_back({{"nodes", fault.nodes},
+                              {"peers", fault.peers},
+                              {"one_way", fault.is_one_way},
+                              {"delay_ms", fault.delay_ms}});
+  return json;
+}
+
+void read_proxy(const ordered_json& json, ClusterState& state) {
+  state.has_proxy = true;
+  json.at("pid").get_to(state.proxy.pid);
+  json.at("beginning").get_to(state.proxy.beginning);
+  json.at("revision").get_to(state.revision);
+  for (const ordered_json& one : json.at("faults")) {
+    LinkFault& fault = state.faults.emplace_back();
+    one.at("nodes").get_to(fault.nodes);
+    one.at("peers").get_to(fault.peers);
+    one.at("one_way").get_to(fault.is_one_way);
+    one.at("delay_ms").get_to(fault.delay_ms);
+  }
+}
+
 }  // namespace
+
+bool ClusterState::is_cut_off(std::int32_t id) const {
+  const auto cuts_off = [id](const std::vector<std::int32_t>& side,
+                             const std::vector<std::int32_t>& other) {
+    const bool has_clients = std::ranges::count(side, clients_id) > 0;
+    return std::ranges::count(side, id) > 0 && (std::ranges::count(other, clients_id) > 0 ||
+                                                (!has_clients && side.size() <= other.size()));
+  };
+  return std::ranges::any_of(faults, [&](const LinkFault& fault) {
+    return fault.delay_ms == 0 &&
+           (cuts_off(fault.nodes, fault.peers) || cuts_off(fault.peers, fault.nodes));
+  });
+}
 
 Result<ClusterState> ClusterState::load(const std::string& directory) {
   std::ifstream file(file_of(directory));
@@ -75,6 +120,7 @@ Result<ClusterState> ClusterState::load(const std::string& directory) {
     json.at("first_port").get_to(state.first_port);
     json.at("settings").get_to(state.settings);
     state.is_secure = json.value("secure", false);
+    if (json.contains("proxy")) read_proxy(json.at("proxy"), state);
 
     for (const ordered_json& one : json.at("nodes")) {
       ClusterNode node = node_from(one);
@@ -96,6 +142,7 @@ Result<> ClusterState::save(const std::string& directory) const {
                     {"secure", is_secure},
                     {"nodes", ordered_json::array()}};
   for (const auto& [id, node] : nodes) json["nodes"].push_back(to_json(node));
+  if (has_proxy) json["proxy"] = proxy_json(*this);
   return write_small_file(file_of(directory), reports::json_text(json, 2) + "\n");
 }
 

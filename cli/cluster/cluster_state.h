@@ -6,7 +6,8 @@
 // - lock: held by the command that is changing the cluster;
 // - node-N/server.properties or zoo.cfg: the settings of node N, rewritten before each start;
 // - node-N/data/: the node's data directory;
-// - node-N/log: the node's output.
+// - node-N/log: the node's output;
+// - proxy.log and proxy.revision: the output of the proxy, and the state that it has applied.
 #pragma once
 
 #include <cstdint>
@@ -32,12 +33,34 @@ struct ClusterNode {
   /// The address for the quorum. The port is 0 if the node is only a broker.
   Endpoint controller_listener;
   Endpoint metrics_listener;  // The port is 0 if an older version created the node.
-  Process process;            // The node's most recently started process.
+  /// If not 0, the proxy has the two listeners above, and the node listens on these ports.
+  std::uint16_t back_port = 0;
+  std::uint16_t controller_back_port = 0;
+  Process process;  // The node's most recently started process.
   /// A node is formatted only once, because a voter that has lost its files must not come back with
   /// its old identity.
   bool is_formatted = false;
   bool is_meant_to_run = false;
+
+  /// The addresses on which the process itself listens.
+  Endpoint bound_listener() const {
+    return back_port == 0 ? listener : Endpoint{listener.host, back_port};
+  }
+  Endpoint bound_controller_listener() const {
+    return back_port == 0 ? controller_listener : Endpoint{listener.host, controller_back_port};
+  }
 };
+
+/// A fault on the links between `nodes` and `peers`. The id 0 stands for all clients.
+struct LinkFault {
+  std::vector<std::int32_t> nodes;
+  std::vector<std::int32_t> peers;
+  bool is_one_way = false;    // If true, only what `nodes` send is affected.
+  std::int64_t delay_ms = 0;  // 0 for a partition.
+
+  bool operator==(const LinkFault&) const = default;
+};
+inline constexpr std::int32_t clients_id = 0;
 
 struct ClusterState {
   std::string cluster_id;
@@ -47,6 +70,13 @@ struct ClusterState {
   std::vector<std::string> settings;
   bool is_secure = false;  // Whether TLS, SCRAM and ACLs are on (cluster_security.h).
   std::map<std::int32_t, ClusterNode> nodes;
+  bool has_proxy = false;  // Whether new nodes are put behind the proxy (cluster_proxy.h).
+  Process proxy;
+  std::vector<LinkFault> faults;
+  std::uint64_t revision = 0;  // Counts the changes that the proxy has to confirm.
+
+  /// Returns whether the node is on the smaller side of a partition, or cut off from the clients.
+  bool is_cut_off(std::int32_t id) const;
 
   /// Errors: not_found; corrupt; io_error.
   static Result<ClusterState> load(const std::string& directory);

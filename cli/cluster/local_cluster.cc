@@ -14,10 +14,11 @@
 #include "base/uuid.h"
 #include "broker/config/broker_config.h"
 #include "cli/cluster/cluster_files.h"
+#include "cli/cluster/cluster_proxy.h"
 #include "cli/cluster/ensemble_view.h"
-#include "cli/cluster/free_port.h"
 #include "cli/node/format.h"
 #include "cli/node/key_file.h"
+#include "sim/process/network/loopback.h"
 #include "zookeeper/server/config.h"
 
 namespace faultline::cli {
@@ -25,6 +26,7 @@ namespace {
 
 constexpr std::string_view host = "127.0.0.1";
 constexpr auto poll_interval = std::chrono::milliseconds(50);
+constexpr auto proxy_timeout = std::chrono::seconds(10);
 // A status query times out after this long, so that the command notices when a node has exited.
 constexpr std::int64_t look_timeout_ms = 2'000;
 // Three voters survive the loss of one voter. More voters would add another sync to every metadata
@@ -103,6 +105,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   state.first_port = plan.first_port;
   state.settings = plan.settings;
   state.is_secure = plan.is_secure;
+  state.has_proxy = plan.has_proxy;
 
   const std::int32_t voters =
       plan.controllers > 0 ? plan.controllers : voting_brokers(plan.brokers);
@@ -169,6 +172,14 @@ std::vector<Endpoint> LocalCluster::addresses() const {
   return addresses;
 }
 
+std::vector<Endpoint> LocalCluster::informants() const {
+  std::vector<Endpoint> informants = addresses();
+  for (const auto& [id, node] : state_.nodes) {
+    if (state_.is_cut_off(id)) std::erase(informants, node.listener);
+  }
+  return informants.empty() ? addresses() : informants;
+}
+
 std::vector<Endpoint> LocalCluster::zookeeper_addresses() const {
   std::vector<Endpoint> addresses;
   for (const auto& [id, node] : state_.nodes) {
@@ -193,10 +204,7 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   node.votes_first = false;
   node.directory_id = to_string(sample_uuid());
 
-  FreePorts free;
-  for (const auto& [id, other] : state_.nodes)
-    free.leave_out(
-        {other.listener.port, other.controller_listener.port, other.metrics_listener.port});
+  sim::proxy::FreePorts free = free_ports();
   const std::int32_t wanted = state_.first_port == 0 ? 0 : state_.first_port + node.id - 1;
   if (wanted > UINT16_MAX)
     return Error(Errc::invalid_argument, fmt::format("{} is no port", wanted));
@@ -205,10 +213,25 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   node.controller_listener = {std::string(host),
                               is_controller ? TRY(free.next()) : std::uint16_t{0}};
   node.metrics_listener = {std::string(host), TRY(free.next())};
+  if (state_.has_proxy) TRY(choose_back_ports(node, free));
 
   const std::int32_t id = node.id;
   state_.nodes.emplace(id, std::move(node));
   return id;
+}
+
+sim::proxy::FreePorts LocalCluster::free_ports() const {
+  sim::proxy::FreePorts free;
+  for (const auto& [id, node] : state_.nodes)
+    free.leave_out({node.listener.port, node.controller_listener.port, node.metrics_listener.port,
+                    node.back_port, node.controller_back_port});
+  return free;
+}
+
+Result<> LocalCluster::choose_back_ports(ClusterNode& node, sim::proxy::FreePorts& free) {
+  if (node.controller_listener.port != 0) node.controller_back_port = TRY(free.next());
+  node.back_port = TRY(free.next());
+  return {};
 }
 
 Result<> LocalCluster::forget_node(std::int32_t id) {
@@ -234,7 +257,9 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   };
 
   set("node.id", std::to_string(node.id));
-  set("listeners", (state_.is_secure ? "SASL_SSL://" : "") + to_string(node.listener));
+  const std::string protocol = state_.is_secure ? "SASL_SSL://" : "";
+  set("listeners", protocol + to_string(node.bound_listener()));
+  if (node.back_port != 0) set("advertised.listeners", protocol + to_string(node.listener));
   if (state_.is_secure) text += security_properties(directory_, path_of(node.id));
   if (node.metrics_listener.port != 0) set("metrics.listener", to_string(node.metrics_listener));
 
@@ -250,7 +275,7 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   set("cluster.id", state_.cluster_id);
   const char* controller_roles = node.is_broker ? "broker,controller" : "controller";
   set("process.roles", node.is_controller ? controller_roles : "broker");
-  if (node.is_controller) set("controller.listeners", to_string(node.controller_listener));
+  if (node.is_controller) set("controller.listeners", to_string(node.bound_controller_listener()));
   set("controller.quorum.bootstrap.servers", bootstrap);
   for (const char* key :
        {"offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
@@ -266,10 +291,14 @@ Result<std::string> LocalCluster::zoo_cfg_of(const ClusterNode& node) const {
       "# Written by `faultline cluster` before each start of this "
       "node.\n4lw.commands.whitelist=*\nmaxClientCnxns=0\n";
   for (const auto& [id, other] : state_.nodes) {
-    const Endpoint& address = other.controller_listener;
+    // A server tells its peers the address in its own line, unless that is a wildcard. They would
+    // then go around the proxy.
+    const Endpoint address = id == node.id && node.back_port != 0
+                                 ? Endpoint{"0.0.0.0", node.controller_back_port}
+                                 : other.controller_listener;
     if (other.is_zookeeper)
-      text += fmt::format("server.{}={}:{};{}\n", id, to_string(address), address.port,
-                          to_string(other.listener));
+      text += fmt::format("server.{}={}:{};{}\n", id, to_string(address),
+                          other.controller_listener.port, to_string(other.listener));
   }
   if (node.metrics_listener.port != 0)
     text += fmt::format("metricsProvider.httpHost={}\nmetricsProvider.httpPort={}\n", host,
@@ -321,6 +350,7 @@ Result<> LocalCluster::check_settings() const {
 // ---- processes ----
 
 Result<> LocalCluster::start(const std::vector<std::int32_t>& ids) {
+  TRY(update_proxy());
   Result<> outcome;
   for (const std::int32_t id : ids) {
     if (const Result<> started = start_one(state_.nodes.at(id)); !started) outcome = started;
@@ -343,8 +373,11 @@ Result<std::vector<std::string>> LocalCluster::prepare_zookeeper(const ClusterNo
   const std::string path = path_of(node.id);
   TRY(write_small_file(path + "/data/myid", std::to_string(node.id) + "\n"));
   TRY(write_small_file(path + "/zoo.cfg", TRY(zoo_cfg_of(node))));
-  return std::vector<std::string>{"zookeeper", "--config", path + "/zoo.cfg", "--data",
-                                  path + "/data"};
+  std::vector<std::string> arguments{"zookeeper", "--config", path + "/zoo.cfg", "--data",
+                                     path + "/data"};
+  if (node.back_port != 0)
+    arguments.insert(arguments.end(), {"--listen", to_string(node.bound_listener())});
+  return arguments;
 }
 
 Result<> LocalCluster::start_one(ClusterNode& node) {
@@ -453,12 +486,12 @@ Result<> LocalCluster::wait_until(
 }
 
 Result<> LocalCluster::wait_ready(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms) {
-  return wait_until(ids, addresses(), timeout_ms, [&](const ClusterView& view) {
+  return wait_until(ids, informants(), timeout_ms, [&](const ClusterView& view) {
     std::string waited;
     for (const std::int32_t id : ids) {
       const ClusterNode& node = state_.nodes.at(id);
       const bool serves = has_said_ready(id) && (!node.is_broker || view.serves(id)) &&
-                          (!node.is_zookeeper || !zookeeper_mode(node.listener).empty());
+                          (!node.is_zookeeper || !zookeeper_mode(node.bound_listener()).empty());
       if (!serves) waited += fmt::format(" {}", id);
     }
     return waited.empty() ? waited : "serving: node" + waited;
@@ -480,7 +513,7 @@ Result<> LocalCluster::wait_in_sync(std::int32_t id, std::int64_t timeout_ms) co
 }
 
 Result<> LocalCluster::wait_fenced(std::int32_t id, std::int64_t timeout_ms) const {
-  return wait_until({}, addresses(), timeout_ms, [&](const ClusterView& view) {
+  return wait_until({}, informants(), timeout_ms, [&](const ClusterView& view) {
     return view.serves(id) ? fmt::format("fenced: node {}", id) : std::string();
   });
 }
@@ -539,6 +572,68 @@ Result<> LocalCluster::pause(std::int32_t id) {
 
 Result<> LocalCluster::resume(std::int32_t id) {
   return send_signal(state_.nodes.at(id).process, SIGCONT);
+}
+
+// ---- the proxy ----
+
+Result<> LocalCluster::move_behind_proxy(std::int32_t id) {
+  ClusterNode& node = state_.nodes.at(id);
+  // With io_uring, the kernel closes the listeners of a process a little after its end.
+  const auto deadline = std::chrono::steady_clock::now() + proxy_timeout;
+  for (const Endpoint& address : {node.listener, node.controller_listener}) {
+    while (true) {
+      const Result<sim::process::Descriptor> listener = sim::process::listen_on_loopback(address);
+      if (listener) break;
+      if (std::chrono::steady_clock::now() >= deadline) return listener.error();
+      std::this_thread::sleep_for(poll_interval);
+    }
+  }
+
+  sim::proxy::FreePorts free = free_ports();
+  TRY(choose_back_ports(node, free));
+  state_.has_proxy = true;
+  return update_proxy();
+}
+
+Result<> LocalCluster::set_faults(std::vector<LinkFault> faults) {
+  state_.faults = std::move(faults);
+  return update_proxy();
+}
+
+Result<> LocalCluster::update_proxy() {
+  if (!state_.has_proxy) return {};
+  const std::string log = directory_ + "/proxy.log";
+  state_.revision = std::max(state_.revision, applied_revision(directory_)) + 1;
+  TRY(save());
+  if (state_of(state_.proxy) == ProcessState::gone) {
+    state_.proxy = TRY(start_process(
+        {TRY(own_program()), "cluster", "proxy", "--dir", std::filesystem::absolute(directory_)},
+        log));
+    TRY(save());
+  }
+
+  const auto deadline = std::chrono::steady_clock::now() + proxy_timeout;
+  while (applied_revision(directory_) != state_.revision) {
+    if (state_of(state_.proxy) == ProcessState::gone)
+      return Error(Errc::closed,
+                   fmt::format("the proxy has ended; {} says:{}", log, last_lines(log)));
+    if (std::chrono::steady_clock::now() >= deadline)
+      return Error(Errc::timed_out,
+                   fmt::format("the proxy, process {}, does not respond", state_.proxy.pid));
+    std::this_thread::sleep_for(poll_interval / 5);
+  }
+  return {};
+}
+
+Result<> LocalCluster::stop_proxy() {
+  if (!state_.has_proxy) return {};
+  // It has no state of its own.
+  if (const Result<> sent = send_signal(state_.proxy, SIGKILL);
+      !sent && sent.error() != Errc::not_found)
+    return sent;
+  while (state_of(state_.proxy) != ProcessState::gone) std::this_thread::sleep_for(poll_interval);
+  state_.faults.clear();
+  return save();
 }
 
 }  // namespace faultline::cli

@@ -17,6 +17,7 @@
 #include "cli/cluster/cluster_state.h"
 #include "cli/cluster/cluster_view.h"
 #include "quorum/raft/types.h"
+#include "sim/proxy/free_port.h"
 
 namespace faultline::cli {
 
@@ -29,6 +30,7 @@ struct ClusterPlan {
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
   bool is_secure = false;
+  bool has_proxy = false;
 };
 
 class LocalCluster {
@@ -50,6 +52,9 @@ class LocalCluster {
   Result<const ClusterNode*> node(std::int32_t id) const;
   /// Listeners of the brokers that run and are not paused.
   std::vector<Endpoint> addresses() const;
+  /// Those of addresses() that are not cut off, if there are any. The others may report a state
+  /// that is long past, or not respond at all.
+  std::vector<Endpoint> informants() const;
   /// Listeners of all ZooKeeper servers.
   std::vector<Endpoint> zookeeper_addresses() const;
   /// Returns the client properties file that commands use to connect to the brokers, or an empty
@@ -88,12 +93,25 @@ class LocalCluster {
   Result<> pause(std::int32_t id);
   Result<> resume(std::int32_t id);
 
+  // The proxy (cluster_proxy.h). Errors: closed if it has exited, with its last output; timed_out.
+
+  /// Hands the node's addresses to the proxy. Requires: the node is not running.
+  Result<> move_behind_proxy(std::int32_t id);
+  /// Returns once these faults, and no others, are in force.
+  Result<> set_faults(std::vector<LinkFault> faults);
+  /// Starts the proxy if the cluster has one, and waits until it has applied the saved state.
+  Result<> update_proxy();
+  /// Ends all faults too.
+  Result<> stop_proxy();
+
  private:
   LocalCluster(std::string directory, std::unique_ptr<ClusterLock> lock)
       : directory_(std::move(directory)), lock_(std::move(lock)) {}
 
   std::string path_of(std::int32_t id) const { return directory_ + "/node-" + std::to_string(id); }
   Result<std::int32_t> make_node(bool is_controller);
+  Result<> choose_back_ports(ClusterNode& node, sim::proxy::FreePorts& free);
+  sim::proxy::FreePorts free_ports() const;
   std::string properties_of(const ClusterNode& node) const;
   Result<> update_properties() const;
   /// Errors: invalid_argument if the settings conflict.

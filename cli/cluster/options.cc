@@ -26,7 +26,7 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
         ->required()
         ->type_name("DIR");
     if (action != Action::status && action != Action::kill && action != Action::pause &&
-        action != Action::resume)
+        action != Action::resume && action != Action::heal)
       verb->add_option(
               "--timeout", options.timeout_ms,
               "How long to wait for nodes to start or stop: 90s, or a number of milliseconds")
@@ -69,6 +69,8 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   up->add_flag("--secure", options.secure,
                "TLS on every port, logins and ACLs; makes certificates and an administrator")
       ->excludes("--zookeeper");
+  up->add_flag("--proxy", options.proxy,
+               "Pass all connections through a proxy, so that `partition` needs no restart");
 
   CLI::App* status =
       add("status", "Print the running nodes, the partition leaders and the quorum's leader",
@@ -82,6 +84,28 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
                "Stop a node cleanly if it is running, start it and wait until it serves and its "
                "replicas are in sync",
                Action::restart);
+
+  const auto add_for_links = [&](const char* name, const char* what, Action action) {
+    CLI::App* verb = add(name, what, action);
+    verb->add_option("NODES", options.nodes, "One side: a node's number, or a list such as 1,2")
+        ->required();
+    verb->add_option("--peer", options.peers, "The other side: numbers, servers, clients")
+        ->type_name("LIST")
+        ->capture_default_str();
+    verb->add_flag("--one-way", options.is_one_way, "Hit only what NODES send to the other side");
+    verb->footer(
+        "Unless the cluster was created with --proxy, the first fault restarts each node.");
+    return verb;
+  };
+  add_for_links("partition", "Cut nodes off from the others, until `heal`", Action::partition);
+  add_for_links("delay", "Delay the traffic between nodes and the others, until `heal`",
+                Action::delay)
+      ->add_option("TIME", options.delay_ms, "Added in each direction: 200ms")
+      ->required()
+      ->check(CLI::Range(1, 60'000).description(""))
+      ->transform(as_milliseconds());
+  add("heal", "End all partitions and delays", Action::heal);
+  add("proxy", "The process that the other commands start", Action::proxy)->group("");
 
   CLI::App* adding = add("add", "Start another broker", Action::add);
   adding->add_flag("--voter", options.votes,

@@ -1,9 +1,11 @@
 #include "cli/common/shared_options.h"
 
+#include <fmt/format.h>
 #include <sched.h>
 
 #include <CLI/CLI.hpp>
 #include <optional>
+#include <random>
 
 #include "base/text.h"
 #include "harness/scenario/text_values.h"
@@ -45,6 +47,13 @@ std::optional<harness::SeedRange> parse_seeds(std::string_view text, bool is_cou
 
 }  // namespace
 
+// The seed is printed before the run, so that it is known even if the run hangs.
+std::uint64_t random_seed() {
+  const std::uint64_t seed = std::random_device()();
+  fmt::print(stderr, "random seed: {}\n", seed);
+  return seed;
+}
+
 CLI::Validator as_nanoseconds() {
   const auto convert = [](std::string& text) -> std::string {
     const std::optional<Duration> time = time_of_option(text);
@@ -84,10 +93,16 @@ void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRang
                        const std::string& default_text) {
   const auto add = [&](const std::string& name, bool is_count, const std::string& help) {
     const auto parse = [=](const std::string& text) {
+      if (text == "random" && !is_count) {
+        const std::uint64_t seed = random_seed();
+        return take({seed, seed});
+      }
       const std::optional<harness::SeedRange> seeds = parse_seeds(text, is_count);
       if (!seeds)
-        throw CLI::ValidationError(name + " " + text +
-                                   ": expected a number or a range such as 1..1000");
+        throw CLI::ValidationError(
+            name + " " + text +
+            (is_count ? ": expected a number or a range such as 1..1000"
+                      : ": expected a number, a range such as 1..1000, or random"));
       take(*seeds);
     };
     return sub.add_option_function<std::string>(name, parse, help);
@@ -97,7 +112,9 @@ void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRang
       add("--seeds", true,
           "The number of seeds to run, or a range such as 1..1000; default: " + default_text)
           ->type_name("N|A..B");
-  add("--seed", false, "Run only this seed")->type_name("N")->excludes(seeds);
+  add("--seed", false, "Run only this seed, or a random one")
+      ->type_name("N|random")
+      ->excludes(seeds);
 }
 
 CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings,

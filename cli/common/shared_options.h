@@ -43,4 +43,7 @@ CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings,
 /// that option moves there too.
 void add_output_options(CLI::App& sub, bool& json, CiOptions& ci);
 
+/// Chooses the seed for `--seed random`, and prints it on stderr.
+std::uint64_t random_seed();
+
 }  // namespace faultline::cli

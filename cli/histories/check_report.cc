@@ -62,8 +62,8 @@ std::string prose_of(const std::string& path, const CheckOutcome& check_outcome,
   }
   text += fmt::format("  found         {}\n", counts.empty() ? "nothing" : counts);
 
-  text +=
-      check_outcome.history ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
+  text += check_outcome.history ? reports::vacuity_text(verdict.vacuity, verdict.impact)
+                                : tested_text(verdict.vacuity);
   text += fmt::format("  took          {:.3f} s\n", seconds);
   for (const std::string& line : check_outcome.unmet)
     text += fmt::format("  not enough was tested: {}\n", line);

@@ -1,5 +1,7 @@
 #include "cli/testing/failure_input.h"
 
+#include <fmt/format.h>
+
 #include <filesystem>
 
 #include "base/shell_quote.h"
@@ -29,7 +31,10 @@ Result<harness::Failure> failure_in_report(const FailureArgument& argument, cons
   harness::Failure failure{.seed = *summary->seed};
   failure.scenario =
       TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
-  if (!keeps_run(argument, *summary)) return failure;
+  if (summary->is_real)
+    fmt::print(stderr, "{}: a real run does not replay; only its scenario and seed are used\n",
+               file);
+  if (summary->is_real || !keeps_run(argument, *summary)) return failure;
 
   failure.rule = summary->anomaly;
   failure.origin = summary->origin;

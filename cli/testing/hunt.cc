@@ -214,6 +214,11 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
       tally.states.size(), probes_text(tally));
   std::vector<reports::Row> conditions;
   for (const auto& [label, text] : tally.conditions) conditions.push_back({label, text});
+  for (const checkers::Examined& set : tally.statistics.examined) {
+    if (set.noun == harness::linearizability_noun && set.count > 0)
+      conditions.push_back(
+          {"checked", fmt::format("{} operations for linearizability", set.count)});
+  }
   fmt::print("{}", reports::rows_text(conditions));
 
   // A hunt that stopped at its first finding has not looked for the other probes.

@@ -58,8 +58,8 @@ void add_failure(CLI::App& sub, FailureArgument& failure,
 }
 
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
-  CLI::App* sub =
-      app.add_subcommand("run", "Run scenarios in the simulator, and check the results");
+  CLI::App* sub = app.add_subcommand(
+      "run", "Run scenarios in the simulator or on real processes, and check the results");
   sub->add_option("SCENARIO", options.scenarios,
                   "A file (docs/testing/scenarios.md), a built-in name, a folder of scenarios, or "
                   "a report.html to replay");
@@ -93,16 +93,26 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
                   "Write every event of the run to this file (one seed only)")
       ->type_name("FILE");
   set_heading(*sub, "Output", {"--verbose", "--live", "--trace"});
+
+  sub->add_flag("--real", options.real,
+                "Run the servers as real processes on loopback, in real time; does not replay")
+      ->excludes("--twice", "--shrink", "--trace");
+  sub->add_flag("--skip-unsupported", options.skips_unsupported,
+                "With --real: leave out the faults and settings that need the simulator")
+      ->needs("--real");
+  set_heading(*sub, "Real processes", {"--real", "--skip-unsupported"});
   add_output_options(*sub, options.json, options.ci);
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, an expected failure did not occur, or "
       "nothing tested, 2 bad usage or file,\n"
       "3 liveness violated (no progress), 4 not deterministic, 5 internal error (a crash among "
       "them),\n"
-      "6 a fault of a saved failure can no longer be injected, 130 interrupted with no failure so "
-      "far.");
-  sub->callback([&] {
+      "6 no verdict: a property's command failed, or a saved fault can no longer be injected,\n"
+      "130 interrupted with no failure so far.");
+  sub->callback([&, sub] {
     if (options.scenarios.empty() && !options.list) throw CLI::RequiredError("SCENARIO");
+    if (options.real && sub->count("--jobs") > 0 && options.jobs > 1)
+      throw CLI::ValidationError("--jobs", "real runs take turns, because they share this machine");
     command = [&] { return run(options); };
   });
 }
@@ -175,12 +185,12 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
 void add_report(CLI::App& app, ReportOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
       "report",
-      "Write a report as HTML, text, JSON, JUnit XML or SVG, or an index of a folder of reports");
+      "Convert a report to text, JSON, JUnit XML, SVG, Graphviz or Perfetto, or index a folder");
   add_failure(*sub, options.failure,
               "A report.html, its folder, or a scenario; or a folder of such folders");
   sub->add_option("--format", options.format,
                   "Default: by the extension of --out, else text; for a folder of failures html")
-      ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
+      ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "dot", "perfetto", "github"}));
   sub->add_option("--out", options.out, "Default: stdout; index.html goes into its folder")
       ->type_name("FILE");
   set_heading(*sub, "Output", {"--format", "--out"});
@@ -235,6 +245,10 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   add_consent(*sub, options.allows_commands);
   add_changes(*sub, options.program, options.settings, options.bugs);
   sub->add_option("--seed", options.seed, "The hunt's seed; each seed gives a different hunt")
+      ->transform([](const std::string& text) {
+        return text == "random" ? std::to_string(random_seed()) : text;
+      })
+      ->type_name("N|random")
       ->capture_default_str();
   sub->add_option("--shard", options.shard, "Run shard I of N; combine the results with hunt merge")
       ->type_name("I/N");

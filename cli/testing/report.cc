@@ -14,6 +14,7 @@
 #include "harness/campaign/output_files.h"
 #include "harness/report/index.h"
 #include "reports/html/ci.h"
+#include "reports/html/exports.h"
 
 namespace faultline::cli {
 namespace {
@@ -21,7 +22,8 @@ namespace {
 std::string report_format(const ReportOptions& options, const char* otherwise) {
   if (!options.format.empty()) return options.format;
   const std::map<std::string, std::string> formats{
-      {".html", "html"}, {".json", "json"}, {".xml", "junit"}, {".svg", "svg"}, {".txt", "text"}};
+      {".html", "html"}, {".json", "json"}, {".xml", "junit"}, {".svg", "svg"},
+      {".txt", "text"},  {".dot", "dot"},   {".gv", "dot"}};
   const auto known = formats.find(std::filesystem::path(options.out).extension().string());
   return known == formats.end() ? otherwise : known->second;
 }
@@ -60,6 +62,8 @@ Result<std::string> single_report(const ReportOptions& options) {
   if (!summary) return Error(Errc::malformed, options.failure.path + ": " + summary.error().detail);
   if (format == "html") return page;
   if (format == "svg") return reports::picture_in(page);
+  if (format == "dot") return reports::dot_of_report(page);
+  if (format == "perfetto") return reports::trace_of_report(page);
   if (format == "text") return summary_text(*summary);
   if (format == "json") return summary_json(*summary);
   return for_ci(format, {test_case_of(*summary)});
@@ -68,10 +72,11 @@ Result<std::string> single_report(const ReportOptions& options) {
 Result<std::string> index_report(const ReportOptions& options) {
   const std::filesystem::path folder = options.failure.path;
   const std::string format = report_format(options, "html");
-  if (format == "svg" || overrides_run(options.failure))
+  if (format == "svg" || format == "dot" || format == "perfetto" || overrides_run(options.failure))
     return Error(
         Errc::invalid_argument,
-        folder.string() + " has no report.html: svg, --seed, --set and --bug need one failure");
+        folder.string() +
+            " has no report.html: svg, dot, perfetto, --seed, --set and --bug need one failure");
 
   if (format == "html") {
     if (!options.out.empty())

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <ranges>
@@ -17,6 +18,7 @@
 #include "cli/common/progress.h"
 #include "cli/testing/consent.h"
 #include "cli/testing/failure_input.h"
+#include "cli/testing/real_runs.h"
 #include "cli/testing/run_output.h"
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/shrink.h"
@@ -26,6 +28,7 @@
 #include "harness/campaign/own_process.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
+#include "harness/real/site.h"
 #include "harness/report/artifact.h"
 #include "harness/report/index.h"
 #include "harness/report/live.h"
@@ -48,6 +51,7 @@ struct RunTotals {
   harness::Campaign campaign;
   double seconds = 0;
   bool interrupted = false;
+  std::map<std::uint64_t, RealSeed> real_seeds{};
 };
 
 std::FILE* stream_for_people(const RunOptions& options) { return options.json ? stderr : stdout; }
@@ -58,16 +62,12 @@ void print_at_once(const RunOptions& options, const std::string& text) {
   std::fflush(to);
 }
 
-harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& scenario,
-                            std::uint64_t seed) {
-  if (!options.live) return harness::run_scenario(scenario, seed);
-  harness::LiveView view;
-  const auto show = [&](const harness::Run& run, const harness::Deployment& deployment) {
+harness::RunOptions watching(const RunOptions& options) {
+  if (!options.live) return {};
+  return {.on_tick = [&options, view = harness::LiveView()](
+                         const harness::Run& run, const harness::Deployment& deployment) mutable {
     print_at_once(options, view.changes(run, deployment));
-  };
-  harness::RunResult result = harness::run_scenario(scenario, seed, {.on_tick = show});
-  print_at_once(options, "\n");
-  return result;
+  }};
 }
 
 // Describes where two runs of the seed diverge. Returns an empty string if they are equal.
@@ -82,6 +82,8 @@ std::string command_for(const RunOptions& options, const std::string& file,
   std::string command =
       shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + seed;
   if (options.twice) command += " --twice";
+  if (options.real) command += " --real";
+  if (options.skips_unsupported) command += " --skip-unsupported";
   for (const std::string& setting : options.settings) command += " --set " + shell_quote(setting);
   for (const std::string& name : options.bugs) command += " --bug " + shell_quote(name);
   return command;
@@ -99,7 +101,25 @@ std::string command_for_terminal(const RunOptions& options, const RunInput& inpu
 
 std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario,
                             std::uint64_t seed) {
-  return options.out + "/" + scenario.name + "-seed-" + std::to_string(seed);
+  return options.out + "/" + scenario.name + (options.real ? "-real" : "") + "-seed-" +
+         std::to_string(seed);
+}
+
+// Runs one seed in a worker, and returns the response for its parent.
+std::string run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
+  const harness::Scenario& scenario = input.failure.scenario;
+  if (options.real) {
+    harness::Failure failure = input.failure;
+    failure.seed = seed;
+    failure.command = command_for(options, input.file, seed);
+    return run_real_seed(failure, watching(options),
+                         options.out.empty() ? "" : artifact_folder(options, scenario, seed));
+  }
+
+  harness::SeedReport report =
+      harness::report_of(harness::run_scenario(scenario, seed, watching(options)));
+  if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
+  return harness::to_json(report);
 }
 
 // Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
@@ -193,7 +213,8 @@ ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario
 // Reads all scenarios before running any, and reports the errors in all of them. Errors:
 // invalid_argument.
 Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
-                                          const std::vector<FailureArgument>& files) {
+                                          const std::vector<FailureArgument>& files,
+                                          const harness::RealSite& site) {
   const std::optional<harness::SeedRange>& seeds = options.seeds;
   if (const bool several_seeds = seeds && seeds->size() > 1; several_seeds || files.size() > 1) {
     const std::string advice =
@@ -206,8 +227,12 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
   std::vector<RunInput> inputs;
   std::vector<std::string> problems;
   for (const FailureArgument& file : files) {
-    const Result<harness::Failure> input =
-        options.check_only ? read_failure(file) : load_failure(file);
+    Result<harness::Failure> input = options.check_only ? read_failure(file) : load_failure(file);
+    if (input && options.real) {
+      if (const Result<> real = make_real(*input, file.path, site, options.skips_unsupported);
+          !real)
+        input = real.error();
+    }
     if (input) {
       inputs.push_back(
           {file.path, *input, seeds.value_or(harness::SeedRange{input->seed, input->seed})});
@@ -229,18 +254,16 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   RunTotals totals{harness::Campaign(scenario)};
   harness::Campaign& campaign = totals.campaign;
   Progress progress(input.seeds.size());
-  const auto work = [&](std::uint64_t seed) {
-    harness::SeedReport report = harness::report_of(run_seed(options, scenario, seed));
-    if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
-    return harness::to_json(report);
+  const auto take = [&](std::uint64_t seed, const std::string& response) {
+    if (!options.real) return campaign.add(harness::seed_report_from_json(response));
+    campaign.add((totals.real_seeds[seed] = real_seed_from(response)).report);
   };
 
+  // Real runs take turns, because each would slow the other's servers down.
   const bool started = harness::run_in_workers(
-      input.seeds, options.jobs, work,
-      {.on_result =
-           [&](std::uint64_t, const std::string& response) {
-             campaign.add(harness::seed_report_from_json(response));
-           },
+      input.seeds, options.real ? 1 : options.jobs,
+      [&](std::uint64_t seed) { return run_seed(options, input, seed); },
+      {.on_result = take,
        .on_crash =
            [&](std::uint64_t seed, std::string how) {
              campaign.add(harness::report_of_crash(seed, std::move(how)));
@@ -251,6 +274,7 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
            },
        .enough = [&] { return interruption && interruption->requested(); }});
   totals.seconds = progress.seconds();
+  if (options.live) print_at_once(options, "\n");
 
   // The handler stays installed after the first signal, because the same signal may arrive again
   // for the process group.
@@ -311,6 +335,35 @@ std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input
 
 bool is_failure(ExitCode code) { return code != ExitCode::ok && code != ExitCode::interrupted; }
 
+// A real run has been explained and reported by its worker, whatever its result.
+void add_real_run(const RunOptions& options, const RunInput& input, const RunTotals& totals,
+                  RunOutput& output, nlohmann::ordered_json& json) {
+  const harness::SeedReport* shown = totals.campaign.seed_to_show();
+  const std::uint64_t seed = shown != nullptr ? shown->seed : input.seeds.first;
+  const auto real = totals.real_seeds.find(seed);
+  harness::Failure failure{.scenario = input.failure.scenario, .seed = seed};
+  if (real != totals.real_seeds.end()) failure.explanation = real->second.explanation;
+  failure.rule = failure.explanation.rule;
+  if (shown != nullptr) {
+    output.show(totals.campaign, *shown, failure);
+    output.command = command_for_terminal(options, input, seed);
+    output.is_real = true;
+  }
+  if (options.json && !failure.explanation.chain.empty())
+    json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
+  if (real == totals.real_seeds.end()) return;
+
+  const std::string page = artifact_folder(options, failure.scenario, seed) + "/report.html";
+  if (!real->second.write_error.empty()) {
+    output.notes.push_back({"no report", real->second.write_error});
+  } else if (!options.out.empty()) {
+    output.notes.push_back({"report", page});
+    (shown != nullptr ? json["failure"] : json)["report"] = page;
+  } else if (shown != nullptr) {
+    output.notes.push_back({"no report", "--out DIR keeps the report, history and logs of a run"});
+  }
+}
+
 // Builds the output for one scenario. Investigates the seed chosen for display, writes the
 // requested files, and adds the results to `json`.
 RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals,
@@ -322,11 +375,17 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
     output.notes = comparison_with_report(input.failure, campaign.report(input.failure.seed));
 
   if (const std::string fix = campaign.fix(); !fix.empty()) output.cause = reports::fix_text(fix);
+  if (options.real) {
+    add_real_run(options, input, totals, output, json);
+    return output;
+  }
 
   const harness::SeedReport* shown = campaign.seed_to_show();
   // A seed that behaved as expected is shown only if the user asked for that single seed, for an
   // artifact, or for shrinking.
   const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
+  if (shown == nullptr && input.seeds.size() == 1 && !options.out.empty() && !totals.interrupted)
+    output.notes.push_back({"no report", "nothing was found; `report` writes one for any run"});
   if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return output;
 
   const auto began = std::chrono::steady_clock::now();
@@ -397,7 +456,7 @@ ExitCode run_one(const RunOptions& options, RunInput input) {
   const harness::Scenario& scenario = input.failure.scenario;
   if (options.live) print_at_once(options, sampled_text(scenario, input.seeds.first) + "\n");
   std::optional<Interruption> interruption;
-  if (input.seeds.size() > 1) interruption.emplace();
+  if (input.seeds.size() > 1 || options.real) interruption.emplace();
   const std::optional<RunTotals> totals = run_variants(options, input, interruption);
   if (!totals) return ExitCode::internal;
 
@@ -519,7 +578,9 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
              with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss),
              interruption ? ", interrupted" : "", seconds);
   if (!command.empty())
-    fmt::print(to, "To replay the worst failure:\n{}\n", coloured(to, Colour::plain, command));
+    fmt::print(to, "To {}:\n{}\n",
+               options.real ? "run the worst one again" : "replay the worst failure",
+               coloured(to, Colour::plain, command));
 
   if (options.json)
     fmt::print("{}\n", reports::json_text(json_of_several(all, inputs.size(), worst), 2));
@@ -556,8 +617,12 @@ ExitCode run(const RunOptions& options) {
     return ExitCode::ok;
   }
 
+  const Result<std::unique_ptr<harness::SiteOwner>> site =
+      options.real ? harness::SiteOwner::open() : std::unique_ptr<harness::SiteOwner>();
   const std::vector<FailureArgument> files = files_to_run(options);
-  const Result<std::vector<RunInput>> inputs = load_inputs(options, files);
+  const Result<std::vector<RunInput>> inputs =
+      site ? load_inputs(options, files, options.real ? (*site)->site() : harness::RealSite())
+           : site.error();
   if (!inputs) {
     fmt::print(stderr, "{}\n", inputs.error().detail);
     return ExitCode::usage;

@@ -21,8 +21,10 @@ struct RunOptions {
   std::optional<harness::SeedRange> seeds;  // Defaults to 1, or to a report's seed.
   unsigned jobs = 1;
   bool twice = false;
-  bool live = false;  // Print each state change. Works with a single seed only.
-  std::string out;    // The folder for artifacts. If this is empty, none are written.
+  bool real = false;               // Whether the servers are real processes.
+  bool skips_unsupported = false;  // With `real`: leave out what needs the simulator.
+  bool live = false;               // Print each state change. Works with a single seed only.
+  std::string out;                 // The folder for artifacts. If this is empty, none are written.
   /// Whether to fully shrink the displayed seed. The result goes into the seed's artifact or the
   /// working directory.
   bool shrink = false;

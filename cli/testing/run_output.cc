@@ -86,7 +86,7 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
   if (!failure.needs.empty())
     details = fmt::format("\nleft after shrinking:\n  {}\n", fmt::join(failure.needs, "\n  "));
   details += fmt::format("\nseed {}:{}\n", report.seed,
-                         failure.command.empty() ? " as it was found, before shrinking" : "");
+                         failure.shrunk ? " as it was found, before shrinking" : "");
   if (!report.mask.empty())
     details += fmt::format("sampled for this seed: [{}]\n", fmt::join(report.mask, "] ["));
   details += report.details;
@@ -95,17 +95,22 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
 void RunOutput::print(std::FILE* to, bool verbose) const {
   std::vector<reports::Row> rows;
   for (const reports::Row& row : metrics) {
-    if (verbose || row.brief) rows.push_back({row.label, verbose ? row.text : clipped(row.text)});
+    const std::string brief = clipped(row.summary.empty() ? row.text : row.summary);
+    if (verbose || row.brief) rows.push_back({row.label, verbose ? row.text : brief});
   }
-  for (const reports::Row& row : conditions)
-    rows.push_back({row.label, verbose || cause.empty() ? row.text : clipped(row.text)});
+  for (const reports::Row& row : conditions) {
+    const std::string& text = row.summary.empty() ? row.text : row.summary;
+    const std::string brief = cause.empty() ? text : clipped(text);
+    rows.push_back({row.label, verbose ? row.text : brief});
+  }
 
   std::string rest = "\n" + reports::rows_text(rows);
   for (const reports::Row& note : notes)
     rest += fmt::format("  {:<12}  {}\n", note.label, note.text);
   if (verbose) rest += details;
   if (!command.empty())
-    rest += fmt::format("\nTo replay it{}:\n{}\n", verbose ? "" : " (add --verbose for details)",
+    rest += fmt::format("\nTo {}{}:\n{}\n", is_real ? "run the scenario again" : "replay it",
+                        verbose ? "" : " (add --verbose for details)",
                         coloured(to, Colour::plain, command));
 
   // The cause gets the screen lines left over by the verdict line and the other output.

@@ -31,6 +31,7 @@ struct RunOutput {
   std::string cause{};
   reports::Explanation explanation{};  // Its chain follows `cause`.
   std::string details{};               // The additional text for --verbose.
+  bool is_real = false;                // If true, `command` does not replay the run.
   std::string command{};
 
   /// Sets `cause` and `details`. `failure` holds what is known about the seed of `report`.

@@ -127,7 +127,20 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
   if (!system) return Error(Errc::invalid_argument, file + ": system: " + system.error().detail);
   harness::ReadScenario read =
       harness::read_scenario(**system, text, std::filesystem::path(file).stem().string(), settings);
-  if (read.problems.empty()) return std::move(read.scenario);
+  if (read.problems.empty()) {
+    std::error_code ignored;
+    const bool is_file =
+        std::filesystem::is_regular_file(file, ignored) && !harness::is_stream(file);
+    const std::filesystem::path folder =
+        is_file ? std::filesystem::absolute(file, ignored).parent_path()
+                : std::filesystem::current_path(ignored);
+    (*system)->resolve_paths(read.scenario, folder.lexically_normal().string());
+    // Faultline itself has written the scenario of a report.
+    for (const harness::Problem& note :
+         is_part_of_report(file) ? std::vector<harness::Problem>() : read.notes)
+      fmt::print(stderr, "{}\n", to_string(note, file));
+    return std::move(read.scenario);
+  }
 
   std::string all;
   for (const harness::Problem& problem : read.problems)

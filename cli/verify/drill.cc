@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "checkers/log/check_log.h"
+#include "checkers/log/log_model.h"
+#include "checkers/log/measure_service.h"
 #include "cli/common/progress.h"
 #include "harness/campaign/output_files.h"
 #include "runtime/tasks.h"
@@ -41,6 +44,11 @@ class DrillRunner {
     drill_.leader_changes = std::move(recording_.leader_changes);
     drill_.errors = std::move(recording_.errors);
     drill_.history = std::move(recording_.recorder).take();
+    drill_.tested =
+        checkers::measure_vacuity(drill_.history, checkers::build_log_model(drill_.history));
+    drill_.service = checkers::measure_service(drill_.history, drill_.load_end);
+    for (const auto& answer : recording_.end_reader.add_to(drill_.history, Time{}))
+      drill_.end_reads.push_back(answer.operation);
     return std::move(drill_);
   }
 

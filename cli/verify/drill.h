@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "checkers/service.h"
+#include "checkers/verdict.h"
 #include "cli/verify/fault_command.h"
 #include "cli/verify/verify.h"
 #include "harness/systems/kafka/verify/verification.h"
@@ -28,6 +30,10 @@ struct Drill {
   /// The settings that the user gave, and the settings that affect data loss.
   std::map<std::string, std::string> topic_settings;
   checkers::LogHistory history;
+  std::vector<std::uint32_t> end_reads;  // The operations that asked a broker for a log's end.
+  // What the other clients have done and experienced.
+  checkers::Vacuity tested;
+  checkers::Service service;
   Time load_end{};
   /// The number of sends by the writer. It is lower than planned if the writer could not keep up
   /// its rate.

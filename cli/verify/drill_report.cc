@@ -6,7 +6,6 @@
 
 #include "base/shell_quote.h"
 #include "base/text.h"
-#include "checkers/log/measure_service.h"
 #include "cli/histories/check_html.h"
 #include "cli/histories/check_report.h"
 #include "harness/campaign/files.h"
@@ -28,7 +27,6 @@ class DrillChecker {
 
   Result<DrillReport> run() {
     TRY(check());
-    service_ = checkers::measure_service(history(), drill_.load_end);
     outages_ = harness::verify::write_outages(history(), drill_.load_end, outage_length_min);
     report_ = report_of(options_.history_file(), outcome_, 0);
     return DrillReport{exit_code(), text(), json(), html()};
@@ -76,11 +74,15 @@ class DrillChecker {
     checkers::LogPromises promises = TRY(promises_for(drill_.history, given));
     promises.dependencies = checkers::Dependencies::reads;
     if (tolerates_duplicates()) promises.tolerated.emplace_back(checkers::anomaly::duplicate);
-    if (promises.linearizable) promises.linearizable->duplicates_allowed = tolerates_duplicates();
+    // A client cannot see whether the broker that gave a stale end had been deposed.
+    promises.real_time = {.may_be_stale = drill_.end_reads};
+    if (!std::exchange(promises.linearizable, std::nullopt))
+      promises.tolerated.emplace_back(checkers::anomaly::stale_end);
 
     outcome_.format = "jsonl";
     outcome_.checker = "log";
     outcome_.verdict = checkers::check_run_log(drill_.history, promises);
+    outcome_.verdict.vacuity = drill_.tested;
     outcome_.history = std::move(drill_.history);
     outcome_.details = reports::findings_text(outcome_.verdict, &history());
 
@@ -126,6 +128,10 @@ class DrillChecker {
     std::string command =
         shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
     for (const std::string& text : promised()) command += " --guarantee " + shell_quote(text);
+    // Without this guarantee, `check` does not look at real-time order.
+    if (outcome_.verdict.count(checkers::anomaly::not_linearizable) > 0 &&
+        std::ranges::count(promised(), "linearizable") == 0)
+      command += " --guarantee linearizable";
     if (tolerates_duplicates()) command += " --tolerate duplicate";
     return command;
   }
@@ -171,8 +177,11 @@ class DrillChecker {
   }
 
   Rows failure_rows() const {
-    Rows rows;
     const checkers::Verdict& verdict = outcome_.verdict;
+    std::vector<std::string> gaps;
+    for (const auto& gap : verdict.linearizability.gaps) gaps.push_back(gap.reason);
+    Rows rows{reports::linearizability_row(verdict.linearizability.operations, verdict.counts, gaps,
+                                           verdict.impact)};
     if (verdict.outcome == Outcome::unknown && verdict.impact.any())
       rows.push_back({"unknown", verdict.reason});
     if (const auto& unread = drill_.final_read.unread; !unread.empty()) {
@@ -225,7 +234,7 @@ class DrillChecker {
   }
 
   Rows experience_rows() const {
-    Rows rows = reports::service_rows(service_);
+    Rows rows = reports::service_rows(drill_.service);
     const Rows outages = outage_rows();
     rows.insert(rows.begin() + 1, outages.begin(), outages.end());
     rows.push_back({"leaders", counted(drill_.leader_changes.size(), "change")});
@@ -278,7 +287,7 @@ class DrillChecker {
                        {"failure", fault->failure().empty() ? Json() : Json(fault->failure())}};
     }
 
-    checkers::Service service = service_;
+    checkers::Service service = drill_.service;
     reports::JsonFields{json, false}("service", service);
 
     json["outages"] = json["leader_changes"] = json["left_behind"] = Json::array();
@@ -297,6 +306,12 @@ class DrillChecker {
       json["left_behind"].push_back(Json{{resource.kind, resource.name}});
 
     json["errors"] = drill_.errors;
+    const checkers::LinearizabilityCoverage& coverage = outcome_.verdict.linearizability;
+    json["linearizability"] = {{"operations", coverage.operations},
+                               {"stale_ends", outcome_.verdict.count(checkers::anomaly::stale_end)},
+                               {"not_checked", Json::object()}};
+    for (const auto& [partition, reason] : coverage.gaps)
+      json["linearizability"]["not_checked"][partition] = reason;
     return reports::json_text(json) + "\n";
   }
 
@@ -363,7 +378,7 @@ class DrillChecker {
         .findings = nlohmann::ordered_json::parse(report_.json).at("findings").dump(),
         .command = options_.command,
         .service = reports::facts_of(experience_rows()),
-        .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity))};
+        .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity, verdict.impact))};
     summary.headline.replace(0, 1, in_capitals(summary.headline.substr(0, 1)));
 
     for (const Rows& rows : {setup_rows(), failure_rows()}) {
@@ -382,7 +397,6 @@ class DrillChecker {
   const harness::verify::Plan& plan_;
   CheckOutcome outcome_;
   FileReport report_;
-  checkers::Service service_;
   std::vector<harness::verify::Outage> outages_;
 };
 

@@ -88,7 +88,8 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
 
   add_verify_load_options(*sub, options);
   sub->add_option("--guarantee", options.promised,
-                  "As for check: no-loss (also with --acks 1), writes=TIME, produce-p99=TIME, ...")
+                  "As for check: no-loss (also with --acks 1), linearizable (no stale end), "
+                  "writes=TIME, ...")
       ->allow_extra_args(false)
       ->type_name("WHAT");
   sub->add_option("--memory", options.memory_bytes,

@@ -126,6 +126,7 @@ ExitCode Campaign::exit_code_of(const SeedReport& report) const {
     case SeedReport::Outcome::liveness: return ExitCode::liveness_violated;
     case SeedReport::Outcome::internal: return ExitCode::internal;
     case SeedReport::Outcome::vacuous: return ExitCode::vacuous;
+    case SeedReport::Outcome::unknown: return ExitCode::no_verdict;
   }
   return ExitCode::internal;
 }
@@ -337,6 +338,7 @@ std::string Campaign::expectation_text() const {
 }
 
 std::string Campaign::time_text(double wall_seconds) const {
+  if (scenario_.real) return fmt::format("{:.1f} s of real time", wall_seconds);
   double simulated = 0;
   for (const auto& [seed, report] : reports_)
     simulated += static_cast<double>(report.simulated_ns) * 1e-9;
@@ -389,6 +391,7 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
 nlohmann::ordered_json Campaign::json(double wall_seconds) const {
   nlohmann::ordered_json json{{"scenario", scenario_.name},
                               {"bugs", scenario_.bugs},
+                              {"real", scenario_.real.has_value()},
                               {"as_expected", exit_code() == ExitCode::ok},
                               {"exit_code", static_cast<int>(exit_code())},
                               {"violated", has_unexpected_violation()},
@@ -448,9 +451,9 @@ std::vector<reports::TestCase> Campaign::test_cases(
       continue;
     }
 
-    test.status = code == ExitCode::internal || code == ExitCode::not_deterministic
-                      ? Status::error
-                      : Status::failure;
+    const bool is_error = code == ExitCode::internal || code == ExitCode::not_deterministic ||
+                          code == ExitCode::no_verdict;
+    test.status = is_error ? Status::error : Status::failure;
     std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
     if (!impact.empty()) test.message = impact + "; " + test.message;
     test.details =

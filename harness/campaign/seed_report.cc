@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "harness/faults/words.h"
 #include "harness/run/run.h"
 #include "harness/scenario/text_values.h"
 #include "harness/why/explainer.h"
@@ -29,9 +30,9 @@ std::string rounded(Duration duration) {
 }
 
 std::string fault_line(const harness::FaultSpec& fault) {
-  std::string line =
-      fmt::format("  {:>14}  {:<20} {}", checkers::seconds_text(Time(fault.at.low)),
-                  harness::info_of(fault.kind).name, fault.node.empty() ? "all nodes" : fault.node);
+  std::string line = fmt::format("  {:>14}  {:<20} {}", checkers::seconds_text(Time(fault.at.low)),
+                                 harness::info_of(fault.kind).name,
+                                 fault.node.empty() ? groups_text(fault.groups) : fault.node);
   if (!fault.peer.empty()) line += " <> " + fault.peer;
   const auto add = [&](const char* key, const auto& value) {
     if (value) line += fmt::format(", {} {}", key, rounded(value->low));

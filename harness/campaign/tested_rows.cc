@@ -49,22 +49,40 @@ std::vector<Metric> total_metrics(const std::map<std::uint64_t, SeedReport>& see
   return sums;
 }
 
+bool is_linearizability_gap(const Exemption& exemption) {
+  return exemption.subject.starts_with(linearizability_of);
+}
+
 }  // namespace
 
 std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>& seeds) {
   std::vector<reports::Row> rows;
+  checkers::Impact impact;
+  std::vector<checkers::AnomalyCount> found;
+  std::vector<std::string> gaps;
+  for (const auto& [seed, report] : seeds) {
+    impact += report.impact;
+    found.insert(found.end(), report.counts.begin(), report.counts.end());
+    for (const Exemption& exemption : report.exemptions) {
+      if (is_linearizability_gap(exemption)) gaps.push_back(exemption.reason);
+    }
+  }
   if (std::ranges::any_of(seeds, [](const auto& seed) { return seed.second.is_log; }))
-    rows = reports::vacuity_rows(total_vacuity(seeds));
+    rows = reports::vacuity_rows(total_vacuity(seeds), impact);
 
   std::vector<Metric> metrics;
+  std::vector<Metric> of_properties;
   std::vector<std::string> refused_calls;
   for (const Metric& metric : total_metrics(seeds)) {
     if (metric.id.starts_with(refused_call_prefix)) {
       refused_calls.push_back(metric.id.substr(refused_call_prefix.size()));
+    } else if (metric.id == linearizability_metric) {
+      rows.push_back(reports::linearizability_row(metric.count, found, gaps, impact));
     } else {
-      metrics.push_back(metric);
+      (metric.id.starts_with("property_checks") ? of_properties : metrics).push_back(metric);
     }
   }
+  if (!of_properties.empty()) rows.push_back({"properties", metrics_text(of_properties), true});
   if (!metrics.empty()) rows.push_back({"counted", metrics_text(metrics), rows.empty()});
   if (!refused_calls.empty())
     rows.push_back({"not simulated",
@@ -75,6 +93,7 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
   std::map<std::string, std::uint64_t> reasons;
   for (const auto& [seed, report] : seeds) {
     for (const Exemption& exemption : report.exemptions) {
+      if (is_linearizability_gap(exemption)) continue;
       if (seeds.size() == 1)
         rows.push_back({"not demanded", exemption.subject + ": " + exemption.reason});
       if (seeds.size() > 1) ++reasons[exemption.reason];

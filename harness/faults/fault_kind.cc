@@ -311,6 +311,16 @@ EnumNames<FaultKind> names_of(FaultKind) {
   return names;
 }
 
+std::span<const Alias<FaultKind>> aliases_of(FaultKind) {
+  static constexpr auto aliases = std::to_array<Alias<FaultKind>>(
+      {{"network_partition", FaultKind::partition},
+       {"delay", FaultKind::slow_network},
+       {"crash", FaultKind::kill,
+        "'crash' means 'kill': the process dies, and its unsynced writes survive. 'power_loss' "
+        "loses those too"}});
+  return aliases;
+}
+
 bool needs_system(FaultKind kind) {
   return kind == FaultKind::stop || kind == FaultKind::rename_host || is_of_program(kind) ||
          hits_directory(kind) || is_of_operator(kind);

@@ -111,6 +111,7 @@ struct FaultInfo {
 std::span<const FaultInfo> fault_infos();
 const FaultInfo& info_of(FaultKind kind);
 EnumNames<FaultKind> names_of(FaultKind);
+std::span<const Alias<FaultKind>> aliases_of(FaultKind);
 
 /// Returns whether only Deployment::on_fault() can inject the fault.
 bool needs_system(FaultKind kind);

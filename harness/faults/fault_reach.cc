@@ -110,6 +110,36 @@ std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters
               "clients do not talk to " + (node_is_client ? peers.front() : affected.front())};
 }
 
+std::optional<Miss> miss_of_groups(const Topology& topology, const NodeGroups& stated) {
+  std::vector<NodeNames> groups;
+  NodeNames placed;  // The nodes that are certainly in an earlier group.
+  for (const NodeGroups::Group& group : stated.groups) {
+    NodeNames& nodes = groups.emplace_back();
+    for (const std::string& member : names_in_list(group.members)) {
+      const NodeRole* role = find_role(topology, member);
+      if (role != nullptr && role->why_vacant) {
+        std::string reason = role->why_vacant(role_in(member).substr(role->word.size()));
+        if (!reason.empty()) return Miss{"groups", std::move(reason)};
+      }
+      for (const std::string& node : nodes_meant_by(topology, member)) {
+        if (is_among(placed, node)) continue;
+        nodes.push_back(node);
+        if (role == nullptr) placed.push_back(node);
+      }
+    }
+  }
+
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    for (std::size_t j = 0; j < i; ++j) {
+      for (const std::string& node : groups[i]) {
+        const auto is_cut = [&](const auto& peer) { return are_connected(topology, node, peer); };
+        if (std::ranges::any_of(groups[j], is_cut)) return std::nullopt;
+      }
+    }
+  }
+  return Miss{"groups", "no node talks to a node of another group, so nothing would be cut"};
+}
+
 // Replaces each number in `path` with 0, because file names contain arbitrary offsets, epochs and
 // indices.
 std::string with_zeros_for_numbers(std::string_view path) {
@@ -150,6 +180,7 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
         "'" + std::string(info.name) +
             "' needs the help of the system under test, which offers none in this scenario"};
   if (std::optional<Miss> found = miss_of_values(fault)) return found;
+  if (!fault.groups.empty()) return miss_of_groups(topology, fault.groups);
   if (!info.takes_node) return std::nullopt;
 
   const Probe* probe = fault.node == actor ? system.catalog().find_probe(fault.when) : nullptr;

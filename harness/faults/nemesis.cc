@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/faults/words.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -162,10 +164,14 @@ void Nemesis::await_request(std::size_t index, const std::vector<std::string>& n
 
 std::vector<std::string> Nemesis::targets_of(const FaultSpec& fault) const {
   // A fault without a target node is injected once, for all nodes.
-  if (!info_of(fault.kind).takes_node) return {topology_.servers.front()};
-  if (const NodeSet* set = find_set(topology_, fault.node)) return set->nodes;
-  return find_role(topology_, fault.node) != nullptr ? deployment_.resolve(role_in(fault.node))
-                                                     : NodeNames{fault.node};
+  if (!has_target(fault.kind, fault)) return {topology_.servers.front()};
+  return nodes_called(fault.node);
+}
+
+NodeNames Nemesis::nodes_called(const std::string& word) const {
+  if (const NodeSet* set = find_set(topology_, word)) return set->nodes;
+  return find_role(topology_, word) != nullptr ? deployment_.resolve(role_in(word))
+                                               : NodeNames{word};
 }
 
 void Nemesis::end(std::size_t index) {
@@ -226,6 +232,7 @@ bool Nemesis::inject_on(const FaultSpec& fault, const std::string& name, Active&
 
 bool Nemesis::hit_links(const FaultSpec& fault, const std::string& name, Active& active) {
   const sim::NodeId node = id_of(name);
+  if (!fault.groups.empty()) return separate(fault.groups, active);
   if (info_of(fault.kind).takes_peer && peers_of(fault, name).empty()) return false;
 
   switch (fault.kind) {
@@ -258,6 +265,26 @@ bool Nemesis::hit_links(const FaultSpec& fault, const std::string& name, Active&
       return world_.is_running(node);
     default: return true;
   }
+}
+
+bool Nemesis::separate(const NodeGroups& stated, Active& active) {
+  std::vector<std::vector<sim::NodeId>> groups;
+  std::vector<sim::NodeId> placed;
+  for (const NodeGroups::Group& group : stated.groups) {
+    std::vector<sim::NodeId> members;
+    for (const std::string& word : names_in_list(group.members)) {
+      for (const std::string& name : nodes_called(word)) {
+        // A seed may sample fewer servers than the group lists.
+        if (!nodes_.contains(name) || std::ranges::count(placed, id_of(name)) > 0) continue;
+        members.push_back(placed.emplace_back(id_of(name)));
+      }
+    }
+    if (members.empty()) continue;
+    for (const std::vector<sim::NodeId>& earlier : groups)
+      active.partitions.push_back(world_.partition(earlier, members));
+    groups.push_back(std::move(members));
+  }
+  return groups.size() > 1;
 }
 
 // Each node samples its side independently, so that removing a node does not move any other node.
@@ -333,7 +360,10 @@ void Nemesis::apply_process(sim::NodeId node, const std::string& name) {
   wanted.read_only = any_in_force(FaultKind::read_only, name);
 
   Applied& is = applied_[name];
-  if (wanted.paused != is.paused) wanted.paused ? world_.pause(node) : world_.resume(node);
+  if (wanted.paused != is.paused) {
+    wanted.paused ? world_.pause(node) : world_.resume(node);
+    deployment_.on_pause(name, wanted.paused);
+  }
   if (wanted.frozen != is.frozen)
     wanted.frozen ? world_.freeze_clock(node) : world_.unfreeze_clock(node);
   if (wanted.read_only != is.read_only) world_.set_read_only(node, wanted.read_only);
@@ -400,8 +430,9 @@ std::vector<Nemesis::InForce> Nemesis::in_force() const {
   std::vector<InForce> faults;
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
     for (const std::string& node : active.nodes)
-      faults.push_back(
-          {fault.kind, info_of(fault.kind).takes_node ? node : "all nodes", fault.peer});
+      faults.push_back({fault.kind,
+                        has_target(fault.kind, fault) ? node : groups_text(fault.groups),
+                        fault.peer});
   });
   return faults;
 }

@@ -83,6 +83,7 @@ class Nemesis {
   void await_request(std::size_t index, const std::vector<std::string>& names);
   void end(std::size_t index);
   std::vector<std::string> targets_of(const FaultSpec& fault) const;
+  NodeNames nodes_called(const std::string& word) const;
   bool inject_on(const FaultSpec& fault, const std::string& name, Active& active);
   bool hit_links(const FaultSpec& fault, const std::string& name, Active& active);
   void hit_server(const FaultSpec& fault, const std::string& name);
@@ -93,6 +94,7 @@ class Nemesis {
   void stop_for_operator(const FaultSpec& fault, const std::string& name);
 
   void end_process(const FaultSpec& fault, const std::string& name);
+  bool separate(const NodeGroups& stated, Active& active);
   void split(const FaultSpec& fault, const std::string& name, Active& active);
   void apply_states(FaultKind kind);
   void apply_disk(sim::NodeId node, const std::string& name);

@@ -60,6 +60,9 @@ struct Topology {
   /// Paths of the files that servers may have, where 0 stands for any number. A fault's `path` must
   /// match one of them. An empty list allows any path.
   std::vector<std::string> files{};
+  /// The nodes of the harness that only read. No fault hits them, and what happens to their
+  /// messages explains no failure.
+  NodeNames observers{};
 };
 
 /// Targets for a fault that waits for a probe. `actor` is the node that reached the probe, and

@@ -33,7 +33,9 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::directory_loss: return "lost a data directory";
     case FaultKind::bit_rot: return "had bits flipped on its disk";
     case FaultKind::lying_flush: return "had a disk that only pretended to sync";
-    case FaultKind::partition: return "was cut off from " + peer;
+    case FaultKind::partition:
+      if (!fault.groups.empty()) return "the network was split into " + groups_text(fault.groups);
+      return "was cut off from " + peer;
     case FaultKind::one_way_partition: return "got no packet through to " + peer;
     case FaultKind::split: return "the network was split in two";
     case FaultKind::bridge: return "was the only bridge between two halves of the network";
@@ -123,6 +125,13 @@ std::string listed(const std::vector<std::string>& names) {
 std::string peer_text(const std::string& peer) {
   if (peer.empty()) return "all other nodes";
   return peer == "servers" ? "all other servers" : peer;
+}
+
+std::string groups_text(const NodeGroups& groups) {
+  std::vector<std::string> texts;
+  for (const auto& [name, members] : groups.groups)
+    texts.push_back(name + (name.empty() ? "[" : " [") + members + "]");
+  return texts.empty() ? "all nodes" : listed(texts);
 }
 
 std::string suffered(const FaultSpec& fault, Duration left) {

@@ -25,4 +25,8 @@ std::string peer_text(const std::string& peer);
 /// Requires: the fault was sampled.
 std::string suffered(const FaultSpec& fault, Duration left);
 
+/// Returns a text such as "[broker-0] and [broker-1, broker-2]", or "all nodes" if there are no
+/// groups.
+std::string groups_text(const NodeGroups& groups);
+
 }  // namespace faultline::harness

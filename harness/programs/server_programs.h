@@ -7,26 +7,23 @@
 #include <vector>
 
 #include "harness/programs/program_node.h"
+#include "harness/run/external_servers.h"
 
 namespace faultline::harness {
 
-class ServerPrograms {
+class ServerPrograms final : public ExternalServers {
  public:
   explicit ServerPrograms(Run& run) : run_(run) {}
 
   /// Adds the nodes that `names` lists as "peers". They can resolve the names of all nodes in the
   /// topology.
   void add(const ProgramSpec& program, const TemplateNames& names);
-  /// Runs the world until all servers are ready. Returns: false, with a finding, if a server is not
-  /// ready in time. If a server fails before all were ready for the first time, the run ends at
-  /// once and has tested nothing.
-  bool await_ready();
-  /// Injects a `stop` fault. Returns: whether `node` is one of these servers.
-  bool on_fault(const FaultSpec& fault, const std::string& node);
-  /// Adds the counters to the result. Also adds a finding if a program cannot be simulated, has
-  /// failed without a fault, or does not use its disk.
-  void check();
-  std::vector<reports::Row> status() const;
+  bool await_ready() override;
+  bool on_fault(const FaultSpec& fault, const std::string& node) override;
+  /// It is a finding if a program cannot be simulated, has failed without a fault, or does not use
+  /// its disk.
+  void check() override;
+  std::vector<reports::Row> status() const override;
 
  private:
   Run& run_;

@@ -225,7 +225,7 @@ CheckResult check_runs(const harness::System& checked, const harness::System& pl
   const auto* stated = std::get_if<Scenario>(&given);
   const std::string text = stated != nullptr ? harness::write_scenario(*stated)
                                              : std::string(std::get<std::string_view>(given));
-  const auto [scenario, problems] = harness::read_scenario(checked, text, "property");
+  const auto [scenario, problems, notes] = harness::read_scenario(checked, text, "property");
 
   std::string lines;
   for (const harness::Problem& problem : problems) lines += to_string(problem, "scenario") + "\n";

@@ -78,17 +78,18 @@ Result<> write_program_files(const std::filesystem::path& folder, const RunResul
   return {};
 }
 
-Result<> run_and_write(const std::filesystem::path& folder, const Failure& failure,
-                       const RunRecord& record) {
-  const SampledRun run = run_for_diagram(failure, record);
+Result<> write_run(const std::filesystem::path& folder, const Failure& failure,
+                   const RunRecord& record, const SampledRun& run) {
   const reports::Summary summary = summary_of(failure, run.result);
   const std::vector<RunEvent> events = readable_events(record);
   const HistoryFiles files = history_files(run.result, events);
 
-  TRY(write_output(folder / "trace.txt", [&](std::ostream& file) {
-    print_trace(file << head_text(summary), run.result.trace);
-    return Result<>();
-  }));
+  if (!summary.is_real) {
+    TRY(write_output(folder / "trace.txt", [&](std::ostream& file) {
+      print_trace(file << head_text(summary), run.result.trace);
+      return Result<>();
+    }));
+  }
   if (!files.history.empty()) TRY(save_output(folder / "history.jsonl", files.history));
   if (!files.picture.empty())
     TRY(save_output(folder / "finding.dot", head_text(summary, "// ") + files.picture));
@@ -115,6 +116,17 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
   return write_reports(folder, summary, diagram, events, timeline);
 }
 
+Result<> make_room(const std::filesystem::path& folder, const Failure& failure) {
+  TRY(prepare_artifact_folder(folder));
+  keep_public(std::filesystem::absolute(folder).string() + "\n" + failure.command);
+  // The files that each artifact has are replaced only when the new ones are ready.
+  for (const std::filesystem::path& file : artifact_files(folder)) {
+    if (std::ranges::count(std::span(artifact_names).first(names_of_each_artifact), file) == 0)
+      remove_output(folder / file);
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<> prepare_artifact_folder(const std::string& folder) {
@@ -135,22 +147,23 @@ void remove_artifact(const std::filesystem::path& folder) {
   remove_folder_without_outputs(folder / logs_folder);
 }
 
+Result<> write_artifact_of(const std::string& folder, const Failure& failure,
+                           const RunRecord& record, const SampledRun& run) {
+  TRY(make_room(folder, failure));
+  return write_run(folder, failure, record, run);
+}
+
 Result<> write_artifact(const std::string& folder, const Failure& asked, const RunRecord& record) {
   const std::filesystem::path path(folder);
-  TRY(prepare_artifact_folder(folder));
   Failure failure = asked;
   if (failure.command.empty())
     failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
-  keep_public(std::filesystem::absolute(folder).string() + "\n" + failure.command);
-  // The files that each artifact has are replaced only when the new ones are ready.
-  for (const std::filesystem::path& file : artifact_files(path)) {
-    if (std::ranges::count(std::span(artifact_names).first(names_of_each_artifact), file) == 0)
-      remove_output(path / file);
-  }
+  TRY(make_room(folder, failure));
 
   if (!record.outcome.crash.empty())
     return write_crash(path, failure, record, record.outcome.crash);
-  Result<> outcome = in_own_process([&] { return run_and_write(path, failure, record); });
+  Result<> outcome = in_own_process(
+      [&] { return write_run(path, failure, record, run_for_diagram(failure, record)); });
   if (!outcome && outcome.error() == Errc::internal)
     outcome = write_crash(path, failure, record, outcome.error().detail);
   return outcome;

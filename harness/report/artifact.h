@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "harness/report/run_diagram.h"
 #include "harness/why/investigate.h"
 #include "harness/why/run_record.h"
 #include "sim/trace_log.h"
@@ -26,6 +27,10 @@ void remove_artifact(const std::filesystem::path& folder);
 /// to the crash and the last output on stderr. Errors: io_error, already_exists,
 /// resource_exhausted.
 Result<> write_artifact(const std::string& folder, const Failure& failure, const RunRecord& record);
+
+/// Like write_artifact(), for a run that has been made already.
+Result<> write_artifact_of(const std::string& folder, const Failure& failure,
+                           const RunRecord& record, const SampledRun& run);
 
 /// Writes every event, one per line. Errors: io_error.
 Result<> write_trace(const std::string& path, const sim::RunLog& trace);

@@ -59,17 +59,72 @@ void add_phases(reports::Diagram& diagram, std::span<const RunEvent> events, Tim
   std::erase_if(diagram.marks, too_late);
   std::erase_if(diagram.log.states, too_late);
   std::erase_if(diagram.log.leaders, too_late);
+  for (reports::LogTimeline& log : diagram.logs) {
+    std::erase_if(log.states, too_late);
+    std::erase_if(log.leaders, too_late);
+  }
+  for (reports::Lane& lane : diagram.lanes)
+    std::erase_if(lane.switches, [&](Time at) { return at >= diagram.end; });
   std::erase_if(diagram.messages,
                 [&](const reports::Message& message) { return message.sent >= diagram.end; });
+}
+
+reports::Diagram empty_diagram(std::span<const Time> instants, const RunRecord& record) {
+  reports::Diagram diagram;
+  if (instants.front() < Time{}) diagram.begin = Time(-record.set_up_time);
+  diagram.recorded_around = reports::detailed_instants(instants, fault_instants(record.events));
+  return diagram;
+}
+
+// The messages of the harness's own readers stay only if the finding is about their reads.
+void set_observers_aside(reports::Diagram& diagram, const NodeNames& observers) {
+  for (reports::Lane& lane : diagram.lanes) {
+    const auto is_witness = [&](const reports::Operation& operation) {
+      return operation.offending && operation.lane == lane.name;
+    };
+    lane.observer = std::ranges::count(observers, lane.name) > 0 &&
+                    std::ranges::none_of(diagram.operations, is_witness);
+    if (!lane.observer) continue;
+    std::erase_if(diagram.messages, [&](const reports::Message& message) {
+      return message.from == lane.name || message.to == lane.name;
+    });
+  }
+}
+
+void complete(reports::Diagram& diagram, reports::Diagram captured, const DiagramSources& sources,
+              const Failure& failure, const RunRecord& record, const RunResult& result) {
+  const Topology topology = topology_of(result.sampled);
+  diagram.end = Time(result.simulated - result.set_up_time);
+  diagram.messages = std::move(captured.messages);
+  diagram.marks = std::move(captured.marks);
+  diagram.faults = result.fault_times;
+  diagram.logs = result.observed_logs;
+  for (const std::string& server : topology.servers) diagram.lanes.push_back({server, false});
+
+  const checkers::Finding finding = finding_to_report(failure, result);
+  set_operations(diagram,
+                 result.is_log ? reports::operations_of(result.history) : result.operations,
+                 finding.witness);
+  diagram.cycle = finding.cycle;
+  if (sources.fill) sources.fill(diagram, result, finding);
+  diagram.plots_waits = waits_matter(diagram, finding);
+
+  for (reports::Lane& lane : captured.lanes) {
+    const auto known = std::ranges::find(diagram.lanes, lane.name, &reports::Lane::name);
+    if (known == diagram.lanes.end()) {
+      diagram.lanes.push_back(std::move(lane));
+    } else {
+      known->switches = std::move(lane.switches);
+    }
+  }
+  set_observers_aside(diagram, topology.observers);
+  add_phases(diagram, record.events, instants_of(failure.explanation, record).back());
 }
 
 }  // namespace
 
 SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
-  const std::vector<Time> instants = instants_of(failure.explanation, record);
-  reports::Diagram diagram;
-  if (instants.front() < Time{}) diagram.begin = Time(-record.set_up_time);
-  diagram.recorded_around = reports::detailed_instants(instants, fault_instants(record.events));
+  reports::Diagram diagram = empty_diagram(instants_of(failure.explanation, record), record);
   const std::span<const Time> detailed = diagram.recorded_around;
   if (record.trace_events > events_recorded)
     diagram.message_reach =
@@ -90,28 +145,30 @@ SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
                 .add_diagram_sources(options, failure.scenario, record, failure.explanation);
   RunResult result = run_scenario(failure.scenario, failure.seed, options);
 
-  reports::Diagram captured = capture.value().take();
-  diagram.end = Time(result.simulated - result.set_up_time);
-  diagram.messages = std::move(captured.messages);
-  diagram.marks = std::move(captured.marks);
-  diagram.faults = result.fault_times;
-  for (const std::string& server : topology_of(result.sampled).servers)
-    diagram.lanes.push_back({server, false});
-
-  const checkers::Finding finding = finding_to_report(failure, result);
-  set_operations(diagram,
-                 result.is_log ? reports::operations_of(result.history) : result.operations,
-                 finding.witness);
-  diagram.cycle = finding.cycle;
-  if (sources.fill) sources.fill(diagram, result, finding);
-  diagram.plots_waits = waits_matter(diagram, finding);
-
-  for (const reports::Lane& lane : captured.lanes) {
-    if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0)
-      diagram.lanes.push_back(lane);
-  }
-  add_phases(diagram, record.events, instants.back());
+  complete(diagram, capture.value().take(), sources, failure, record, result);
   return {std::move(result), std::move(diagram)};
+}
+
+SampledRun diagram_of_recorded(const Failure& failure, RecordedRun run) {
+  const RunRecord& record = run.record;
+  reports::Diagram diagram = empty_diagram(instants_of(failure.explanation, record), record);
+  const Duration zero = record.set_up_time;
+  for (reports::Message& message : run.captured.messages) {
+    message.sent -= zero;
+    if (message.arrived) *message.arrived -= zero;
+  }
+  for (reports::Mark& mark : run.captured.marks) mark.at -= zero;
+  for (reports::Lane& lane : run.captured.lanes) {
+    for (Time& at : lane.switches) at -= zero;
+  }
+
+  // The listeners of these sources never run. They would look into simulated servers.
+  RunOptions unused;
+  const DiagramSources sources =
+      explainer_of(failure.scenario)
+          .add_diagram_sources(unused, failure.scenario, record, failure.explanation);
+  complete(diagram, std::move(run.captured), sources, failure, record, run.result);
+  return {std::move(run.result), std::move(diagram)};
 }
 
 reports::Diagram diagram_of_events(std::span<const RunEvent> events) {

@@ -20,6 +20,9 @@ struct SampledRun {
 /// Runs the failure in this process. `record` comes from an earlier run of the same seed.
 SampledRun run_for_diagram(const Failure& failure, const RunRecord& record);
 
+/// Builds the diagram of a run that cannot be made again, from what was captured of it.
+SampledRun diagram_of_recorded(const Failure& failure, RecordedRun run);
+
 /// Builds a diagram from events alone, for a run whose process died.
 reports::Diagram diagram_of_events(std::span<const RunEvent> events);
 

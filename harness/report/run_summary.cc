@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/campaign/seed_report.h"
+#include "harness/campaign/tested_rows.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
@@ -40,6 +41,7 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
                            .explanation = failure.explanation,
                            .scenario = harness::write_scenario(sampled),
                            .seed = failure.seed,
+                           .is_real = sampled.real.has_value(),
                            .settings = sampled.system->settings_in_words(sampled),
                            .origin = failure.origin,
                            .needs = failure.needs,
@@ -55,15 +57,14 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
 }
 
 reports::Facts covered_by(const harness::RunResult& result) {
-  reports::Facts rows;
-  if (result.is_log) rows = reports::facts_in(reports::vacuity_text(result.log.vacuity));
+  reports::Facts rows = reports::facts_of(tested_rows({{result.seed, report_of(result)}}));
   for (const reports::Row& row : result.sampled.system->conditions(result.sampled))
     rows.emplace_back(row.label, row.text);
-  if (!result.metrics.empty()) rows.emplace_back("counted", metrics_text(result.metrics));
   std::vector<std::string> kinds;
   for (const harness::FaultCount& fault : result.ordered)
     kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
   if (!kinds.empty()) rows.emplace_back("injected", fmt::to_string(fmt::join(kinds, ", ")));
+  if (result.sampled.real) return rows;
   rows.emplace_back("simulated",
                     fmt::format("{} events in {:.1f} s", result.events,
                                 std::chrono::duration<double>(result.simulated).count()));
@@ -99,7 +100,8 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
   reports::Summary summary = summary_of_setup(failure, result.sampled, expect);
 
   summary.verdict = to_string(result.outcome);
-  summary.headline = "Every guarantee held in this run";
+  summary.headline = summary.is_real ? "Every guarantee that was checked held in this run"
+                                     : "Every guarantee held in this run";
   if (failure.rule == harness::failure::not_deterministic) {
     summary.verdict = "not deterministic";
     summary.anomaly = failure.rule;
@@ -110,7 +112,7 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
   if (!finding.failure) summary.promise = summary.source = "";
 
   set_impact(summary, result.log.impact, failure.impact_as_found);
-  summary.hash = fmt::format("0x{:016x}", result.hash);
+  if (!summary.is_real) summary.hash = fmt::format("0x{:016x}", result.hash);
   summary.details = details_of(result);
   if (result.service) summary.service = reports::facts_of(reports::service_rows(*result.service));
   summary.covered = covered_by(result);

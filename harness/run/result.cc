@@ -33,6 +33,7 @@ std::string_view to_string(RunResult::Outcome outcome) {
     case RunResult::Outcome::liveness: return "liveness violated";
     case RunResult::Outcome::internal: return "internal error";
     case RunResult::Outcome::vacuous: return "tested nothing";
+    case RunResult::Outcome::unknown: return "no verdict";
   }
   return "?";
 }

@@ -45,9 +45,16 @@ struct Exemption {
 /// The `Exemption::subject` that marks a run as having gone beyond the fault model.
 inline constexpr std::string_view data_and_service = "data and service";
 
+/// The metric that counts the operations of a log that were checked for linearizability, and the
+/// beginning of the `Exemption::subject` of a partition that was not checked in full.
+inline constexpr std::string_view linearizability_metric = "linearizability_operations";
+inline constexpr std::string_view linearizability_noun = "operations checked for linearizability";
+inline constexpr std::string_view linearizability_of = "linearizability of ";
+
 struct RunResult {
   /// `vacuous` means that no violation was found, but the run did too little to prove anything.
-  enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous };
+  /// `unknown` means that none was found, but one of the checks could not be made.
+  enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous, unknown };
 
   // The harness fills in these fields.
   std::uint64_t seed = 0;
@@ -77,6 +84,8 @@ struct RunResult {
   checkers::LogHistory history;
   checkers::Verdict log;  // The verdict on `history`.
   ProgramEvidence program;
+  /// The leaders of the logs as a client has observed them, if the servers cannot be looked into.
+  std::vector<reports::LogTimeline> observed_logs;
   std::vector<Metric> metrics;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.

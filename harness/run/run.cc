@@ -46,6 +46,7 @@ RunResult::Outcome worst_of(const std::vector<checkers::Finding>& findings) {
   if (any(Severity::safety)) return RunResult::Outcome::safety;
   if (any(Severity::internal)) return RunResult::Outcome::internal;
   if (any(Severity::liveness)) return RunResult::Outcome::liveness;
+  if (any(Severity::unknown)) return RunResult::Outcome::unknown;
   return any(Severity::vacuous) ? RunResult::Outcome::vacuous : RunResult::Outcome::valid;
 }
 
@@ -123,10 +124,13 @@ bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
   return true;
 }
 
-/// Returns whether the finding is ignored because the run has left the fault model. Two kinds still
-/// count: findings that predate that moment, and findings of the history checker.
+/// Returns whether the finding is ignored because the run has left the fault model. Three kinds
+/// still count: findings that predate that moment, those of the history checker, and those of the
+/// user's own commands.
 bool Run::is_waived(const checkers::Finding& finding) const {
-  if (!is_beyond_fault_model() ||
+  const bool is_of_command = finding.anomaly == checkers::anomaly::property_violated ||
+                             finding.anomaly == checkers::anomaly::property_not_checked;
+  if (!is_beyond_fault_model() || is_of_command ||
       checkers::rule_of(finding.anomaly).checker == checkers::history_checker)
     return false;
   return !finding.seen || finding.seen->at >= since_begin(beyond_since());
@@ -251,7 +255,7 @@ void Run::schedule_branches() {
 
 void Run::measure() {
   is_watched_ = false;
-  result.hash = world.hash();
+  if (!scenario.real) result.hash = world.hash();
   result.events = world.event_count();
   result.simulated = world.now() - Time{};
   result.set_up_time = began_ - Time{};

@@ -7,6 +7,7 @@
 // - Audit: an optional last test runs.
 //
 // A run is a pure function of the scenario and the seed: run it twice, and every byte is the same.
+// The exception is a run with real servers (Scenario::real).
 #pragma once
 
 #include <algorithm>

@@ -21,6 +21,10 @@ Fields& Fields::table(std::string_view key, const Limits& limits) {
   return *fields_.back().table;
 }
 
+void Fields::alias(std::string_view other_key, std::string_view key) {
+  std::ranges::find(fields_, key, &Field::key)->other_key = other_key;
+}
+
 void Fields::put_last(std::string_view key) {
   const auto field = std::ranges::find(fields_, key, &Field::key);
   std::rotate(field, field + 1, fields_.end());
@@ -30,6 +34,11 @@ void Fields::read(const Source& source) const {
   if (source.node.kind != Node::Kind::table) return source.expected("a table");
   for (const Field& field : fields_) {
     const Node* node = source.node.find(field.key);
+    const Node* other = field.other_key.empty() ? nullptr : source.node.find(field.other_key);
+    if (node != nullptr && other != nullptr)
+      source.below(field.other_key, *other)
+          .complain("'" + std::string(field.key) + "' is the same key, and is stated too");
+    if (node == nullptr) node = other;
     if (node == nullptr && field.limits.required && source.problems.all_was_parsed())
       source.problems.unreadable(path_below(source.path, field.key), source.node.at, "missing");
     if (node == nullptr) continue;
@@ -38,7 +47,9 @@ void Fields::read(const Source& source) const {
   }
 
   for (const Node::Entry& entry : source.node.entries) {
-    if (find(entry.key) != nullptr) continue;
+    const bool is_alias =
+        !entry.key.empty() && std::ranges::count(fields_, entry.key, &Field::other_key) > 0;
+    if (is_alias || find(entry.key) != nullptr) continue;
     rest_ != nullptr ? read_rest_(source.below(entry.key, entry.value), entry.key, rest_)
                      : refuse(source, entry);
   }

@@ -48,6 +48,8 @@ class Fields {
     write_rest_ = [](const void* from) { return node_of(*static_cast<const Named<T>*>(from)); };
     rest_ = &tables;
   }
+  /// Accepts `other_key` in place of `key`, which must have been added already.
+  void alias(std::string_view other_key, std::string_view key);
   /// Moves a field to the end, where it is written last.
   void put_last(std::string_view key);
 
@@ -64,6 +66,7 @@ class Fields {
     void (*read)(const Source& source, void* to);
     Node (*write)(const void* from);
     std::unique_ptr<Fields> table;  // Used instead of the three members above.
+    std::string_view other_key{};
   };
 
   const Field* find(std::string_view key) const;

@@ -44,6 +44,11 @@ void Problems::add(std::string path, std::string message) {
   found_.push_back({at, std::move(path), std::move(message)});
 }
 
+void Problems::note(std::string path, std::string message) {
+  const Position at = position_of(path);
+  notes_.push_back({at, std::move(path), "note: " + std::move(message)});
+}
+
 bool Problems::was_read(std::string_view path) const {
   return std::ranges::none_of(unread_, [&](const std::string& one) {
     return is_within(one, path) || is_within(path, one);

@@ -29,6 +29,9 @@ class Problems {
 
   /// Reports the value at `path`, unless it is already reported as unreadable.
   void add(std::string path, std::string message);
+  /// Tells the user something about the value at `path` that does not keep the scenario from
+  /// running.
+  void note(std::string path, std::string message);
   /// Returns whether the value at `path` was read, including everything nested in it.
   bool was_read(std::string_view path) const;
   /// Returns whether `key` was read in each table of `array`.
@@ -55,11 +58,13 @@ class Problems {
 
   /// Returns the problems in file order.
   std::vector<Problem> take() &&;
+  const std::vector<Problem>& notes() const { return notes_; }
 
  private:
   Position position_of(std::string path) const;
 
   std::vector<Problem> found_;
+  std::vector<Problem> notes_;
   std::map<std::string, Position> positions_;
   std::vector<std::string> unread_;
   bool all_was_parsed_ = true;

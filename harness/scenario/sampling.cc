@@ -81,7 +81,7 @@ class FaultSampler {
     const RandomSource source = fault_source(sampled_.source.seed(), fault.id);
     fault.at = one_value(source.stream("at"), fault.at);
 
-    if (info.takes_node)
+    if (has_target(fault.kind, fault))
       pick_node(source.stream("node"), fault.node, fault.node.empty(), fault.peer);
     // As a peer, "servers" means all other servers.
     if (info.takes_peer && fault.peer != "servers")
@@ -89,6 +89,12 @@ class FaultSampler {
 
     if (waits_for_target(topology_, fault))
       fix_parameter(source, "delay", fault.delay, {Range<Duration>{}});
+    // The fault outlasts the workload, so that healing is what ends it.
+    for (std::optional<Range<Duration>>* time : {&fault.lasts, &fault.restart_after}) {
+      if (!*time || (*time)->high != forever) continue;
+      const Duration rest = scenario_.duration - fault.at.low + 1ms;
+      **time = {std::min((*time)->low, rest), rest};
+    }
     fix_parameter(source, "for", fault.lasts, info.lasts);
     fix_parameter(source, "restart_after", fault.restart_after, info.restart_after);
     fix_parameter(source, "latency", fault.latency, info.latency);

@@ -14,10 +14,11 @@ constexpr Limits a_millisecond{.min = 1'000'000, .fixed = true};
 void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("node", fault.node, {.may_be_list = true});
   fields.add("peer", fault.peer, {.may_be_list = true});
+  fields.add("groups", fault.groups, {.may_be_list = true});
   fields.add("when", fault.when);
   fields.add("delay", fault.delay);
-  fields.add("for", fault.lasts);
-  fields.add("restart_after", fault.restart_after);
+  fields.add("for", fault.lasts, {.may_be_forever = true});
+  fields.add("restart_after", fault.restart_after, {.may_be_forever = true});
   fields.add("latency", fault.latency);
   fields.add("by", fault.by, any_sign);
   fields.add("count", fault.count, at_least_one);
@@ -33,6 +34,32 @@ void describe_parameters(Fields& fields, FaultParameters& fault) {
 }
 
 }  // namespace
+
+// An array of groups and a table of named groups are both accepted.
+void read_value(const Source& source, NodeGroups& value) {
+  value.groups.clear();
+  if (source.node.kind == Node::Kind::table) {
+    for (const Node::Entry& entry : source.node.entries)
+      read_value(source.below(entry.key, entry.value, source.limits),
+                 value.groups.emplace_back(NodeGroups::Group{entry.key, ""}).members);
+  } else if (source.is_array()) {
+    for (std::size_t i = 0; i < source.node.items.size(); ++i)
+      read_value(source.item(i), value.groups.emplace_back().members);
+  }
+  if (source.problems.was_read(source.path) && value.groups.size() < 2)
+    source.complain(
+        R"(expected two groups or more, as in [["broker-0"], ["broker-1", "broker-2"]])");
+}
+
+Node node_of(const NodeGroups& value) {
+  Node table;
+  std::vector<Node> items;
+  for (const auto& [name, members] : value.groups) {
+    items.push_back(node_of(members));
+    if (!name.empty()) table.entries.push_back({name, items.back()});
+  }
+  return table.entries.size() == items.size() ? table : array_of(std::move(items));
+}
 
 static void describe(Fields& fields, FaultSpec& fault) {
   fields.add("at", fault.at, required);
@@ -111,6 +138,7 @@ std::optional<FaultKind> family_kind(std::string_view name, const FaultFamily& f
   for (const FaultInfo& info : fault_infos()) {
     if (info.name == name) return info.kind;
   }
+  if (const Alias<FaultKind>* alias = find_alias<FaultKind>(name)) return alias->value;
   return std::nullopt;
 }
 

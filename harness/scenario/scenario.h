@@ -40,6 +40,25 @@ struct DiskModel {
   bool operator==(const DiskModel&) const = default;
 };
 
+/// The sides of a network partition. Nodes in different groups cannot reach each other, and a node
+/// in no group reaches all.
+struct NodeGroups {
+  struct Group {
+    std::string name;     // May be empty.
+    std::string members;  // Names, sets and roles, separated by commas. A set means all its nodes.
+
+    bool operator==(const Group&) const = default;
+  };
+
+  /// A node that several groups name belongs to the first.
+  std::vector<Group> groups;
+
+  bool empty() const { return groups.empty(); }
+  bool operator==(const NodeGroups&) const = default;
+};
+void read_value(const Source& source, NodeGroups& value);
+Node node_of(const NodeGroups& value);
+
 /// The fault parameters that the scenario states. The defaults for the rest are in fault_infos().
 struct FaultParameters {
   /// The target: a name, a list, a set or a role (faults/topology.h). If empty, one of the
@@ -47,7 +66,8 @@ struct FaultParameters {
   std::string node;
   /// The other end of a link, as a name or a set of nodes. An empty string means all other nodes.
   std::string peer;
-  std::string when;  // If set, the fault waits until a node reaches the probe with this name.
+  NodeGroups groups;  // A partition has either these, or `node` and `peer`.
+  std::string when;   // If set, the fault waits until a node reaches the probe with this name.
   /// How long the fault is delayed after its probe is reached or a node takes its target role.
   std::optional<Range<Duration>> delay;
   std::optional<Range<Duration>> lasts;
@@ -72,6 +92,11 @@ struct FaultParameters {
 
   bool operator==(const FaultParameters&) const = default;
 };
+
+/// Returns whether the fault hits the nodes that its `node` selects.
+inline bool has_target(FaultKind kind, const FaultParameters& fault) {
+  return info_of(kind).takes_node && fault.groups.empty();
+}
 
 /// A fault at a stated time. Times count from the start of the workload.
 struct FaultSpec : FaultParameters {
@@ -137,6 +162,16 @@ struct Expect {
   bool operator==(const Expect&) const = default;
 };
 
+/// Where the servers of a real run live (harness/real/site.h). No scenario file has it.
+struct RealSite {
+  std::string folder;
+  int lifeline = -1;      // The folder stays for as long as a process has this descriptor.
+  int process_group = 0;  // All servers join it.
+  std::vector<std::string> left_out{};  // The parts of the file that need the simulator.
+
+  bool operator==(const RealSite&) const = default;
+};
+
 struct Scenario {
   /// Creates the scenario of an empty file. Requires: `tested` outlives the scenario and all its
   /// copies.
@@ -169,6 +204,8 @@ struct Scenario {
   /// The system must catch up within this time after everything has healed.
   Duration liveness_bound = 30s;
   Expect expect;
+  /// If set, the servers are real processes and time is real, so the run does not replay.
+  std::optional<RealSite> real;
 
   bool operator==(const Scenario&) const = default;
 };

@@ -65,6 +65,9 @@ class ScenarioChecker {
       const std::string path = path_below("chaos", name);
       if (!problems_.was_read(path + ".kind")) continue;
       if (const auto kind = family_kind(name, family)) {
+        const Alias<FaultKind>* alias = family.kind ? nullptr : find_alias<FaultKind>(name);
+        if (alias != nullptr && !alias->note.empty())
+          problems_.note(path, std::string(alias->note));
         check_fault(path, family, *kind);
       } else {
         std::vector<std::string_view> known{"from", "until", "intensity"};
@@ -104,6 +107,11 @@ class ScenarioChecker {
     if (fault.node != actor && fault.node != subject && find_role(topology_, fault.node) == nullptr)
       check_node(path + ".node", fault.node, true);
     check_node(path + ".peer", fault.peer, false);
+    for (const NodeGroups::Group& group : fault.groups.groups) {
+      for (const std::string& member : names_in_list(group.members)) {
+        if (find_role(topology_, member) == nullptr) check_node(path + ".groups", member, true);
+      }
+    }
     if (problems_.count() > before) return;
     if (const std::optional<Miss> miss = miss_of(*scenario_.system, topology_, kind, fault))
       problems_.add(path + "." + std::string(miss->parameter), miss->reason);
@@ -120,6 +128,9 @@ class ScenarioChecker {
 
     check("node", !fault.node.empty(), info.takes_node);
     check("peer", !fault.peer.empty(), info.takes_peer);
+    check("groups", !fault.groups.empty(), kind == FaultKind::partition);
+    if (!fault.groups.empty() && !(fault.node.empty() && fault.peer.empty()))
+      problems_.add(path + ".groups", "a partition has either 'groups', or 'node' and 'peer'");
     check("delay", fault.delay.has_value(), waits_for_target(topology_, fault));
     check("for", fault.lasts.has_value(), info.lasts.has_value());
     check("restart_after", fault.restart_after.has_value(), info.restart_after.has_value());

@@ -26,10 +26,13 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
   fields_of(read.scenario).read({problems, parsed.root, ""});
   if (problems.all_was_parsed()) check_scenario(read.scenario, problems);
 
+  read.notes = problems.notes();
   read.problems = std::move(problems).take();
-  for (Problem& problem : read.problems) {
-    if (problem.at.line == 0 && problem.at.column != 0)
-      problem.setting = settings[problem.at.column - 1];
+  for (std::vector<Problem>* list : {&read.problems, &read.notes}) {
+    for (Problem& problem : *list) {
+      if (problem.at.line == 0 && problem.at.column != 0)
+        problem.setting = settings[problem.at.column - 1];
+    }
   }
   return read;
 }

@@ -16,6 +16,7 @@ namespace faultline::harness {
 struct ReadScenario {
   Scenario scenario;  // The scenario is valid only if there are no problems.
   std::vector<Problem> problems;
+  std::vector<Problem> notes{};  // See Problems::note().
 };
 
 /// Reads `text`. `name` is the scenario's name if the file states none. `settings` are KEY=VALUE

@@ -31,6 +31,15 @@ std::optional<std::int64_t> take_number(std::string_view& text) {
   return value;
 }
 
+// Removes a leading point with its digits from `text`. Returns the digits, an empty text if there
+// is no point, or nothing if the point has no digits.
+std::optional<std::string_view> take_decimals(std::string_view& text) {
+  if (!text.starts_with('.')) return std::string_view();
+  const std::string_view digits = text.substr(1, text.find_first_not_of("0123456789", 1) - 1);
+  text.remove_prefix(1 + digits.size());
+  return digits.empty() ? std::nullopt : std::optional(digits);
+}
+
 std::string_view take_letters(std::string_view& text) {
   std::size_t count = 0;
   while (count < text.size() && text[count] >= 'A' && text[count] <= 'z') ++count;
@@ -82,6 +91,8 @@ std::optional<Duration> parse_duration(std::string_view text) {
   while (!text.empty()) {
     const auto number = take_number(text);
     if (!number) return std::nullopt;
+    const std::optional<std::string_view> decimals = take_decimals(text);
+    if (!decimals) return std::nullopt;
     const std::string_view name = take_letters(text);
     while (next_unit < units.size() && units[next_unit].name != name) ++next_unit;
     if (next_unit == units.size()) return std::nullopt;
@@ -89,6 +100,13 @@ std::optional<Duration> parse_duration(std::string_view text) {
     std::int64_t part = 0;
     if (__builtin_mul_overflow(*number, units[next_unit].nanoseconds, &part)) return std::nullopt;
     if (__builtin_add_overflow(total, part, &total)) return std::nullopt;
+
+    std::int64_t place = units[next_unit].nanoseconds;
+    for (const char digit : *decimals) {
+      if (digit != '0' && place % 10 != 0) return std::nullopt;  // It is finer than a nanosecond.
+      place /= 10;
+      if (__builtin_add_overflow(total, place * (digit - '0'), &total)) return std::nullopt;
+    }
     ++next_unit;
   }
   return Duration(negative ? -total : total);

@@ -78,10 +78,12 @@ bool Source::is_array() const {
   return false;
 }
 
+std::string Source::word() const {
+  return node.kind == Node::Kind::integer ? std::to_string(node.number) : node.text;
+}
+
 std::optional<std::size_t> Source::one_of(const std::vector<std::string_view>& words) const {
-  const std::string word =
-      node.kind == Node::Kind::integer ? std::to_string(node.number) : node.text;
-  if (const auto found = std::ranges::find(words, word); found != words.end())
+  if (const auto found = std::ranges::find(words, word()); found != words.end())
     return static_cast<std::size_t>(found - words.begin());
   if (node.kind == Node::Kind::text) {
     complain(unknown_word("value", node.text, words));
@@ -139,9 +141,17 @@ void read_value(const Source& source, std::uint64_t& value) {
 }
 
 void read_value(const Source& source, Duration& value) {
+  if (source.limits.may_be_forever && (source.word() == "forever" || source.word() == "end")) {
+    value = forever;
+    return;
+  }
+
   const auto duration =
       source.node.kind == Node::Kind::text ? parse_duration(source.node.text) : std::nullopt;
-  if (!duration) return source.expected("a duration such as \"250ms\" or \"1m30s\"");
+  if (!duration) {
+    return source.expected(std::string("a duration such as \"250ms\" or \"1m30s\"") +
+                           (source.limits.may_be_forever ? ", or \"forever\"" : ""));
+  }
   value = *duration;
   const auto text_of = [](std::int64_t limit) { return format_duration(Duration(limit)); };
   is_within_limits(source, value.count(), quote_text(source.node.text), text_of);
@@ -179,7 +189,9 @@ Node node_of(std::string_view value) {
 Node node_of(bool value) { return node_with(Node::Kind::boolean, value ? 1 : 0); }
 Node node_of(std::int64_t value) { return node_with(Node::Kind::integer, value); }
 Node node_of(std::uint64_t value) { return node_of(static_cast<std::int64_t>(value)); }
-Node node_of(Duration value) { return node_of(format_duration(value)); }
+Node node_of(Duration value) {
+  return node_of(value == forever ? std::string("forever") : format_duration(value));
+}
 Node node_of(Ratio value) { return node_of(format_ratio(value)); }
 Node node_of(const ConfigText& value) { return node_of(value.text); }
 

@@ -36,7 +36,11 @@ struct Limits {
   bool fixed = false;
   /// If true, the text may be written as an array of texts, which are joined with commas.
   bool may_be_list = false;
+  bool may_be_forever = false;  // If true, a duration may be the word "forever".
 };
+
+/// The duration "forever". Sampling replaces it by the rest of the workload.
+inline constexpr Duration forever = Duration::max();
 
 inline constexpr Limits required{.required = true};
 inline constexpr Limits at_least_one{.min = 1};
@@ -58,6 +62,25 @@ using Named = std::map<std::string, T, std::less<>>;
 /// names_of(E)` next to it.
 template <class Enum>
 using EnumNames = std::span<const std::pair<Enum, std::string_view>>;
+
+/// Another word that a file may use for a value. To accept such words, declare
+/// `std::span<const Alias<E>> aliases_of(E)` next to the enumeration.
+template <class Enum>
+struct Alias {
+  std::string_view word;
+  Enum value;
+  std::string_view note{};  // If the word is ambiguous, this tells the user how it was understood.
+};
+
+template <class Enum>
+const Alias<Enum>* find_alias(std::string_view word) {
+  if constexpr (requires { aliases_of(Enum{}); }) {
+    for (const Alias<Enum>& alias : aliases_of(Enum{})) {
+      if (alias.word == word) return &alias;
+    }
+  }
+  return nullptr;
+}
 
 template <class Enum>
 std::string_view name_of(Enum value) {
@@ -90,6 +113,8 @@ struct Source {
   Source below(std::string_view key, const Node& value, const Limits& its_limits = {}) const;
   /// Returns whether the value is an array. Reports a problem if it is not.
   bool is_array() const;
+  /// Returns a text as it is, and an integer in digits.
+  std::string word() const;
   /// Returns the index of the value in `words`. Reports a problem if the value is not among them.
   std::optional<std::size_t> one_of(const std::vector<std::string_view>& words) const;
   /// Returns the entries of a table of settings. Their names may contain dots, which TOML treats as
@@ -130,6 +155,12 @@ Node node_of(const T& value);
 template <class Enum>
   requires std::is_enum_v<Enum>
 void read_value(const Source& source, Enum& value) {
+  if (const Alias<Enum>* alias = find_alias<Enum>(source.word())) {
+    if (!alias->note.empty()) source.problems.note(source.path, std::string(alias->note));
+    value = alias->value;
+    return;
+  }
+
   std::vector<std::string_view> words;
   for (const auto& [candidate, name] : names_of(value)) words.push_back(name);
   if (const std::optional<std::size_t> index = source.one_of(words))

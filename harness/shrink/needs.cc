@@ -25,7 +25,9 @@ std::string fault_text(const Topology& topology, const FaultSpec& fault) {
 
   const bool of_all =
       fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::swizzle;
-  if (info.takes_peer) {
+  if (!fault.groups.empty()) {
+    text += " into " + groups_text(fault.groups);
+  } else if (info.takes_peer) {
     text += fmt::format(" between {} and {}", node_text(topology, fault.node),
                         harness::peer_text(fault.peer));
   } else if (!of_all) {

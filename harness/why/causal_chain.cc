@@ -278,7 +278,8 @@ class ChainMaker {
             .node = nodes.size() == 1 ? event.node : "",
             .subject = is_fault ? "" : first_name(event.subjects),
             .text = who + event.text,
-            .id = event.kind};
+            .id = event.kind,
+            .is_damage = event.weight == Weight::alarming};
   }
 
   // These members never change.

@@ -22,7 +22,7 @@ constexpr int late_factor = 4;
 RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration time_left) {
   const FaultInfo& info = info_of(fault.kind);
   return {.kind = "fault." + std::string(info.name),
-          .node = info.takes_node ? node : "",
+          .node = has_target(fault.kind, fault) ? node : "",
           .text = suffered(fault, time_left),
           .subjects = {fault_subject(fault.id)},
           .role = RunEvent::Role::fault};
@@ -51,12 +51,14 @@ RunEvent abandoned_event(const reports::Message& message, bool is_request) {
   return event;
 }
 
-// Returns the first violation of each rule.
-std::vector<Violation> violations_of(const RunResult& result, std::span<const RunEvent> events) {
+// Returns the first violation of each rule among `findings`.
+std::vector<Violation> violations_of(const RunResult& result,
+                                     std::span<const checkers::Finding> findings,
+                                     std::span<const RunEvent> events) {
   const Explainer& explainer = explainer_of(result.sampled);
   std::vector<Violation> all;
   std::vector<Violation> firsts;
-  for (const checkers::Finding& finding : result.findings) {
+  for (const checkers::Finding& finding : findings) {
     Violation violation = explainer.violation_of(finding, result);
     if (all.empty() || all.back().rule != finding.anomaly) {
       Violation& first = firsts.emplace_back(violation);
@@ -68,54 +70,75 @@ std::vector<Violation> violations_of(const RunResult& result, std::span<const Ru
   return firsts;
 }
 
+// A lost response is reported some time after it was sent.
+void insert_by_time(std::vector<RunEvent>& events, RunEvent event) {
+  const auto position = std::ranges::upper_bound(events, event.at, {}, &RunEvent::at);
+  events.insert(position, std::move(event));
+}
+
 // The events go into `queue` as they happen, so that they outlive this process. Each event is
 // tagged with the set-up time, once that time is known.
-RunRecord run_with_listeners(const Scenario& sampled, std::uint64_t seed,
-                             const SharedQueue& queue) {
-  std::vector<RunEvent> events;
+RunRecord run_with_queue(const Scenario& sampled, std::uint64_t seed, const SharedQueue& queue) {
   Duration set_up_time{};
-  const EventListener listener = [&](RunEvent event) {
+  RunOptions options;
+  options.on_begin = [&](Duration time) { set_up_time = time; };
+  options.on_event = [&](const RunEvent& event) {
     queue.push({static_cast<std::uint64_t>(set_up_time.count()), encode(event)});
-    events.push_back(std::move(event));
+  };
+  return record_in_this_process(sampled, seed, options, [](Time) { return false; }).record;
+}
+
+}  // namespace
+
+RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
+                                   const RunOptions& watching,
+                                   const std::function<bool(Time)>& keeps_message) {
+  RunRecord record;
+  RunOptions options = watching;
+  const EventListener listener = options.on_event = [&](RunEvent event) {
+    if (watching.on_event) watching.on_event(event);
+    insert_by_time(record.events, std::move(event));
+  };
+  options.on_begin = [&](Duration time) {
+    record.set_up_time = time;
+    if (watching.on_begin) watching.on_begin(time);
+  };
+
+  const NodeNames observers = topology_of(scenario).observers;
+  const auto on_abandoned = [&](const reports::Message& message, bool is_request) {
+    // A request can be abandoned without being late, if its sender died or it was overtaken. Such
+    // requests are skipped.
+    const bool on_time =
+        is_request && message.arrived <= message.sent + late_factor * scenario.network.latency.high;
+    if (!on_time && std::ranges::count(observers, is_request ? message.from : message.to) == 0)
+      listener(abandoned_event(message, is_request));
   };
 
   const sim::World* world = nullptr;
   reports::Decoder decoder;
-  RunOptions options{.on_event = listener, .on_begin = [&](Duration time) { set_up_time = time; }};
+  std::optional<reports::Capture> capture;
   options.on_built = [&](sim::World& built, const auto&) {
     world = &built;
-    const auto on_abandoned = [&](const reports::Message& message, bool is_request) {
-      // A request can be abandoned without being late, if its sender died or it was overtaken. Such
-      // requests are skipped.
-      const bool on_time =
-          is_request &&
-          message.arrived <= message.sent + late_factor * sampled.network.latency.high;
-      if (!on_time) listener(abandoned_event(message, is_request));
-    };
-    // The capture keeps working after this scope, because the world keeps its state alive.
-    const reports::Capture capture(
-        built,
-        {.decoder = decoder, .keeps = [](Time) { return false; }, .on_abandoned = on_abandoned});
+    capture.emplace(built, reports::CaptureOptions{decoder, Time{}, keeps_message, on_abandoned});
   };
-
   options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
     EventLog(*world, listener)
-        .add(fault_event(fault, node, Time(set_up_time + sampled.duration) - world->now()));
+        .add(fault_event(fault, node, Time(record.set_up_time + scenario.duration) - world->now()));
   };
 
-  decoder = explainer_of(sampled).add_event_sources(options, sampled);
-  const RunResult result = run_scenario(sampled, seed, options);
-  for (RunEvent& event : events) event.at -= set_up_time;
+  decoder = explainer_of(scenario).add_event_sources(options, scenario);
+  RunResult result = run_scenario(scenario, seed, options);
+  for (RunEvent& event : record.events) event.at -= record.set_up_time;
 
-  RunRecord record;
-  record.violations = violations_of(result, events);
+  // A simulated run is made again to explain a loss that it tolerates. A real one cannot be.
+  const bool explains_loss = scenario.real && result.findings.empty();
+  record.violations = violations_of(
+      result, explains_loss ? result.tolerated_losses() : result.findings, record.events);
   record.outcome = outcome_of(result);
   record.simulated = result.simulated;
   record.trace_events = result.events;
-  return record;
+  return {std::move(record), std::move(result), capture ? capture->take() : reports::Diagram()};
 }
-
-}  // namespace
 
 const Violation* RunRecord::violation_of(std::string_view rule) const {
   const auto found = std::ranges::find(violations, rule, &Violation::rule);
@@ -128,8 +151,7 @@ Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed) {
   const bool ran =
       queue.usable() &&
       run_in_workers(
-          {0, 0}, 1,
-          [&](std::uint64_t) { return encode(run_with_listeners(sampled, seed, queue)); },
+          {0, 0}, 1, [&](std::uint64_t) { return encode(run_with_queue(sampled, seed, queue)); },
           {.on_result = [&](std::uint64_t,
                             const std::string& summarize) { decode(summarize, record); },
            .on_crash = [&](std::uint64_t,
@@ -142,9 +164,7 @@ Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed) {
   while (const std::optional<SharedQueue::Message> message = queue.pop()) {
     RunEvent event;
     decode(message->text, event);
-    // Insert by time, because a lost response is reported some time after it was sent.
-    const auto iterator = std::ranges::upper_bound(record.events, event.at, {}, &RunEvent::at);
-    record.events.insert(iterator, std::move(event));
+    insert_by_time(record.events, std::move(event));
     record.set_up_time = Duration(message->tag);
   }
   for (RunEvent& event : record.events) event.at -= record.set_up_time;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "harness/run/run.h"
 #include "harness/shrink/reason.h"
 #include "harness/why/violation.h"
 
@@ -30,6 +31,18 @@ struct RunRecord {
 
 /// Returns the subject that identifies the events of the fault `id`.
 inline Subject fault_subject(std::string id) { return {"fault", std::move(id)}; }
+
+struct RecordedRun {
+  RunRecord record;
+  RunResult result;
+  reports::Diagram captured;  // Its times are those of the world's clock.
+};
+
+/// Runs the seed here. `watching` may have listeners for events, the beginning and ticks.
+/// `keeps_message` chooses the messages to capture, by when they are sent.
+RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
+                                   const RunOptions& watching,
+                                   const std::function<bool(Time)>& keeps_message);
 
 /// Runs the seed in a separate process.
 /// Requires: `sampled` is a sampled scenario.

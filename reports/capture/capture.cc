@@ -136,7 +136,22 @@ struct Capture::State {
     }
   }
 
+  void note_process(sim::NodeId node, bool runs) {
+    catch_up();
+    std::vector<Time>& switches = diagram.lanes[node.value()].switches;
+    if (runs != (switches.size() % 2 == 1)) switches.push_back(in_diagram(world.now()));
+  }
+
   void on_event(const sim::TraceEvent& traced) {
+    const auto is_fault = [&](sim::FaultKind kind) {
+      return traced.kind == sim::TraceKind::fault &&
+             traced.number == static_cast<std::uint64_t>(kind);
+    };
+    if (traced.kind == sim::TraceKind::node_start) note_process(traced.node, true);
+    if (traced.kind == sim::TraceKind::node_stop || is_fault(sim::FaultKind::kill) ||
+        is_fault(sim::FaultKind::crash))
+      note_process(traced.node, false);
+
     // The world adds a fault to its list only after tracing the fault.
     if (traced.kind == sim::TraceKind::fault)
       return world.schedule(world.now(), [this] { catch_up(); });
@@ -172,6 +187,8 @@ std::optional<Decoded> decode_as_bytes(const sim::Flow& /*flow*/, Bytes pending)
 Capture::Capture(sim::World& world, CaptureOptions options)
     : state_(std::make_shared<State>(State{world, std::move(options)})) {
   state_->diagram.begin = state_->in_diagram(world.now());
+  for (sim::NodeId::rep node = 0; node < world.node_count(); ++node)
+    state_->note_process(sim::NodeId(node), world.is_running(sim::NodeId(node)));
   world.tap().on_write = [state = state_](const sim::Flow& flow, Bytes bytes) {
     state->on_write(flow, bytes);
   };

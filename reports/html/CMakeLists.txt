@@ -5,7 +5,7 @@ faultline_component(html reports/html
 
 include(Embed)
 set(scripts common labels time_scale drawing diagram replicas timeline_axis lifetimes group
-  transactions cycle plots main)
+  transactions cycle plots moment player_nodes player_logs player main)
 list(TRANSFORM scripts REPLACE "(.+)" "web/\\1.js")
 list(JOIN scripts , scripts)
 faultline_embed(faultline_html reports/html/assets.h faultline::reports::assets

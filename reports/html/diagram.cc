@@ -39,6 +39,7 @@ std::string gist_of(const checkers::LogHistory& history, std::uint32_t index,
   if (!sends && done.kind != checkers::OperationKind::poll) return {};
 
   const std::span<const checkers::LogRecord> records = history.records_of(done);
+  if (records.empty()) return fmt::format("op {}: end at offset {}", index, done.end_offset);
   const auto jumps = [](const auto& one, const auto& next) {
     return next.offset <= one.offset || next.offset - 1 != one.offset;
   };
@@ -62,6 +63,8 @@ std::vector<Operation> operations_of(const checkers::LogHistory& history, bool h
     std::set<std::string_view> partitions;
     for (const checkers::LogRecord& record : history.records_of(done))
       partitions.insert(history.partition_name(record.partition));
+    if (done.end_offset != checkers::no_offset)
+      partitions.insert(history.partition_name(done.end_partition));
 
     const std::uint32_t last_event =
         done.completion_index == checkers::no_event ? done.invoke_index : done.completion_index;

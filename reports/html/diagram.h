@@ -23,6 +23,9 @@ namespace faultline::reports {
 struct Lane {
   std::string name;
   bool client = false;
+  bool observer = false;  // A client of the harness that only reads.
+  /// When its process started, ended, started again, and so on. Empty if that is not known.
+  std::vector<Time> switches{};
 };
 
 /// The decoded content of a message.
@@ -96,13 +99,13 @@ struct ReplicaState {
 /// The decided leadership of a log from `at` on.
 struct Leadership {
   Time at{};
-  std::string leader{};  // The name is empty if there is no leader.
-  std::int32_t epoch = 0;
+  std::string leader{};    // The name is empty if there is no leader.
+  std::int32_t epoch = 0;  // -1 if it is not known.
   std::vector<std::string> replicas{};
   std::vector<std::string> isr{};
 };
 
-/// The timeline of the log that a finding is about. Both lists are sorted by time.
+/// The timeline of one log. Both lists are sorted by time.
 struct LogTimeline {
   std::string name{};
   /// Whether this is a quorum's log. If so, the epochs are Raft terms, the watermark is the commit
@@ -159,13 +162,15 @@ struct Diagram {
   std::vector<Message> messages{};
   /// Messages were recorded only within this distance of an instant in `recorded_around`.
   Duration message_reach = Duration::max();
+  Time messages_until = no_deadline;  // Later messages were not recorded.
   /// The instants whose details were recorded, in ascending order. If the list is empty, the page
   /// chooses the instants.
   std::vector<Time> recorded_around{};
   std::vector<Operation> operations{};
   std::vector<Mark> marks{};
   std::vector<checkers::FaultInterval> faults{};
-  LogTimeline log{};
+  LogTimeline log{};                // The log that the finding is about.
+  std::vector<LogTimeline> logs{};  // The logs that the player shows.
   std::vector<Lifetime> lifetimes{};
   GroupTimeline group{};
   TransactionTimeline transactions{};

@@ -10,6 +10,7 @@
 #include "reports/html/markup.h"
 #include "reports/html/plots.h"
 #include "reports/html/snapshots.h"
+#include "reports/html/thinned_states.h"
 #include "reports/html/transaction_timeline.h"
 #include "reports/json_text.h"
 
@@ -23,8 +24,13 @@ constexpr std::size_t operation_budget = 500'000;
 constexpr std::size_t list_budget = 200'000;  // The budget of each other list.
 constexpr std::size_t max_text_bytes = 1500;
 constexpr std::size_t max_idle_lanes = 300;
+// The player's first log gets this many states of replicas, and the other logs share as many.
+constexpr std::size_t played_states = 3000;
+constexpr std::size_t played_epochs = 6;  // The newest epochs of each state.
+constexpr std::size_t played_switches = 2000;
 // This many batches are shown on each side of a finding's batch and of its marker.
 constexpr std::size_t batches_around = 40;
+constexpr std::array roles{"down", "follower", "leader"};  // In the order of ReplicaState::Role.
 
 double in_seconds(Duration time) { return std::chrono::duration<double>(time).count(); }
 double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
@@ -86,6 +92,7 @@ class DiagramWriter {
     json["messages"] = list(diagram_.messages, message_budget);
     json["messages"]["reach"] =
         std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
+    json["messages"]["until"] = in_seconds(std::min(diagram_.messages_until, diagram_.end));
     json["operations"] = list(diagram_.operations, operation_budget);
     json["marks"] = list(diagram_.marks, list_budget);
     json["faults"] = list(diagram_.faults, list_budget);
@@ -98,6 +105,11 @@ class DiagramWriter {
                    {"offsets", log.offsets},
                    {"leaders", list(log.leaders, list_budget)},
                    {"snapshots", list(snapshots_of(log, instants_), list_budget)}};
+    json["logs"] = Json::array();
+    for (const LogTimeline& played : diagram_.logs) {
+      const std::size_t share = json["logs"].empty() ? 1 : diagram_.logs.size() - 1;
+      json["logs"].push_back(of(played, share));
+    }
     json["group"] = {{"name", shortened(diagram_.group.name, max_text_bytes)},
                      {"owners", list(diagram_.group.owners, list_budget)},
                      {"offsets", list(diagram_.group.offsets, list_budget)}};
@@ -124,8 +136,15 @@ class DiagramWriter {
     for (const Json& operation : operations) busy.insert(operation["lane"].get<std::string>());
     Json json = Json::array();
     for (const Lane& lane : diagram_.lanes) {
-      if (json.size() < max_idle_lanes || busy.contains(lane.name))
-        json.push_back({{"name", lane.name}, {"client", lane.client}});
+      if (json.size() >= max_idle_lanes && !busy.contains(lane.name)) continue;
+      Json switches = Json::array();
+      if (lane.switches.size() <= played_switches) {
+        for (const Time at : lane.switches) switches.push_back(in_seconds(at));
+      }
+      json.push_back({{"name", lane.name},
+                      {"client", lane.client},
+                      {"observer", lane.observer},
+                      {"switches", switches}});
     }
     return json;
   }
@@ -215,8 +234,30 @@ class DiagramWriter {
             {"isr", it.isr}};
   }
 
+  // A state is an array, because there are thousands: at, until, role, start, end, durable,
+  // watermark, and then the number and the start of each epoch.
+  Json of(const LogTimeline& it, std::size_t share) const {
+    Json replicas = Json::object();
+    for (const auto& [state, until] : thinned_states(it, instants_, played_states / share)) {
+      Json row{in_seconds(state->at),
+               in_seconds(std::min(until, diagram_.end + 1s)),
+               roles.at(static_cast<std::size_t>(state->role)),
+               state->start,
+               state->end,
+               state->durable,
+               state->watermark};
+      for (const ReplicaState::Epoch& epoch :
+           std::span(state->epochs).last(std::min(state->epochs.size(), played_epochs)))
+        row.insert(row.end(), {epoch.epoch, epoch.start});
+      replicas[state->node].push_back(std::move(row));
+    }
+    return {{"name", it.name},
+            {"quorum", it.quorum},
+            {"leaders", list(it.leaders, list_budget / share)},
+            {"replicas", replicas}};
+  }
+
   static Json of(const Snapshot& it) {
-    constexpr std::array roles{"down", "follower", "leader"};
     Json replicas = Json::array();
     for (const auto& [state, lost_from, lost_until] : it.replicas) {
       Json epochs = Json::array();

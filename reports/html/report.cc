@@ -180,6 +180,10 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"tone", std::string(tone_of(summary))},
        {"anomaly", shown(summary.anomaly)},
        {"seed", summary.seed ? std::to_string(*summary.seed) : ""},
+       {"world", summary.is_real ? "real processes and real time: this run does not replay"
+                                 : "simulated time, networks and disks"},
+       {"repeat", summary.is_real ? "To run the scenario again" : "To replay it"},
+       {"replays", summary.is_real || summary.scenario.empty() ? "" : "yes"},
        {"headline", shown(summary.headline)},
        {"sentence", is_sentence_redundant ? "" : shown(summary.sentence)},
        {"caveat", shown(summary.caveat)},
@@ -218,6 +222,11 @@ Result<Summary> summary_in(std::string_view page) {
   constexpr std::string_view open = R"(<script type="application/json" id="summary-data">)";
   const std::string_view script = TRY(part_of_report(page, open, "</script>"));
   return read_summary(script.substr(open.size()));
+}
+
+Result<std::string_view> diagram_json_in(std::string_view page) {
+  constexpr std::string_view open = R"(<script type="application/json" id="diagram-data">)";
+  return TRY(part_of_report(page, open, "</script>")).substr(open.size());
 }
 
 Result<std::string> picture_in(std::string_view page) {

@@ -21,6 +21,7 @@ bool is_html(std::string_view text);
 /// These functions extract what render_report() has embedded. Errors: malformed.
 Result<Summary> summary_in(std::string_view page);
 Result<std::string> picture_in(std::string_view page);
+Result<std::string_view> diagram_json_in(std::string_view page);
 
 struct IndexEntry {
   std::string folder;  // The folder of report.html, relative to the index.

@@ -23,6 +23,9 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
   // A finding about a program has the form "IMPACT: it ...". Only the impact goes into the
   // headline.
   if (rule.checker == "program") told.resize(std::min(told.size(), told.find(": it ")));
+  // The rule's promise says nothing about the user's property, so its name is the better headline.
+  if (finding.anomaly == checkers::anomaly::property_violated && told.size() > max_headline_bytes)
+    told.resize(std::min(told.size(), told.find(": ")));
   summary.headline = !told.empty() && told.size() <= max_headline_bytes
                          ? told
                          : "A guarantee is violated: “" + summary.promise + "”";
@@ -90,7 +93,8 @@ std::string head_text(const Summary& summary, std::string_view prefix) {
   row("hash", summary.hash);
   row("verdict", verdict_text(summary.verdict, summary.impact) +
                      (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
-  row("replay", summary.command);
+  if (summary.is_real) row("real run", "real processes in real time, so this run does not replay");
+  row(summary.is_real ? "run again" : "replay", summary.command);
   return text + "\n";
 }
 

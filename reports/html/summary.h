@@ -43,6 +43,7 @@ struct Summary {
   /// The text of the scenario file. It is empty if `faultline run` cannot repeat the run.
   std::string scenario{};
   std::optional<std::uint64_t> seed{};
+  bool is_real = false;  // Its servers were real processes, so it has no hash and does not replay.
   std::string hash{};
   std::vector<std::string> settings{};
   std::vector<std::string> mistakes{};  // The planted bugs.

@@ -24,7 +24,7 @@ void list_fields(const JsonFields& field, Facts::value_type& it) {
 }
 void list_fields(const JsonFields& field, Cause& it) {
   field("kind", it.kind)("at_ns", it.at)("node", it.node)("subject", it.subject)("text", it.text)(
-      "id", it.id);
+      "id", it.id)("is_damage", it.is_damage);
 }
 void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs", it.runs); }
 void list_fields(const JsonFields& field, PartExperiment& it) {
@@ -63,7 +63,7 @@ void list_fields(const JsonFields& field, Summary& it) {
   field("hash", it.hash)("settings", it.settings)("mistakes", it.mistakes)("origin", it.origin)(
       "needs", it.needs);
   field("explanation", it.explanation)("service", it.service)("covered", it.covered);
-  field("details", it.details)("scenario", it.scenario);
+  field("details", it.details)("scenario", it.scenario)("real", it.is_real);
 }
 
 std::string summary_json(const Summary& summary) {

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -30,7 +31,13 @@ bool may_exist(const std::string& name) {
 
 }  // namespace
 
-void execute(const Command& command, int output, int errors, void (*last_step)()) {
+Exit wait_for_exit(pid_t child) {
+  int status = 0;
+  TEMP_FAILURE_RETRY(::waitpid(child, &status, 0));
+  return WIFEXITED(status) ? Exit{.status = WEXITSTATUS(status)} : Exit{.signal = WTERMSIG(status)};
+}
+
+void execute(const Command& command, int output, int errors, void (*last_step)(), int input) {
   ::setsid();  // Ctrl-C should reach only Faultline.
   for (int signal = 1; signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
   sigset_t none;
@@ -42,7 +49,7 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
 
   ::dup2(output, STDOUT_FILENO);
   ::dup2(errors, STDERR_FILENO);
-  ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
+  ::dup2(input >= 0 ? input : ::open("/dev/null", O_RDONLY), STDIN_FILENO);
   ::close_range(3, ~0u, 0);
 
   // The program writes to a terminal, so that its output is not buffered. The output should still

@@ -1,16 +1,22 @@
 // Finds a Command and executes it in the current process.
 #pragma once
 
+#include <sys/types.h>
+
 #include <optional>
 
 #include "sim/process/machine.h"
 
 namespace faultline::sim::process {
 
-/// Replaces this newly forked process with the command. Its stdin is /dev/null, its stdout is
-/// `output` and its stderr is `errors`. `last_step` runs just before the exec. If the command
-/// cannot be started, the exit status is the value of errno.
-[[noreturn]] void execute(const Command& command, int output, int errors, void (*last_step)());
+/// Replaces this newly forked process with the command. Its stdin is `input`, or else /dev/null.
+/// Its stdout is `output` and its stderr is `errors`. `last_step` runs just before the exec. If the
+/// command cannot be started, the exit status is the value of errno.
+[[noreturn]] void execute(const Command& command, int output, int errors, void (*last_step)(),
+                          int input = -1);
+
+/// Blocks until the child has ended, and reaps it.
+Exit wait_for_exit(pid_t child);
 
 /// Removes the environment variables that differ between terminals, and sorts the rest. Otherwise a
 /// seed would not reproduce in another terminal: even an unused variable shifts the program's stack

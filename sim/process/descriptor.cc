@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 
 #include <cerrno>
 #include <climits>
@@ -34,6 +35,15 @@ int Descriptor::socket_option(int level, int name) const {
   socklen_t size = sizeof value;
   ::getsockopt(number_, level, name, &value, &size);
   return value;
+}
+
+Pipe Pipe::open() {
+  int ends[2];
+  return ::pipe2(ends, O_CLOEXEC) == 0 ? Pipe{Descriptor(ends[0]), Descriptor(ends[1])} : Pipe();
+}
+
+Descriptor descriptor_of_process(pid_t process) {
+  return Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, process, 0)));
 }
 
 }  // namespace faultline::sim::process

@@ -42,4 +42,15 @@ class Descriptor {
   int number_ = -1;
 };
 
+struct Pipe {
+  /// Both ends are closed by an exec. If no pipe can be made, both are empty.
+  static Pipe open();
+
+  Descriptor reading;
+  Descriptor writing;
+};
+
+/// Returns a descriptor that is readable once the process has ended (pidfd_open(2)).
+Descriptor descriptor_of_process(pid_t process);
+
 }  // namespace faultline::sim::process

@@ -6,7 +6,6 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <netinet/tcp.h>
 #include <sys/wait.h>
 
 #include <chrono>
@@ -15,6 +14,8 @@
 #include <thread>
 
 #include "sim/process/command.h"
+#include "sim/process/group_watcher.h"
+#include "sim/process/network/loopback.h"
 #include "sim/process/network/relay.h"
 #include "sim/process/terminal.h"
 
@@ -24,27 +25,6 @@ namespace {
 constexpr Duration real_time_step = 2ms;
 // A node that has missed its turns for this long counts as paused.
 constexpr Duration pause_noticed_after = 20ms;
-
-Result<Descriptor> listen_on_loopback(const Endpoint& endpoint) {
-  sockaddr_in address{.sin_family = AF_INET,
-                      .sin_port = htons(endpoint.port),
-                      .sin_addr = {htonl(INADDR_LOOPBACK)},
-                      .sin_zero = {}};
-  ::inet_pton(AF_INET, endpoint.host.c_str(), &address.sin_addr);
-
-  Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  constexpr int on = 1;
-  ::setsockopt(listener.number(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  ::setsockopt(listener.number(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  if (::bind(listener.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
-      ::listen(listener.number(), 64) == 0)
-    return listener;
-
-  return Error(Errc::address_in_use,
-               fmt::format("cannot listen on {}: {}. Stop the server that has this port: in real "
-                           "time the program would reach it, and write into it",
-                           to_string(endpoint), std::strerror(errno)));
-}
 
 // A client that tries the IPv6 address of localhost first must find no server there either.
 bool is_taken_on_ipv6(std::uint16_t port) {
@@ -60,46 +40,24 @@ bool is_taken_on_ipv6(std::uint16_t port) {
          errno == EADDRINUSE;
 }
 
-/// The process group of one execution of the program. A watcher process kills the group as soon as
-/// this process closes the `lifeline_` pipe, or dies.
+/// The process group of one execution of the program. It ends with this object, or this process.
 class ProcessGroup {
  public:
   ProcessGroup(const Command& command, const Terminal& output, const Terminal& errors)
       : leader_(::fork()) {
     if (leader_ == 0) execute(command, output.slave.number(), errors.slave.number(), [] {});
-
-    int ends[2];
-    if (leader_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0) return;
-    const Descriptor watched(ends[0]);
-    lifeline_ = Descriptor(ends[1]);
-    watcher_ = ::fork();
-    if (watcher_ != 0) return;
-
-    // The rest runs in the watcher process.
-    ::setsid();
-    ::dup2(ends[0], STDIN_FILENO);
-    ::close_range(1, ~0u, 0);
-    char byte = 0;
-    TEMP_FAILURE_RETRY(::read(STDIN_FILENO, &byte, 1));
-    signal_all(SIGKILL);
-    ::_exit(0);
+    watcher_.emplace(leader_);
   }
   ~ProcessGroup() {
-    signal_all(SIGKILL);
-    lifeline_ = {};
-    for (const pid_t child : {watcher_, leader_}) {
-      if (child > 0) TEMP_FAILURE_RETRY(::waitpid(child, nullptr, 0));
-    }
+    watcher_.reset();
+    if (leader_ > 0) wait_for_exit(leader_);
   }
   ProcessGroup(const ProcessGroup&) = delete;
   ProcessGroup& operator=(const ProcessGroup&) = delete;
 
-  bool has_started() const { return watcher_ > 0; }
+  bool has_started() const { return watcher_->has_started(); }
   void signal_leader(int signal) const { ::kill(leader_, signal); }
-  void signal_all(int signal) const {
-    // If the leader has not created its group yet, signal only the leader.
-    if (leader_ > 0 && ::kill(-leader_, signal) != 0) signal_leader(signal);
-  }
+  void signal_all(int signal) const { watcher_->signal_all(signal); }
   /// The leader stays a zombie, so that no other process gets its id.
   std::optional<Exit> exit() const {
     siginfo_t end{};
@@ -112,8 +70,7 @@ class ProcessGroup {
 
  private:
   const pid_t leader_;
-  pid_t watcher_ = -1;
-  Descriptor lifeline_;
+  std::optional<GroupWatcher> watcher_;
 };
 
 void read_lines(const Terminal& terminal, LineBuffer& lines) {
@@ -205,7 +162,13 @@ class RealTimeMachine final : public Machine {
 Result<std::unique_ptr<Machine>> Machine::in_real_time(MachineOptions options) {
   std::vector<Descriptor> listeners;
   for (const Endpoint& endpoint : options.served) {
-    listeners.push_back(TRY(listen_on_loopback(endpoint)));
+    Result<Descriptor> listener = listen_on_loopback(endpoint);
+    if (!listener)
+      return Error(Errc::address_in_use,
+                   listener.error().detail +
+                       ". Stop the server that has this port: in real time the program would reach "
+                       "it, and write into it");
+    listeners.push_back(*std::move(listener));
     if (endpoint.host == "localhost" && is_taken_on_ipv6(endpoint.port))
       return Error(Errc::address_in_use,
                    fmt::format("a server listens on [::1]:{}. Stop it: the program would reach it",

@@ -18,12 +18,17 @@ endfunction()
 foreach(name run_program shrink_program why_program loss_program safety_program)
   program_test(${name} cli/${name}.py)
 endforeach()
-foreach(name reference_program hunt_program report_program report_html wrappers_program)
+foreach(name reference_program hunt_program report_program report_html wrappers_program
+    properties_program)
   program_test(${name} cli/${name}.py ${PROJECT_SOURCE_DIR})
 endforeach()
 # This test times the browser, so no other test runs beside it.
 slow_test(large_report cli/report_html.py ${PROJECT_SOURCE_DIR} --large)
 set_tests_properties(large_report PROPERTIES RUN_SERIAL ON)
+
+program_test(real_sample cli/real_program.py -k both_worlds -k ctrl_c -k clients_of_zookeeper)
+slow_test(real_program cli/real_program.py)
+slow_test(both_worlds cli/both_worlds.py)
 
 program_test(setup_script cli/setup_script.py)
 add_test(NAME demo COMMAND ${PROJECT_SOURCE_DIR}/examples/demo.sh $<TARGET_FILE:faultline>

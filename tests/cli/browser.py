@@ -126,11 +126,12 @@ class Browser:
             self.mouse("mouseMoved", button="left", buttons=1, **at)
         self.mouse("mouseReleased", button="left", clickCount=1, **at)
 
-    def press(self, key):
+    def press(self, key, shift=False):
         for kind in ("keyDown", "keyUp"):
             self.call(
                 "Input.dispatchKeyEvent",
                 type=kind,
                 key=key,
+                modifiers=8 if shift else 0,
                 windowsVirtualKeyCode={"Tab": 9, "Enter": 13}.get(key, 0),
             )

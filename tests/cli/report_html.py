@@ -163,7 +163,10 @@ def the_keyboard_is_enough():
     timeline = view()
     browser.press("Tab")
     browser.press("Enter")
-    assert browser.evaluate("document.activeElement.id") == "diagram" and span() < 0.1
+    assert browser.evaluate("document.activeElement.id") == "player-time" and span() < 0.1
+    for _ in range(40):
+        if browser.evaluate("document.activeElement.id") != "diagram":
+            browser.press("Tab")
     step = span()
     browser.press("+")
     before = view()
@@ -173,6 +176,63 @@ def the_keyboard_is_enough():
     assert view() == timeline
     told = [browser.press(key) or browser.visible("#tooltip")[0] for key in "nnp"]
     assert told[0] == told[2] != told[1]
+
+
+def player_time():
+    return float(browser.visible("#player-clock")[0].split()[0])
+
+
+def the_player_shows_each_instant():
+    open_report_of("replication/acks-1-loss")
+    chain = browser.evaluate("steps.map(step => step.at)")
+    node = "element.dataset.node"
+
+    browser.click("#player-time")
+    browser.press("Home")
+    assert player_time() == 0 and not browser.visible("#player .cut-sign")
+    (old,) = browser.visible("#player-logs [data-log='orders-0'] .replica.leader", node)
+
+    # The middle of the slider is in the partition, after the election.
+    browser.click("#player-time")
+    assert 3.5 < player_time() < 6 and len(browser.visible("#player .cut-sign")) == 2
+    (title,) = browser.visible("#player-logs [data-log='orders-0'] summary")
+    assert "ISR [" in title and old not in title, title
+    (held,) = browser.visible(f"[data-log='orders-0'] [data-node='{old}'] .numbers")
+    end, watermark = map(int, re.findall(r"\d+", held))
+    assert end > watermark
+    require_visible("#player .node.leads", "#player-logs .watermark", "#player-logs .records")
+
+    before = player_time()
+    browser.press("ArrowRight")
+    assert player_time() > before
+    browser.press("ArrowLeft")
+    assert player_time() <= before
+
+    for number, at in enumerate(chain, 1):
+        browser.click(f"#chain li:nth-child({number})")
+        assert abs(player_time() - at) < 1e-6
+    browser.click("#chain li")
+    assert browser.visible("#player-event b") == ["1"]
+    browser.press("ArrowLeft", shift=True)
+    require_visible("#player .in-flight")
+
+    before = player_time()
+    browser.press(" ")
+    while player_time() == before:
+        pass
+    browser.press(" ")
+    assert browser.visible("#player-play") == ["Play"] and player_time() > before
+
+    browser.press("End")
+    ends = browser.visible("[data-log='orders-0'] .numbers")
+    assert len(ends) == 3 and len(set(ends)) == 1 and not browser.visible("#player .cut-sign")
+
+
+def the_player_shows_the_servers_of_zookeeper():
+    open_report_of("zookeeper/isolated-leader")
+    browser.evaluate("[...document.querySelectorAll('#player-strip .band')].at(-1).onclick()")
+    assert len(browser.visible("#player .node.down")) == 1
+    assert len(browser.visible("#player-logs .replica")) == 3
 
 
 def luminance(colour):
@@ -348,6 +408,8 @@ TESTS = (
     filters_take_away_what_they_name,
     a_message_is_decoded_on_hover,
     the_keyboard_is_enough,
+    the_player_shows_each_instant,
+    the_player_shows_the_servers_of_zookeeper,
     light_dark_and_paper_are_readable,
     histories_of_other_systems_get_the_same_report,
     a_cycle_joins_the_operations_that_prove_it,

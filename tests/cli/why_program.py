@@ -62,6 +62,7 @@ CHAINS = {
     "kafka-8400": "could not read.*still counted as in sync",
     "kafka-9801": "was killed.*restarted static member.*began generation",
     "kip-101": "its own high watermark.*began to lead.*without .* committed",
+    "kip-207": "began to lead.*found the end",
     "kip-279": "began to lead.*began to lead.*cut .* off its log",
     "kip-903": "lost its disk.*joined the ISR[^;]*without .* committed",
     "kip-966": "only replica.*lost power with.*unsynced.*began to lead[^;]*without .* committed",

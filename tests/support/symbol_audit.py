@@ -22,6 +22,8 @@ import tempfile
 EXEMPT = {
     "lib/runtime/asio",
     "sim/process",
+    "sim/proxy",
+    "harness/real",
     "harness/campaign",
     "harness/property",
     "cli/common",

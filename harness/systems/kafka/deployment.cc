@@ -58,11 +58,16 @@ class ClusterDeployment final : public KafkaDeployment {
       return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr;
     };
 
+    state_.led_epochs.emplace();
     world_.on_event([this](const sim::TraceEvent& traced) {
       log_trace_event(state_, traced);
       if (const auto batch = event_in<BatchOutOfOrder>(traced)) check_refusal(traced.node, *batch);
       if (const auto change = event_in<quorum::LeaderChanged>(traced); change && change->leads)
         check_election();
+      if (const auto began = event_in<BeganLeading>(traced)) {
+        std::int32_t& newest = (*state_.led_epochs)[std::string(began->partition)];
+        newest = std::max(newest, began->epoch);
+      }
       if (traced.point != nullptr) check_retention(traced);
     });
 
@@ -120,6 +125,7 @@ class ClusterDeployment final : public KafkaDeployment {
   void start_workload() override {
     tell_topics_apart();
     properties_.start();
+    clients_->start();
     at_work_ = true;
   }
 

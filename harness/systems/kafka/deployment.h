@@ -34,7 +34,7 @@ class KafkaDeployment : public Deployment {
 
 /// Deploys the servers of a scenario, and our own clients.
 std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run);
-/// Deploys our own brokers, or those of `[cluster.program]`.
+/// Deploys our own brokers, simulated or real, or those of `[cluster.program]`.
 std::unique_ptr<KafkaDeployment> deploy_brokers(Run& run);
 
 }  // namespace faultline::harness

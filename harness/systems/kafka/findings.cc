@@ -4,9 +4,12 @@
 
 #include "checkers/log/check_log.h"
 #include "checkers/log/examined_log.h"
+#include "checkers/log/log_model.h"
 #include "checkers/log/measure_service.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/linearizability.h"
+#include "harness/systems/kafka/monitors/property_commands.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
 #include "harness/systems/kafka/topics/compacted_topics.h"
@@ -144,7 +147,7 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   Run& run = state.run;
   RunResult& result = run.result;
   const Scenario& scenario = state.scenario;
-  const checkers::LogPromises promises = promises_of(state);
+  checkers::LogPromises promises = promises_of(state);
 
   for (const auto& [node, life] : state.groups.members) {
     if (life.close_transaction) life.close_transaction();
@@ -154,12 +157,25 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   result.history.faults = result.fault_times;
   result.is_log = true;
 
+  // The end reader is none of the scenario's clients, so it has no part in their metrics.
+  result.service =
+      checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
+  const EndReader& end_reader = evidence.clients.end_reader();
+  std::optional<checkers::Vacuity> tested;
+  if (end_reader.read_count() > 0)
+    tested = checkers::measure_vacuity(result.history, checkers::build_log_model(result.history));
+  const std::vector<EndReader::Answer> answers = end_reader.add_to(result.history, run.began());
+  if (checks_linearizability(scenario))
+    promises.real_time = real_time_rules(state, result.history, answers);
+
   const bool checks_log = spec_of(scenario).checks.log && !run.is_beyond_fault_model();
   result.log = checks_log ? check_run_log(result.history, promises)
                           : check_run_log(result.history, promises, {});
-  result.service =
-      checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
+  if (tested) result.log.vacuity = *std::move(tested);
+  name_answering_brokers(state, answers, result.log);
   count_examined(state, promises, evidence);
+  report_linearizability(state);
+  if (evidence.set_up) check_property_commands(run);
 
   run.report(result.log);
   run.report(seen_inside(state));
@@ -183,6 +199,11 @@ void collect_findings(RunState& state, const Evidence& evidence) {
             "during the workload no record was acknowledged to a client, and none was read") +
         (spec_of(scenario).producers.empty() ? ": the scenario has no [[producer]]" : ""));
   }
+  if (evidence.set_up && answers.empty() &&
+      std::ranges::count(spec_of(scenario).checks.forbid, anomaly::stale_end) > 0)
+    too_little(
+        std::string("'stale-end' is forbidden, but no end was read: the settings and faults "
+                    "of each topic may lose committed records"));
   for (const std::string& unmet :
        checkers::unmet(spec_of(scenario).checks.require, result.log.vacuity)) {
     too_little(unmet);

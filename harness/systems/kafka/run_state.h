@@ -169,6 +169,9 @@ struct RunState final : ClientHistory {
   /// The ISR members that leaders have proposed. Each entry holds the partition, its partition
   /// epoch, and the member's broker epoch.
   std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for;
+  /// The highest epoch in which a broker has led each partition, by the partition's name. It is
+  /// unset if the brokers cannot be looked into.
+  std::optional<std::map<std::string, std::int32_t>> led_epochs;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::int32_t next_process = 0;

@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "base/shell_quote.h"
 #include "broker/catalog/catalog.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
+#include "harness/systems/kafka/cluster/external_brokers.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
+#include "harness/systems/kafka/cluster/real_brokers.h"
 #include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/spec/spec.h"
 
@@ -25,7 +28,13 @@ Catalog KafkaSystem::kafka_catalog() {
 }
 
 std::unique_ptr<KafkaDeployment> deploy_brokers(Run& run) {
-  return has_program_brokers(run.scenario) ? deploy_program_brokers(run) : deploy_cluster(run);
+  if (run.scenario.real) return deploy_external_brokers(run, add_real_brokers(run));
+  if (!has_program_brokers(run.scenario)) return deploy_cluster(run);
+  return deploy_external_brokers(run, add_program_brokers(run));
+}
+
+Result<std::vector<std::string>> KafkaSystem::fit_to_real_servers(Scenario& scenario) const {
+  return fit_to_real_brokers(scenario);
 }
 
 std::unique_ptr<Deployment> KafkaSystem::deploy(Run& run) const { return deploy_brokers(run); }
@@ -34,8 +43,15 @@ void KafkaSystem::check_programs(const Scenario& /*scenario*/, Problems& problem
   problems.add("program", "only the program `faultline` runs applications");
 }
 
+void KafkaSystem::resolve_paths(Scenario& scenario, const std::string& folder) const {
+  for (Property& property : spec_of(scenario).properties) {
+    if (property.command.words.empty() || property.directory.starts_with('/')) continue;
+    property.directory = property.directory.empty() ? folder : folder + "/" + property.directory;
+  }
+}
+
 bool KafkaSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
-  return probe.on_client || !has_program_brokers(scenario);
+  return probe.on_client || (!has_program_brokers(scenario) && !scenario.real);
 }
 
 std::vector<ExternalProgram> KafkaSystem::external_programs(const Scenario& scenario) const {
@@ -44,6 +60,13 @@ std::vector<ExternalProgram> KafkaSystem::external_programs(const Scenario& scen
     programs.push_back(external_program(spec_of(scenario).cluster.program));
   for (const Program& program : spec_of(scenario).programs)
     programs.push_back(external_program(program));
+  for (const Property& property : spec_of(scenario).properties) {
+    if (property.command.words.empty()) continue;
+    std::string text;
+    for (const std::string& word : property.command.words) text += shell_quote(word) + " ";
+    programs.push_back({text + "\nin " + property.directory +
+                        ", as the check of a property, with your files and your network"});
+  }
   return programs;
 }
 

@@ -21,10 +21,12 @@ class KafkaSystem : public System {
 
   Spec default_spec() const override;
   void check(const Scenario& scenario, Problems& problems) const override;
+  void resolve_paths(Scenario& scenario, const std::string& folder) const override;
   void sample(SampledScenario& sampled) const override;
 
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override;
+  Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const override;
   bool is_forkable(const Scenario& scenario) const override;
 
   std::vector<Division> divisions() const override;

@@ -6,15 +6,13 @@
 
 #include "checkers/coordination/check.h"
 #include "checkers/coordination/rules.h"
+#include "harness/systems/zookeeper/liveness.h"
 #include "harness/systems/zookeeper/server_host.h"
 #include "harness/systems/zookeeper/workloads.h"
 #include "zookeeper/server/membership.h"
 
 namespace faultline::harness::zk {
 namespace {
-
-constexpr checkers::RuleSet awaited_states{"states that a healed ensemble had to reach",
-                                           {checkers::anomaly::no_progress}};
 
 class EnsembleDeployment final : public Deployment {
  public:
@@ -48,7 +46,8 @@ class EnsembleDeployment final : public Deployment {
   void settle() override {
     if (state_.run.is_beyond_fault_model()) return histories_.settle();
     const Time healed = state_.now();
-    if (!await([&] { return stuck_client(healed); }) || !await([this] { return false_belief(); }))
+    if (!await([&] { return stuck_client(state_, healed); }) ||
+        !await([this] { return false_belief(state_); }))
       return;
 
     are_clients_dead_ = true;
@@ -75,6 +74,7 @@ class EnsembleDeployment final : public Deployment {
 
   void check() override {
     Run& run = state_.run;
+    state_.report_quorum_log();
     coordination::History& history = state_.history;
     history.sessions.assign(state_.sessions.begin(), state_.sessions.end());
     history.has_true_clocks =
@@ -149,9 +149,7 @@ class EnsembleDeployment final : public Deployment {
 
  private:
   sim::World& world() const { return state_.run.world; }
-  bool has(Workload workload) const {
-    return std::ranges::count(state_.spec.clients, workload, &ClientSpec::workload) > 0;
-  }
+  bool has(Workload workload) const { return has_workload(state_.spec, workload); }
 
   static std::string role_of(const ServerHost& host) {
     if (host.service() == nullptr) return "is down";
@@ -209,18 +207,8 @@ class EnsembleDeployment final : public Deployment {
 
   // --- liveness: each check describes an unmet condition, or returns an empty string ---
 
-  /// Waits until `missing` returns an empty string. On a timeout, reports no-progress and returns
-  /// false.
   bool await(const std::function<std::string()>& missing, Duration extra = {}) {
-    Run& run = state_.run;
-    run.count(awaited_states);
-    if (run.wait_until([&] { return missing().empty(); },
-                       after(world().now(), run.scenario.liveness_bound + extra)))
-      return true;
-    run.report({.anomaly = std::string(checkers::anomaly::no_progress),
-                .sentence = fmt::format("after {} s without faults, {}",
-                                        (run.scenario.liveness_bound + extra) / 1s, missing())});
-    return false;
+    return await_progress(state_.run, missing, extra);
   }
 
   std::string unsettled_server() const {
@@ -234,32 +222,6 @@ class EnsembleDeployment final : public Deployment {
         return host.name() + " lacks committed transactions";
       if (replica.core().durable_index() < replica.core().commit_index())
         return host.name() + " has not written its log";
-    }
-    return {};
-  }
-
-  std::string stuck_client(Time since) const {
-    for (const ClientSpec& client : state_.spec.clients) {
-      const bool only_waits =
-          client.workload == Workload::election || client.workload == Workload::discovery;
-      const auto done_at = state_.step_done_at.find(client.name);
-      if (!only_waits && (done_at == state_.step_done_at.end() || done_at->second <= since))
-        return client.name + " has not made a step";
-    }
-    return {};
-  }
-
-  // Describes a client's wrong view of the election or of the registered services.
-  std::string false_belief() const {
-    if (has(Workload::election) && state_.elected.size() != 1)
-      return fmt::format("{} clients believe that they lead", state_.elected.size());
-    std::vector<std::string> services;
-    for (const auto& [client, name] : state_.registered_as) services.push_back(name);
-    for (const ClientSpec& client : state_.spec.clients) {
-      if (client.workload != Workload::discovery) continue;
-      const auto list = state_.discovered.find(client.name);
-      if (list == state_.discovered.end() || !std::ranges::is_permutation(list->second, services))
-        return client.name + " has a wrong list of services";
     }
     return {};
   }

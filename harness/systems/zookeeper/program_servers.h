@@ -1,10 +1,10 @@
 // Implements `[ensemble.program]`, where the servers are an unmodified program such as Apache
-// ZooKeeper. Faultline supplies the clients. Only the linearizability checkers apply. The others
-// need the order of transactions, which only Faultline's own server exposes.
+// ZooKeeper. external_ensemble.h deploys them.
 #pragma once
 
 #include <memory>
 
+#include "harness/run/external_servers.h"
 #include "harness/system.h"
 #include "harness/systems/zookeeper/spec.h"
 
@@ -17,6 +17,6 @@ inline bool has_program_servers(const Scenario& scenario) {
 /// Reports errors in `[ensemble.program]`, and the parts of the scenario that need our own server.
 void check_program_servers(const Scenario& scenario, Problems& problems);
 
-std::unique_ptr<Deployment> deploy_program_servers(Run& run);
+std::unique_ptr<ExternalServers> add_program_servers(Run& run);
 
 }  // namespace faultline::harness::zk

@@ -10,10 +10,12 @@
 #include "checkers/coordination/history.h"
 #include "harness/run/linearizable_history.h"
 #include "harness/systems/zookeeper/spec.h"
+#include "reports/html/log_recorder.h"
 
 namespace faultline::harness::zk {
 
 inline constexpr std::string_view super_credentials = "super:simulated";
+inline constexpr const char* quorum_log_name = "the transaction log";
 
 /// The event kinds that the report uses to show the lifetimes of sessions and znodes. An event's
 /// first subject is the session or the znode.
@@ -56,8 +58,18 @@ struct RunState {
   std::map<std::string, std::string> registered_as;
   std::map<std::string, std::vector<std::string>> discovered;
 
+  /// The servers' logs, on the world's clock. Only a run for a report records them.
+  reports::LogRecorder quorum_log{{.name = quorum_log_name, .quorum = true}};
+
   /// Returns the current time relative to the start of the workload.
   Time now() const { return run.since_begin(run.world.now()); }
+  /// Moves `quorum_log` into the run's result.
+  void report_quorum_log() {
+    reports::LogTimeline& log = quorum_log.log;
+    for (reports::Leadership& one : log.leaders) one.at = run.since_begin(one.at);
+    for (reports::ReplicaState& one : log.states) one.at = run.since_begin(one.at);
+    if (!log.leaders.empty()) run.result.observed_logs.push_back(std::move(log));
+  }
 };
 
 }  // namespace faultline::harness::zk

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/run/restart_delay.h"
+#include "harness/systems/quorum/replica_state.h"
 #include "quorum/node/recovery.h"
 #include "zookeeper/server/directory.h"
 
@@ -12,6 +14,8 @@ namespace {
 
 // The time that an operator needs to restart a server that has given up.
 constexpr Duration operator_delay = 500ms;
+
+}  // namespace
 
 zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
   const Ensemble& ensemble = spec.ensemble;
@@ -35,8 +39,6 @@ zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
   return config;
 }
 
-}  // namespace
-
 ServerHost::ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas,
                        VoteMonitor& votes, HistoryMonitor& histories)
     : state_(state),
@@ -51,7 +53,10 @@ void ServerHost::run(Env& env) {
   Event stop;
   struct Leave {
     ServerHost& host;
-    ~Leave() { host.stop_ = nullptr; }
+    ~Leave() {
+      host.stop_ = nullptr;
+      host.state_.quorum_log.note_down(host.state_.run.world.now(), host.name_);
+    }
   };
   const Leave leave{*this};
   stop_ = &stop;
@@ -82,7 +87,7 @@ void ServerHost::run(Env& env) {
     }
   }
 
-  state_.run.world.restart(node_, restart_after_);
+  state_.run.world.restart(node_, restart_delay(state_.run, restart_after_));
 }
 
 Result<> ServerHost::recover(Env& env) {
@@ -121,10 +126,14 @@ void ServerHost::opened(zookeeper::Service& service) {
 
 void ServerHost::stepped(const raft::Core& core) {
   const EventLog& events = state_.run.events;
-  if (!events.has_listener()) return;
-  if (core.leads() && std::exchange(led_term_, core.term()) != core.term())
+  if (!events.has_listener() && !state_.run.keeps_trace()) return;
+  const Time now = state_.run.world.now();
+  if (state_.run.keeps_trace()) state_.quorum_log.note(now, name_, replica_state_of(core));
+  if (core.leads() && std::exchange(led_term_, core.term()) != core.term()) {
+    state_.quorum_log.log.leaders.push_back({now, name_, core.term().value(), {name_}, {}});
     events.add(std::string(event::leader_elected),
                fmt::format("was elected leader in term {}", core.term().value()));
+  }
   if (std::exchange(snapshot_index_, core.snapshot().last.index) != core.snapshot().last.index)
     events.add("snapshot.written", "wrote a snapshot", {{"replica", name_}}, Weight::routine);
 }

@@ -9,6 +9,9 @@
 
 namespace faultline::harness::zk {
 
+/// Returns the settings of the server with this id.
+zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id);
+
 class ServerHost {
  public:
   /// Adds the node to the run. All arguments outlive this.

@@ -2,6 +2,7 @@
 // reference.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,14 @@ inline const ZooKeeperSpec& spec_of(const Scenario& scenario) {
 
 /// Returns one ClientSpec for each client node, with the node's name and a count of 1.
 std::vector<ClientSpec> single_clients(const ZooKeeperSpec& spec);
+
+inline bool has_workload(const ZooKeeperSpec& spec, Workload workload) {
+  return std::ranges::count(spec.clients, workload, &ClientSpec::workload) > 0;
+}
+/// Returns whether the clients' history alone decides the workload's safety.
+inline bool is_checked_from_outside(Workload workload) {
+  return workload == Workload::registers || workload == Workload::multi;
+}
 
 /// Returns a name such as "server-1". Ids start at 1, and voters come before observers.
 std::string server_name(std::int64_t id);

@@ -7,11 +7,14 @@
 
 #include "checkers/coordination/rules.h"
 #include "harness/programs/server_programs.h"
+#include "harness/real/fit.h"
 #include "harness/scenario/sampling.h"
 #include "harness/systems/zookeeper/decoder.h"
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/explainer.h"
+#include "harness/systems/zookeeper/external_ensemble.h"
 #include "harness/systems/zookeeper/program_servers.h"
+#include "harness/systems/zookeeper/real_ensemble.h"
 #include "harness/systems/zookeeper/script_files.h"
 #include "harness/systems/zookeeper/spec.h"
 #include "quorum/catalog/bugs.h"
@@ -46,7 +49,12 @@ class ZooKeeperSystem final : public System {
 
   Spec default_spec() const override { return Spec(ZooKeeperSpec()); }
   std::unique_ptr<Deployment> deploy(Run& run) const override {
-    return has_program_servers(run.scenario) ? deploy_program_servers(run) : deploy_ensemble(run);
+    if (run.scenario.real) return deploy_external_ensemble(run, add_real_ensemble(run));
+    if (!has_program_servers(run.scenario)) return deploy_ensemble(run);
+    return deploy_external_ensemble(run, add_program_servers(run));
+  }
+  Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const override {
+    return fit_to_real_ensemble(scenario);
   }
   bool is_forkable(const Scenario& scenario) const override {
     return !has_program_servers(scenario);
@@ -56,9 +64,10 @@ class ZooKeeperSystem final : public System {
     return {external_program(spec_of(scenario).ensemble.program)};
   }
   bool can_reach(const Probe&, const Scenario& scenario) const override {
-    return !has_program_servers(scenario);
+    return !has_program_servers(scenario) && !scenario.real;
   }
   std::vector<reports::Row> conditions(const Scenario& scenario) const override {
+    if (scenario.real) return real_conditions(scenario, checks_inside_servers);
     if (!has_program_servers(scenario)) return {};
     return {behaviour_row(spec_of(scenario).ensemble.program)};
   }
@@ -82,9 +91,9 @@ class ZooKeeperSystem final : public System {
         topology.own_faults.end(),
         {FaultKind::start_empty, FaultKind::restore_backup, FaultKind::copy_directory,
          FaultKind::found_anew, FaultKind::force_recovery});
-    topology.roles = {{std::string(role::leader)},
-                      {std::string(role::follower)},
-                      {std::string(role::replaceable)}};
+    topology.roles = {{std::string(role::leader)}, {std::string(role::follower)}};
+    if (!scenario.real) topology.roles.push_back({std::string(role::replaceable)});
+    topology.observers = {std::string(role_observer_name)};
     topology.roles.push_back({std::string(role::lock_holder), lockers, true,
                               [has_none = lockers.empty()](std::string_view) {
                                 return std::string(has_none ? "no client has workload = \"lock\""

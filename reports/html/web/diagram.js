@@ -117,7 +117,11 @@ class SpaceTime {
     const redraw = () => this.draw();
     const laneFilter = (title, client, room) => {
       const names = this.lanes.filter(lane => lane.client === client).map(lane => lane.name);
-      const first = lanesOfTheTimeline(names, room);
+      const isObserver = name => this.lanes.some(lane => lane.name === name && lane.observer);
+      const first = lanesOfTheTimeline(
+        names.filter(name => !isObserver(name)),
+        room,
+      );
       return new Filter(title, names, name => first.includes(name), redraw);
     };
     this.nodes = laneFilter("Nodes", false, 7);

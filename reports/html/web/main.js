@@ -1,11 +1,15 @@
 // Puts the parts together. The still picture is hidden last, so that it stays if anything here
 // fails.
-function linkChain(spaceTime) {
+function linkChain(spaceTime, player) {
   document.querySelectorAll("#chain li").forEach((item, index) => {
     item.tabIndex = 0;
-    item.title = "Show this moment in the diagram";
+    item.title = "Show this moment";
     item.onkeydown = event => event.key === "Enter" && item.click();
-    item.onclick = () => spaceTime.showMoments([steps[index].at]);
+    item.onclick = () => {
+      if (!player.isShown) return spaceTime.showMoments([steps[index].at]);
+      spaceTime.showTimeline([steps[index].at]);
+      player.reveal(steps[index].at);
+    };
   });
 }
 
@@ -37,6 +41,7 @@ function listenForPrinting(redraw) {
 function main() {
   for (const part of document.querySelectorAll(".scripted")) part.hidden = false;
   const spaceTime = new SpaceTime();
+  const player = new Player();
   drawCycle();
   drawGroup();
   drawTransactions();
@@ -46,9 +51,10 @@ function main() {
   const redraw = () => {
     spaceTime.draw();
     plots.resize();
+    if (player.isShown) player.drawStrip();
   };
   addEventListener("resize", redraw);
-  linkChain(spaceTime);
+  linkChain(spaceTime, player);
   listenForPopups();
   listenForPrinting(redraw);
   byId("still").hidden = true;

@@ -5,6 +5,7 @@
 
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
+#include "harness/run/restart_delay.h"
 #include "harness/systems/kafka/cluster/second_disk.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/monitors/file_monitor.h"
@@ -63,7 +64,7 @@ void BrokerHost::run(Env& env) {
     if (did_not_start && server_.config.process_roles == "controller") replace_disk();
   }
 
-  state_.world.restart(node_, restart_after_);
+  state_.world.restart(node_, restart_delay(state_.run, restart_after_));
 }
 
 // Formats the disk only once. If the disk is empty later, the machine has lost its data and rejoins

@@ -1,11 +1,12 @@
 // Implements `[cluster.program]`, where the brokers are an unmodified program such as Apache Kafka.
-// Faultline supplies the clients and checks their history. It cannot inspect these brokers, so an
-// extra client polls the metadata to find leaders and followers.
+// external_brokers.h deploys them.
 #pragma once
 
 #include <memory>
 
-#include "harness/systems/kafka/deployment.h"
+#include "harness/run/external_servers.h"
+#include "harness/run/run.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
 
@@ -16,6 +17,6 @@ inline bool has_program_brokers(const Scenario& scenario) {
 /// Reports errors in `[cluster.program]`, and the parts of the scenario that need our own broker.
 void check_program_brokers(const Scenario& scenario, Problems& problems);
 
-std::unique_ptr<KafkaDeployment> deploy_program_brokers(Run& run);
+std::unique_ptr<ExternalServers> add_program_brokers(Run& run);
 
 }  // namespace faultline::harness

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/systems/kafka/explain/subjects.h"
+#include "harness/systems/quorum/replica_state.h"
 
 namespace faultline::harness {
 namespace {
@@ -12,7 +13,8 @@ namespace {
 using reports::ReplicaState;
 
 constexpr std::int64_t lag_samples = 400;
-constexpr std::int64_t entries_shown = 64;  // A report shows this many entries of the metadata log.
+constexpr std::size_t other_logs_max = 12;  // The player shows this many beside the followed log.
+constexpr const char* metadata_log_name = "the metadata log";
 
 ReplicaState state_of(const Partition& partition) {
   ReplicaState state{
@@ -23,23 +25,6 @@ ReplicaState state_of(const Partition& partition) {
       .watermark = partition.high_watermark()};
   for (const auto& entry : partition.log().epoch_starts())
     state.epochs.push_back({entry.epoch, entry.start_offset});
-  return state;
-}
-
-// Raft describes a log's end by the last entry, while Kafka uses the offset after the last entry.
-ReplicaState state_of(const raft::Core& core) {
-  const std::int64_t end = core.log().last().index.value() + 1;
-  ReplicaState state{
-      .role = core.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
-      .start = std::max<std::int64_t>(core.log().base().index.value() + 1, end - entries_shown),
-      .end = end,
-      .durable = core.durable_index().value() + 1,
-      .watermark = core.commit_index().value() + 1};
-  for (std::int64_t index = state.start; index < end; ++index) {
-    const std::int32_t term = core.log().at(raft::Index(index)).at.term.value();
-    if (state.epochs.empty() || state.epochs.back().epoch != term)
-      state.epochs.push_back({term, index});
-  }
   return state;
 }
 
@@ -57,8 +42,11 @@ bool ends_process(const sim::TraceEvent& traced) {
 ClusterObserver::ClusterObserver(const RunRecord& run, std::optional<TopicPartition> partition)
     : run_(run),
       partition_(std::move(partition)),
-      log_{.name = partition_ ? to_string(*partition_) : "the metadata log",
-           .quorum = !partition_} {}
+      followed_(partition_ ? to_string(*partition_) : metadata_log_name) {
+  for (const std::string& name : {followed_, std::string(metadata_log_name)})
+    logs_.try_emplace(name,
+                      reports::LogTimeline{.name = name, .quorum = name == metadata_log_name});
+}
 
 void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
   world_ = &world;
@@ -70,10 +58,19 @@ void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
 }
 
 void ClusterObserver::add_to(reports::Diagram& diagram) && {
-  diagram.log = std::move(log_);
+  // Brokers that cannot be looked into have only the leaders that a client has observed.
+  for (const reports::LogTimeline& observed : std::exchange(diagram.logs, {}))
+    logs_.insert_or_assign(observed.name, reports::LogRecorder(observed));
+  diagram.log = logs_.at(followed_).log;
+  for (auto& [name, recorder] : logs_) {
+    if (recorder.log.leaders.empty()) continue;
+    diagram.logs.insert(name == followed_ ? diagram.logs.begin() : diagram.logs.end(),
+                        std::move(recorder.log));
+  }
+
   diagram.transactions = std::move(transactions_).take();
   diagram.marks.insert(diagram.marks.end(), marks_.begin(), marks_.end());
-  diagram.plots.push_back(std::move(lag_));
+  if (!decided_.empty()) diagram.plots.push_back(std::move(lag_));
 }
 
 std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_t>& ids) {
@@ -93,11 +90,11 @@ void ClusterObserver::check_one(sim::NodeId node) {
   if (broker->image().applied() > applied_) check_metadata(broker->image());
   check_quorum(name, broker->quorum().core());
 
-  if (!partition_ || !broker->config().has_broker_role()) return;
+  if (!broker->config().has_broker_role()) return;
   for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
-    if (partition->topic_partition() != *partition_) continue;
-    note_state(name, state_of(*partition));
-    transactions_.check(*partition, now());
+    if (const auto log = logs_.find(to_string(partition->topic_partition())); log != logs_.end())
+      note_state(log->second, name, state_of(*partition));
+    if (partition->topic_partition() == partition_) transactions_.check(*partition, now());
   }
 }
 
@@ -111,12 +108,13 @@ void ClusterObserver::check_metadata(const metadata::ClusterImage& image) {
 }
 
 void ClusterObserver::check_quorum(const std::string& node, const raft::Core& core) {
-  if (log_.quorum) note_state(node, state_of(core));
+  reports::LogRecorder& recorder = logs_.at(metadata_log_name);
+  note_state(recorder, node, replica_state_of(core));
   const std::int32_t term = core.term().value();
   if (!core.leads() || std::exchange(led_terms_[node], term) == term) return;
   marks_.push_back({now(), node, reports::Mark::Kind::election,
-                    fmt::format("controller, term {}", term), log_.quorum ? log_.name : ""});
-  if (log_.quorum) log_.leaders.push_back({now(), node, term, {node}, {}});
+                    fmt::format("controller, term {}", term), partition_ ? "" : followed_});
+  recorder.log.leaders.push_back({now(), node, term, {node}, {}});
 }
 
 /// Records a change of a partition's leader, ISR or replicas, and adds a mark to the diagram.
@@ -129,7 +127,9 @@ void ClusterObserver::note_decision(const std::string& partition,
   const bool elected = is.leader != was.leader || is.epoch != was.epoch;
   if (!elected && is.isr == was.isr && is.replicas == was.replicas) return;
 
-  if (partition == log_.name) log_.leaders.push_back(is);
+  if (logs_.size() <= other_logs_max) logs_.try_emplace(partition, reports::LogTimeline{partition});
+  if (const auto log = logs_.find(partition); log != logs_.end())
+    log->second.log.leaders.push_back(is);
   const std::string isr = fmt::format("ISR [{}]", fmt::join(record.isr, ", "));
   if (is.leader.empty()) {
     if (!was.leader.empty())
@@ -144,35 +144,23 @@ void ClusterObserver::note_decision(const std::string& partition,
   }
 }
 
-/// Records a replica's state if it has changed. If the log became shorter, also marks the lost
-/// offsets.
-void ClusterObserver::note_state(const std::string& node, ReplicaState state) {
-  ReplicaState& known = states_[node];
-  state.node = node;
-  state.at = known.at;
-  if (state == known) return;
+/// If a replica of the followed log became shorter, also marks the lost offsets.
+void ClusterObserver::note_state(reports::LogRecorder& recorder, const std::string& node,
+                                 ReplicaState state) {
+  const std::int64_t end = state.end;
+  const std::optional<ReplicaState> before = recorder.note(now(), node, std::move(state));
+  if (!before || end >= before->end || recorder.log.name != followed_) return;
 
-  if (state.end < known.end) {
-    const std::string_view how =
-        known.role == ReplicaState::Role::down ? "is back without" : "truncates";
-    const std::string what = state.end + 1 == known.end
-                                 ? std::to_string(state.end)
-                                 : fmt::format("{}–{}", state.end, known.end - 1);
-    marks_.push_back(
-        {now(), node, reports::Mark::Kind::loss, fmt::format("{} {}", how, what), log_.name});
-  }
-
-  state.at = now();
-  known = state;
-  log_.states.push_back(std::move(state));
+  const std::string_view how =
+      before->role == ReplicaState::Role::down ? "is back without" : "truncates";
+  const std::string what =
+      end + 1 == before->end ? std::to_string(end) : fmt::format("{}–{}", end, before->end - 1);
+  marks_.push_back(
+      {now(), node, reports::Mark::Kind::loss, fmt::format("{} {}", how, what), followed_});
 }
 
 void ClusterObserver::note_down(const std::string& node) {
-  const auto known = states_.find(node);
-  if (known == states_.end()) return;
-  ReplicaState state = known->second;
-  state.role = ReplicaState::Role::down;
-  note_state(node, std::move(state));
+  for (auto& [name, recorder] : logs_) recorder.note_down(now(), node);
 }
 
 // Adds the largest replication lag to the plot, for in-sync replicas and for all replicas. A

@@ -34,6 +34,16 @@ std::string share_text(const checkers::LogHistory& history, const LogOperation& 
   return (assigns ? "" : "offsets for ") + harness::counted(operation.record_count, "partition");
 }
 
+std::string highest_offset_text(const checkers::LogHistory& history, const LogOperation& operation,
+                                const std::string& partition) {
+  std::int64_t highest = checkers::no_offset;
+  for (const checkers::LogRecord& record : history.records_of(operation)) {
+    if (history.partition_name(record.partition) == partition)
+      highest = std::max(highest, record.offset);
+  }
+  return highest < 0 ? "" : fmt::format(", up to offset {} of {}", highest, partition);
+}
+
 std::string action_of(const checkers::LogHistory& history, const LogOperation& operation,
                       const std::string& partition) {
   const auto by_outcome = [&](const char* ok, const char* failed, const char* unknown) {
@@ -47,8 +57,14 @@ std::string action_of(const checkers::LogHistory& history, const LogOperation& o
 
   switch (operation.kind) {
     case OperationKind::send:
-      return "sent " + harness::counted(operation.record_count, "record") + outcome;
-    case OperationKind::poll: return "read " + harness::counted(operation.record_count, "record");
+      return "sent " + harness::counted(operation.record_count, "record") +
+             highest_offset_text(history, operation, partition) + outcome;
+    case OperationKind::poll:
+      if (operation.record_count == 0 && operation.end_offset != checkers::no_offset)
+        return fmt::format("found the end of {} at offset {}",
+                           history.partition_name(operation.end_partition), operation.end_offset);
+      return "read " + harness::counted(operation.record_count, "record") +
+             highest_offset_text(history, operation, partition);
     case OperationKind::rebalance: return "was given " + share + generation;
     case OperationKind::commit: return "committed " + share + generation + outcome;
     case OperationKind::offset_fetch: return "fetched its group's committed offsets: " + share;
@@ -75,6 +91,12 @@ void add_last_before(const checkers::LogHistory& history, std::uint32_t index, O
   }
 }
 
+// The operations themselves are the evidence for these rules.
+bool is_about_operations(std::string_view rule) {
+  using namespace checkers::anomaly;
+  return rule == not_linearizable || rule == stale_end || rule == property_violated;
+}
+
 // Returns the witness's operations as events. For a finding about a group, it adds the last
 // assignment and the last committed offsets that each of the witness's clients received.
 std::vector<RunEvent> witness_events(const checkers::Finding& finding,
@@ -95,11 +117,13 @@ std::vector<RunEvent> witness_events(const checkers::Finding& finding,
   for (const std::uint32_t index : told) {
     const LogOperation& operation = history.operations[index];
     if (operation.final_read || operation.completion_index == checkers::no_event) continue;
-    events.push_back({.kind = "operation." + std::string(to_string(operation.kind)),
-                      .node = history.names.process(operation.process),
-                      .text = fmt::format(
-                          "{} (op {})", action_of(history, operation, finding.subject.name), index),
-                      .at = operation.completed});
+    events.push_back(
+        {.kind = "operation." + std::string(to_string(operation.kind)),
+         .node = history.names.process(operation.process),
+         .text =
+             fmt::format("{} (op {})", action_of(history, operation, finding.subject.name), index),
+         .weight = is_about_operations(finding.anomaly) ? Weight::alarming : Weight::notable,
+         .at = operation.completed});
   }
   return events;
 }
@@ -186,7 +210,8 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
                                     (partition && std::ranges::any_of(events, in_transaction));
 
   const bool has_transaction = add_spans(violation, finding, result.history);
-  if (concerns_coordinator || is_about_removal(finding.anomaly))
+  if (concerns_coordinator || is_about_removal(finding.anomaly) ||
+      is_about_operations(finding.anomaly))
     violation.witness = witness_events(finding, result.history);
 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {

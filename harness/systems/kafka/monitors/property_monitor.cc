@@ -11,10 +11,6 @@ namespace {
 
 constexpr Duration sample_interval = 10ms;
 
-bool is_sampled_in_cluster(Measure measure) {
-  return measure == Measure::replica_lag || measure == Measure::time_without_leader;
-}
-
 // Returns the largest lag of any running replica. Returns nullopt if the partition's designated
 // leader is not running or not acting as leader.
 std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition,
@@ -44,6 +40,7 @@ void PropertyMonitor::start() {
   const Duration duration = state_.scenario.duration;
   const Time began = state_.run.began();
   for (const Property& property : state_.spec.properties) {
+    if (property.measure == Measure::none) continue;
     const Duration until = std::min(property.until.value_or(duration), duration);
     watches_.push_back(
         {&property, {began + property.from, began + until, began + duration, property.topics}});

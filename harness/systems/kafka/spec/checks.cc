@@ -53,9 +53,26 @@ class SpecChecker {
     check_compaction();
     check_clients("property", spec_.properties);
     if (problems_.all_was_read()) check_properties(scenario_, problems_);
+    if (problems_.count() == 0) note_lack_of_writes();
   }
 
  private:
+  // Such a scenario is valid, but its runs will most likely test nothing.
+  void note_lack_of_writes() {
+    if (!spec_.programs.empty()) return;
+    if (spec_.producers.empty() && spec_.admins.empty())
+      problems_.note("", "there is no [[producer]], so no record is written under faults");
+    for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
+      const Topic& topic = spec_.topics[i];
+      const std::int32_t minimum = min_insync_replicas(scenario_, topic.name);
+      if (minimum > spec_.cluster.brokers.high)
+        problems_.note(item_path("topic", i),
+                       "min.insync.replicas is " + std::to_string(minimum) +
+                           ", which is more than there are brokers; the number of replicas is used "
+                           "instead");
+    }
+  }
+
   void check_names() {
     std::set<std::string> topics;
     for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
@@ -245,6 +262,9 @@ class SpecChecker {
     if (!checks.log && !checks.forbid.empty())
       problems_.add("checks.forbid",
                     "this setting needs the checker that 'log = false' switches off");
+    if (!checks.linearizable && std::ranges::count(checks.forbid, checkers::anomaly::stale_end) > 0)
+      problems_.add("checks.forbid",
+                    "'stale-end' needs the checker that 'linearizable = false' switches off");
     for (const std::string& name : checks.forbid) {
       if (std::ranges::count(scenario_.tolerate, name) > 0)
         problems_.add("checks.forbid", "'" + name + "' is also in 'tolerate'");
@@ -253,7 +273,8 @@ class SpecChecker {
     const std::string& expected = scenario_.expect.finding;
     const bool unpromised =
         expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0 ||
-        expected == checkers::anomaly::lost_by_group || expected == checkers::anomaly::redelivered;
+        expected == checkers::anomaly::lost_by_group ||
+        expected == checkers::anomaly::redelivered || expected == checkers::anomaly::stale_end;
     if (unpromised && problems_.was_read("checks.forbid") &&
         std::ranges::count(checks.forbid, expected) == 0)
       problems_.add("expect.finding",

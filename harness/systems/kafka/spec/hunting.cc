@@ -16,6 +16,8 @@ bool needs_precautions(FaultKind kind) {
   return destroys_data(kind) || kind == FaultKind::clock_step;
 }
 
+bool is_bound(const Property& property) { return property.measure != Measure::none; }
+
 // Adapts a fault's target role to the first topic, group or pipeline of `scenario`. A coordinator
 // role without a counterpart stays unchanged, so the fault has no target.
 std::string same_role_in(const Scenario& scenario, const std::string& node) {
@@ -38,7 +40,8 @@ std::string same_role_in(const Scenario& scenario, const std::string& node) {
 
 bool KafkaSystem::promises_timing(const Scenario& scenario) const {
   const KafkaSpec& spec = spec_of(scenario);
-  return spec.liveness.write_stall || spec.checks.produce_p99 || !spec.properties.empty();
+  return spec.liveness.write_stall || spec.checks.produce_p99 ||
+         std::ranges::any_of(spec.properties, is_bound);
 }
 
 // Events cost ten times as much in two cases. In a secure cluster, handshakes and logins take 90%
@@ -66,7 +69,7 @@ void KafkaSystem::add_usual_faults(Scenario& scenario) const {
   KafkaSpec& spec = spec_of(scenario);
   spec.liveness.write_stall.reset();
   spec.checks.produce_p99.reset();
-  spec.properties.clear();
+  std::erase_if(spec.properties, is_bound);
 }
 
 }  // namespace faultline::harness

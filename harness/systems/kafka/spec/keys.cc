@@ -17,6 +17,11 @@ static EnumNames<Acks> names_of(Acks) {
   return names;
 }
 
+static std::span<const Alias<Acks>> aliases_of(Acks) {
+  static constexpr auto aliases = std::to_array<Alias<Acks>>({{"-1", Acks::all}});
+  return aliases;
+}
+
 EnumNames<Like> names_of(Like) {
   using enum Like;
   static constexpr auto names = std::to_array<std::pair<Like, std::string_view>>(
@@ -146,6 +151,7 @@ static void describe(Fields& fields, Topic& topic) {
   fields.add("name", topic.name, required);
   fields.add("partitions", topic.partitions, {.min = 1, .max = 1000, .fixed = true});
   fields.add("replication", topic.replication, {.min = 0, .max = 100});
+  fields.alias("replication_factor", "replication");
   fields.add("config", topic.config);
 }
 
@@ -233,15 +239,30 @@ static void describe(Fields& fields, Pipeline& pipeline) {
   fields.add("delivery_timeout", pipeline.delivery_timeout, at_least_one);
 }
 
+static void read_value(const Source& source, CommandWords& command) {
+  if (source.node.kind == Node::Kind::text) {
+    command.words = {"sh", "-c", source.node.text};
+  } else {
+    read_value(source, command.words);
+  }
+  if (source.problems.was_read(source.path) && command.words.empty())
+    source.complain("expected a program to run");
+}
+
+static Node node_of(const CommandWords& command) { return node_of(command.words); }
+
 static void describe(Fields& fields, Property& property) {
   fields.add("name", property.name);
-  fields.add("measure", property.measure, required);
+  fields.add("measure", property.measure);
   fields.add("at_most", property.at_most);
   fields.add("at_least", property.at_least);
   fields.add("share", property.share);
   fields.add("topics", property.topics);
   fields.add("from", property.from);
   fields.add("until", property.until);
+  fields.add("command", property.command);
+  fields.add("directory", property.directory);
+  fields.add("timeout", property.timeout, at_least_one);
 }
 
 static void describe_requirements(Fields& fields, checkers::Requirements& require) {
@@ -256,6 +277,7 @@ static void describe_requirements(Fields& fields, checkers::Requirements& requir
 
 static void describe(Fields& fields, Checks& checks) {
   fields.add("log", checks.log, fixed);
+  fields.add("linearizable", checks.linearizable, fixed);
   fields.add("invariants", checks.invariants, fixed);
   fields.add("produce_p99", checks.produce_p99, at_least_one);
   fields.add("forbid", checks.forbid, {.names_rule = true, .fixed = true});

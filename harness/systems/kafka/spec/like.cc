@@ -7,8 +7,10 @@
 #include <array>
 
 #include "harness/programs/server_programs.h"
+#include "harness/real/fit.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
+#include "harness/systems/kafka/cluster/real_brokers.h"
 #include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
@@ -245,9 +247,15 @@ std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) cons
           : fmt::format("of {}, simulated (like = \"{}\")", product_of(like), name_of(like));
   std::vector<reports::Row> rows{{"behaviour", whose, true}};
   if (has_program_brokers(scenario)) rows = {behaviour_row(spec_of(scenario).cluster.program)};
+  if (scenario.real) rows = real_conditions(scenario, checks_inside_brokers);
   const std::vector<std::string> shortened = ShortenedTimeouts(scenario).list();
   if (!shortened.empty())
-    rows.push_back({"shortened", fmt::format("{}", fmt::join(shortened, ", ")), true});
+    rows.push_back(
+        {"shortened", fmt::format("{}", fmt::join(shortened, ", ")), true,
+         shortened.size() == 1
+             ? ""
+             : fmt::format("{} timeouts are shorter than Kafka's defaults (--verbose lists them)",
+                           shortened.size())});
   return rows;
 }
 

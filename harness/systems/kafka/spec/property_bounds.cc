@@ -57,6 +57,30 @@ void check_properties(const Scenario& scenario, Problems& problems) {
       problems.add(fmt::format("property[{}]{}", i, key), std::move(message));
     };
 
+    const Property of_command{.name = property.name,
+                              .at_most = {},
+                              .at_least = {},
+                              .topics = {},
+                              .until = {},
+                              .command = property.command,
+                              .directory = property.directory,
+                              .timeout = property.timeout};
+    if (property.measure == Measure::none) {
+      if (property.command.words.empty()) {
+        complain("", "expected 'measure' with a bound, or 'command'");
+      } else if (property != of_command) {
+        complain(
+            "",
+            "a command gets the whole history: only 'name', 'directory' and 'timeout' go with it");
+      }
+      continue;
+    }
+    if (!property.command.words.empty() || !property.directory.empty() ||
+        property.timeout != Property().timeout)
+      complain(
+          "",
+          "'measure' does not go with 'command', 'directory' or 'timeout': write two properties");
+
     const std::optional<std::int64_t> most = bound_of(property.measure, property.at_most);
     const std::optional<std::int64_t> least = bound_of(property.measure, property.at_least);
     const char* expected = measures_time(property.measure) ? "expected a duration such as \"250ms\""

@@ -27,6 +27,11 @@ struct MeasureSample {
 /// Whether the samples of `measure` are nanoseconds. Other measures count records.
 bool measures_time(Measure measure);
 
+/// Whether `measure` is sampled inside the brokers. Other measures come from the history.
+inline bool is_sampled_in_cluster(Measure measure) {
+  return measure == Measure::replica_lag || measure == Measure::time_without_leader;
+}
+
 /// A property's bounds, in the unit of its samples.
 struct Bounds {
   explicit Bounds(const Property& property);

@@ -41,11 +41,22 @@ class Renumbering {
     return found == names_.end() ? name : found->second;
   }
 
+  bool is_removed(const std::string& name_now) const {
+    return std::ranges::any_of(names_, [&](const auto& renamed) {
+      return renamed.first.substr(0, renamed.first.rfind('-')) == name_now;
+    });
+  }
+
   void rename_nodes(Scenario& scenario) const {
     for (FaultSpec& fault : scenario.faults) {
-      for (std::string* word : {&fault.node, &fault.peer}) {
+      std::vector<std::string*> words{&fault.node, &fault.peer};
+      for (NodeGroups::Group& group : fault.groups.groups) words.push_back(&group.members);
+      for (std::string* word : words) {
         NodeNames names = names_in_list(*word);
         for (std::string& name : names) name = name_now(name);
+        // A group goes on without a node that was removed.
+        if (!fault.groups.empty() && names.size() > 1)
+          std::erase_if(names, [this](const std::string& name) { return is_removed(name); });
         *word = fmt::format("{}", fmt::join(names, ", "));
       }
     }

@@ -143,8 +143,9 @@ struct Knob {
 
 /// Selects the checkers for the run, and states what they require.
 struct Checks {
-  bool log = true;         // Whether to check the history of the clients.
-  bool invariants = true;  // Whether to check the brokers' logs from the inside.
+  bool log = true;           // Whether to check the history of the clients.
+  bool linearizable = true;  // Whether to read the ends of the logs, and check real-time order.
+  bool invariants = true;    // Whether to check the brokers' logs from the inside.
   /// The time within which 99% of sends must be acknowledged.
   std::optional<Duration> produce_p99{};
   /// Anomalies that fail the run even though they break no guarantee of the broker.
@@ -170,6 +171,7 @@ struct Checks {
 };
 
 enum class Measure : std::uint8_t {
+  none,                // The property has a command instead.
   produce_latency,     // The time from a send to its acknowledgement.
   end_to_end_latency,  // The time from a send to the first poll that returns its record.
   throughput,          // The number of acknowledged records in each second.
@@ -178,16 +180,27 @@ enum class Measure : std::uint8_t {
   time_without_leader,  // The continuous time for which a partition has no leader.
 };
 
-/// A bound on a measure, which the scenario's author states.
+/// A program with its arguments. In a file it may also be a text, which the shell runs.
+struct CommandWords {
+  std::vector<std::string> words;
+
+  bool operator==(const CommandWords&) const = default;
+};
+
+/// What the scenario's author demands of a run: a bound on a measure, or a command that finds no
+/// violation in the history.
 struct Property {
-  std::string name;  // If this is empty, the measure's name is used.
-  Measure measure = Measure::produce_latency;
+  std::string name;  // If this is empty, the measure's name or the command is used.
+  Measure measure = Measure::none;
   std::optional<ConfigText> at_most;  // A duration or a number, depending on the measure.
   std::optional<ConfigText> at_least;
   Ratio share{1, 1};                // The share of samples that must be within the bounds.
   std::vector<std::string> topics;  // An empty list means all topics.
   Duration from{};
   std::optional<Duration> until;  // The default is the end of the workload.
+  CommandWords command{};
+  std::string directory{};  // Where the command runs. Default: the folder of the scenario's file.
+  Duration timeout = 1min;  // In real time, for each run of the command.
 
   bool operator==(const Property&) const = default;
 };

@@ -10,7 +10,8 @@ std::vector<std::string> tolerated(const Scenario& scenario) {
   std::vector<std::string> names = scenario.tolerate;
   namespace anomaly = checkers::anomaly;
   std::vector<std::string_view> unpromised{anomaly::int_send_skip, anomaly::lost_acks_1,
-                                           anomaly::lost_acks_0, anomaly::lost_by_group};
+                                           anomaly::lost_acks_0, anomaly::lost_by_group,
+                                           anomaly::stale_end};
   if (std::ranges::any_of(spec_of(scenario).producers,
                           [&](const Producer& one) { return may_reorder(scenario, one); }))
     unpromised.insert(unpromised.end(), {anomaly::nonmonotonic_send, anomaly::int_nonmonotonic_send,

@@ -10,9 +10,11 @@
 #include "broker/node/format.h"
 #include "broker/replica/repair/durable_extents.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/cluster/leader_observer.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/workloads/end_reader.h"
 
 namespace faultline::harness {
 namespace {
@@ -59,6 +61,9 @@ std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_
                           kind == Target::Kind::followers;
   if (has_program_brokers(scenario) && !is_replica)
     return "the brokers are a program, so only leaders and followers are known";
+  if (scenario.real &&
+      (kind == Target::Kind::next_controller || kind == Target::Kind::replaceable_broker))
+    return "only the simulator knows who has this role";
 
   switch (kind) {
     case Target::Kind::leader: return why_no_replica(scenario, name, false);
@@ -130,7 +135,8 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
       .usual_victims = brokers,
       .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
       .own_faults = {FaultKind::stop, FaultKind::rename_host},
-      .files = server_files(scenario)};
+      .files = server_files(scenario),
+      .observers = {std::string(end_reader_name), std::string(leader_observer_name)}};
 
   if (is_cluster(scenario)) {
     topology.own_faults.insert(

@@ -124,7 +124,7 @@ std::string Recording::note(const std::string& name, const client::ClientError& 
 
 std::uint64_t Recording::memory_bytes() const {
   const checkers::LogHistory& history = recorder.history();
-  return history.operations.size() * bytes_per_operation +
+  return (history.operations.size() + end_reader.read_count()) * bytes_per_operation +
          history.records.size() * bytes_of_a_record;
 }
 

@@ -16,6 +16,7 @@
 #include "broker/client/producer/producer_config.h"
 #include "harness/systems/kafka/verify/plan.h"
 #include "harness/systems/kafka/workloads/client_history.h"
+#include "harness/systems/kafka/workloads/end_reader.h"
 #include "runtime/env.h"
 
 namespace faultline::harness::verify {
@@ -92,6 +93,7 @@ class Recording final : public ClientHistory {
   /// The number of times that clients got each kind of error.
   std::map<std::string, std::uint64_t> errors;
   std::vector<LeaderChange> leader_changes;
+  EndReader end_reader{*this};
   std::uint64_t acknowledged = 0;  // The number of acknowledged sends.
   std::uint64_t failed = 0;        // The number of failed sends, including indefinite sends.
   std::uint64_t waiting = 0;       // The number of sends in flight.

@@ -15,6 +15,7 @@ namespace {
 constexpr std::int32_t usual_replicas = 3;
 constexpr std::int32_t members_of_a_group = 2;
 constexpr Duration start_check_interval = 20ms;
+constexpr Duration end_reader_pause = 300ms;
 
 // A metadata request must not recreate a topic that the cluster has lost or that was just removed.
 Plan without_auto_creation(Plan plan) {
@@ -28,7 +29,8 @@ Verification::Verification(Env& env, Plan plan)
     : plan_(without_auto_creation(std::move(plan))),
       recording_(env, plan_),
       admin_(env, plan_.cluster),
-      clients_(env.tasks) {}
+      clients_(env.tasks),
+      end_reader_(env.tasks) {}
 
 client::ClientResult<std::size_t> Verification::connect() {
   const client::Metadata metadata =
@@ -96,6 +98,13 @@ Result<> Verification::start() {
     });
   }
   clients_.spawn("verify.watcher", [this] { watch_leaders(recording_); });
+  end_reader_.spawn("verify.ends", [this, brokers = admin_.cluster().metadata().brokers] {
+    recording_.end_reader.run(recording_.env, {.cluster = plan_.cluster,
+                                               .brokers = brokers,
+                                               .partitions = all_partitions(),
+                                               .fetched = recording_.partitions_of(plan_.name),
+                                               .mean_pause = end_reader_pause});
+  });
 
   const auto laggard = [this]() -> std::string {
     // The other clients wait for the writer's records.
@@ -208,6 +217,8 @@ Result<> Verification::let_groups_catch_up() {
 void Verification::stop() {
   recording_.load_has_ended = recording_.stopping = true;
   clients_.join();
+  end_reader_.cancel();
+  end_reader_.join();
 }
 
 FinalRead Verification::read_to_end() { return verify::read_to_end(recording_, all_partitions()); }

@@ -73,6 +73,7 @@ class Verification {
   client::Admin admin_;
   std::vector<Resource> made_;
   TaskGroup clients_;
+  TaskGroup end_reader_;
 };
 
 }  // namespace faultline::harness::verify

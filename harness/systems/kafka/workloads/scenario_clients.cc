@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/systems/kafka/linearizability.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/admin_load.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
@@ -77,6 +78,16 @@ ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.ru
   reader_ = run_.add_node("final-reader", [this, number = senders_++](Env& env) {
     run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
   });
+  // It is not in the topology, so no fault cuts it off from a broker.
+  if (checks_linearizability(run_.scenario)) {
+    end_reader_node_ = run_.add_node(std::string(end_reader_name), [this](Env& env) {
+      end_reader_.run(env, end_reader_options(state_));
+    });
+  }
+}
+
+void ScenarioClients::start() {
+  if (end_reader_node_ != sim::no_node) run_.world.restart(end_reader_node_, Duration{});
 }
 
 bool ScenarioClients::create_topics() {

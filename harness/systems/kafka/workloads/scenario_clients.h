@@ -6,6 +6,7 @@
 #include <deque>
 #include <string>
 
+#include "harness/systems/kafka/workloads/end_reader.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {
@@ -20,6 +21,8 @@ class ScenarioClients {
   /// Runs the world. Returns: whether the topics were made in time.
   bool create_topics();
   void create_topics_again(Duration delay);
+  /// Starts the end reader. The harness starts the scenario's own clients.
+  void start();
   /// Records whether any client has sent or read a record so far. This excludes the final reader,
   /// which runs later in a fault-free cluster.
   void note_end_of_workload();
@@ -32,6 +35,7 @@ class ScenarioClients {
   /// Returns how many sender ids have been allocated (record_number.h).
   std::uint32_t senders() const { return senders_; }
   const FinalReads& reads() const { return reads_; }
+  const EndReader& end_reader() const { return end_reader_; }
   Time stopped_at() const { return stopped_at_; }
   bool have_achieved() const { return have_achieved_; }
   bool have_finished() const { return have_finished_; }
@@ -55,7 +59,9 @@ class ScenarioClients {
   std::uint32_t senders_ = 0;
   sim::NodeId setup_ = sim::no_node;
   sim::NodeId reader_ = sim::no_node;
+  sim::NodeId end_reader_node_ = sim::no_node;
   // These members change, and exist only in memory.
+  EndReader end_reader_{state_};
   std::deque<Client> clients_;
   FinalReads reads_;
   Time stopped_at_{};

@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 
-namespace faultline::cli {
+namespace faultline::sim::proxy {
 
 class FreePorts {
  public:
@@ -20,4 +20,4 @@ class FreePorts {
   std::set<std::uint16_t> taken_;  // This set includes the ports that next() has returned.
 };
 
-}  // namespace faultline::cli
+}  // namespace faultline::sim::proxy

@@ -1,4 +1,4 @@
-#include "cli/cluster/free_port.h"
+#include "sim/proxy/free_port.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -11,7 +11,7 @@
 #include <cstring>
 #include <random>
 
-namespace faultline::cli {
+namespace faultline::sim::proxy {
 namespace {
 
 // Linux assigns ports 32768 and higher to outgoing connections. Such a connection could take a
@@ -35,7 +35,7 @@ int try_port(std::uint16_t port) {
   return error;
 }
 
-/// Keeps other `cluster up` commands from choosing the port before its node has bound it. Returns
+/// Keeps other Faultline processes from choosing the port before its node has bound it. Returns
 /// false if one of them has chosen it. The claim is an abstract socket, which stays open until this
 /// process exits.
 bool claim_port(std::uint16_t port) {
@@ -66,4 +66,4 @@ Result<std::uint16_t> FreePorts::next() {
   return Error(Errc::io_error, std::string("no free port: ") + std::strerror(error));
 }
 
-}  // namespace faultline::cli
+}  // namespace faultline::sim::proxy

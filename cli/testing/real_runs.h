@@ -1,0 +1,31 @@
+// What `run --real` adds to `run`: the scenario for real servers, and the results that its workers
+// bring back, because no seed can be run again to learn more.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "harness/campaign/seed_report.h"
+#include "harness/why/investigate.h"
+
+namespace faultline::cli {
+
+/// Fits the failure's scenario to real servers, and drops what it knows of a simulated run.
+/// Errors: invalid_argument, with a message that begins with `file`.
+Result<> make_real(harness::Failure& failure, const std::string& file,
+                   const harness::RealSite& site, bool skips_unsupported);
+
+/// What a worker says about one seed.
+struct RealSeed {
+  harness::SeedReport report;
+  reports::Explanation explanation;
+  std::string write_error;  // Empty if the artifact was written, or none was asked for.
+};
+
+/// Runs the seed in this process, and writes its artifact unless `folder` is empty. Returns: the
+/// text for real_seed_from().
+std::string run_real_seed(const harness::Failure& failure, const harness::RunOptions& watching,
+                          const std::string& folder);
+RealSeed real_seed_from(const std::string& text);
+
+}  // namespace faultline::cli

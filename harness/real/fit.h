@@ -1,0 +1,25 @@
+// Decides what of a scenario can happen to real servers. No fault is accepted and then ignored:
+// whatever needs the simulator is taken out of the scenario, and named.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "harness/scenario/scenario.h"
+#include "reports/row.h"
+
+namespace faultline::harness {
+
+/// Returns whether a signal or the proxy can do this to a real process.
+bool can_hit_real_servers(FaultKind kind);
+
+/// Returns the scenario for real servers at `site`. Its RealSite::left_out has what was removed.
+/// Errors: unsupported, with a message for the user, if it cannot run even without those parts.
+Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site);
+
+/// Returns the rows of System::conditions() for a real run. `unchecked` names the checks that need
+/// the simulator. Requires: scenario.real is set.
+std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::string& unchecked);
+
+}  // namespace faultline::harness

@@ -1,0 +1,30 @@
+// Servers that the harness cannot look into: unmodified programs in the simulator
+// (harness/programs/server_programs.h), or real processes (harness/real/real_servers.h).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/scenario/scenario.h"
+#include "reports/row.h"
+
+namespace faultline::harness {
+
+class ExternalServers {
+ public:
+  virtual ~ExternalServers() = default;
+
+  /// Runs the world until all servers are ready. Returns: false, with a finding, if a server is not
+  /// ready in time. If a server fails before all were ready for the first time, the run ends at
+  /// once and has tested nothing.
+  virtual bool await_ready() = 0;
+  /// Injects a `stop` fault. Returns: whether `node` is one of these servers.
+  virtual bool on_fault(const FaultSpec& fault, const std::string& node) = 0;
+  /// The simulator has paused or resumed `node`, which may be any node.
+  virtual void on_pause(const std::string& /*node*/, bool /*is_paused*/) {}
+  /// Adds the counters to the result, and a finding if a server could not be tested.
+  virtual void check() = 0;
+  virtual std::vector<reports::Row> status() const = 0;
+};
+
+}  // namespace faultline::harness

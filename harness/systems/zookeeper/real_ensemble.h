@@ -1,0 +1,23 @@
+// The servers of `run --real`. They get the settings that they would have in the simulator, except
+// that `reconfig` is off.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/run/external_servers.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness::zk {
+
+/// The checks that need the order of transactions, for the row "not checked".
+inline constexpr const char* checks_inside_servers =
+    "sessions, watches, recipes, replicas, final power loss";
+
+/// Implements System::fit_to_real_servers().
+Result<std::vector<std::string>> fit_to_real_ensemble(Scenario& scenario);
+
+std::unique_ptr<ExternalServers> add_real_ensemble(Run& run);
+
+}  // namespace faultline::harness::zk
