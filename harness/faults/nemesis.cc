@@ -315,6 +315,12 @@ void Nemesis::end_process(const FaultSpec& fault, const std::string& name) {
     world_.kill(node);
   }
   world_.restart(node, fault.restart_after->low);
+
+  // A pause ends with its process. Otherwise a later pause would be taken as applied already.
+  applied_[name].paused = false;
+  for (const std::size_t index : in_force_) {
+    if (scenario_.faults[index].kind == FaultKind::pause) std::erase(active_[index].nodes, name);
+  }
 }
 
 void Nemesis::apply_states(FaultKind kind) {

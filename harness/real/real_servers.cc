@@ -87,15 +87,21 @@ class RealServer {
     // Killing the node unwinds this fiber.
     struct Kill {
       RealServer& server;
+      bool has_seen_exit = false;
       ~Kill() {
+        // A paused node does not notice that its process has died.
+        const std::optional<sim::process::Exit> exit = server.process_->exit();
+        if (exit && !has_seen_exit && !server.restart_after_)
+          server.fail(server.how_it_ended(*exit));
         server.signal(SIGKILL);
         server.is_started_ = server.is_ready_ = false;
       }
     };
-    const Kill kill{*this};
+    Kill kill{*this};
 
     TRY(read_output(node));
     while (!process_->exit()) TRY(sleep_until(env.clock.now() + exit_poll_interval));
+    kill.has_seen_exit = true;
     return *process_->exit();
   }
 
@@ -141,7 +147,7 @@ class RealServer {
 
   void fail(const std::string& how) {
     if (failure_.empty()) failure_ = how;
-    run_.events.add("server.gave_up", "failed: " + how);
+    run_.events.add({"server.gave_up", name_, "failed: " + how});
     if (run_.began() == Time{}) return;  // RealServers reports a failed set-up.
     run_.report({.anomaly = std::string(checkers::anomaly::server_exited),
                  .sentence = name_ + " failed: " + how});

@@ -202,17 +202,16 @@ class TraceWriter {
     if (message.at("sent").get<double>() < begin_) return;
     const std::string name = text_of(message, "kind");
     const bool has_arrived = message.contains("arrived");
-    const PageJson slice{{"dur", 0}, {"bind_id", ++last_id_}};
     PageJson& sent = add("X", text_of(message, "from"), message.at("sent"), name, "sent");
-    sent.update(slice);
-    sent["flow_out"] = has_arrived;
+    sent["dur"] = 0;
     sent["args"] = {
         {"to", message.at("to")}, {"text", message.at("text")}, {"arrived", has_arrived}};
+    // Perfetto reports an error for an id of a flow that has no direction.
     if (!has_arrived) return;
 
-    PageJson& received = add("X", text_of(message, "to"), message.at("arrived"), name, "received");
-    received.update(slice);
-    received["flow_in"] = true;
+    sent.update({{"bind_id", ++last_id_}, {"flow_out", true}});
+    add("X", text_of(message, "to"), message.at("arrived"), name, "received")
+        .update({{"dur", 0}, {"bind_id", last_id_}, {"flow_in", true}});
   }
 
   // The columns of a state are those of diagram_json.cc.

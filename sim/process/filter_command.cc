@@ -84,14 +84,17 @@ Result<Filtered> run_filter(const Command& command, std::string_view input, Dura
   const Descriptor ended = descriptor_of_process(child);
   const auto started = std::chrono::steady_clock::now();
   const auto is_late = [&] { return std::chrono::steady_clock::now() - started >= timeout; };
-  while (!ended.is_ready(POLLIN) && !is_late()) {
+  // A child of the command may print violations after the command itself has ended.
+  const auto is_done = [&] { return !output.reading && ended.is_ready(POLLIN); };
+  while (!is_done() && !is_late()) {
     std::array files{pollfd{output.reading.number(), POLLIN, 0},
-                     pollfd{errors.reading.number(), POLLIN, 0}, pollfd{ended.number(), POLLIN, 0}};
+                     pollfd{errors.reading.number(), POLLIN, 0},
+                     pollfd{output.reading ? -1 : ended.number(), POLLIN, 0}};
     ::poll(files.data(), files.size(), 100);
     read_some();
   }
 
-  const bool has_ended = ended.is_ready(POLLIN);
+  const bool has_ended = is_done();
   watcher.reset();
   filtered.exit = wait_for_exit(child);
   if (!has_ended) return Error(Errc::timed_out, "it had not ended at its 'timeout'");

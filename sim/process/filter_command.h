@@ -15,8 +15,8 @@ struct Filtered {
   std::string errors;  // Its last kilobytes.
 };
 
-/// Blocks until the command has ended, and then kills whatever it has left running.
-/// Errors: not_found; timed_out; resource_exhausted. The detail is a message for the user.
+/// Blocks until the command has ended and its stdout is closed, and then kills whatever it has left
+/// running. Errors: not_found; timed_out; resource_exhausted. The detail is a message for the user.
 Result<Filtered> run_filter(const Command& command, std::string_view input, Duration timeout);
 
 }  // namespace faultline::sim::process

@@ -81,6 +81,10 @@ class Commands(Case):
         summary = json.loads((self.folder / "out/s-seed-1/report.json").read_text())
         self.assertEqual(summary["headline"], "'mine' is violated")
 
+    def test_late_output_counts_and_an_empty_command_is_refused(self):
+        self.with_command(1, "(sleep 0.2; echo wrong) &")
+        self.assertIn("expected a program", self.with_command(2, " ").stderr)
+
     def test_a_crash_that_a_pipeline_hides_is_mentioned(self):
         said = self.with_command(0, "python3 absent.py | cat").stdout
         self.assertIn("1 of them wrote to stderr", said)
@@ -117,6 +121,18 @@ class Words(Case):
 
     def test_a_server_that_is_still_stopping_at_the_end_comes_back(self):
         self.run_text(0, THREE + '[[fault]]\nat = "5.999s"\nkind = "stop"\nrestart_after = "60s"\n')
+
+    def test_a_pause_holds_although_an_earlier_one_outlasts_its_process(self):
+        faults = self.faults_of(
+            QUIET.replace("1s", "4s")
+            + """fault = [
+                { at = "500ms", kind = "pause", for = "1s" },
+                { at = "1s", kind = "kill", restart_after = "50ms" },
+                { at = "1300ms", kind = "pause", for = "2s" },
+            ]"""
+        )
+        pauses = [(fault["begin"], fault["end"]) for fault in faults if fault["name"] == "pause"]
+        self.assertEqual(pauses, [(0.5, 1), (1.3, 3.3)])
 
     def test_a_random_seed_is_printed_and_replays(self):
         ran = self.run_text(0, QUIET, "--seed", "random", "--json")
@@ -183,6 +199,8 @@ class Exports(Case):
         ]
         told = [event["name"] for event in events if event.get("cat") == "chain"]
         self.assertEqual(told, [cause["text"] for cause in chain])
+        flows = [event for event in events if "bind_id" in event]
+        self.assertTrue(all(event.get("flow_in") or event.get("flow_out") for event in flows))
         self.assertEqual({event["ph"] for event in events}, set("MibeXC"))
         self.assertTrue(all(event.get("ts", 0) >= 0 for event in events))
 

@@ -98,7 +98,7 @@ class Run(Case):
             self.assertEqual(impact["acks_all"]["lost"], 0, world)
 
         self.assertRegex(ran.stderr, "does not replay")
-        self.assertRegex(ran.stderr, "not checked .* need the simulator")
+        self.assertRegex(ran.stderr, "not checked +invariants")
         self.assertRegex(ran.stderr, "Why lost-acks-1:\n.*broker-")
         report = self.folder / "out/acks-1-loss-real-seed-1"
         self.assertIn("this run does not replay", (report / "report.html").read_text())
@@ -141,6 +141,19 @@ class Run(Case):
         during_cut = {one["leader"] for one in log["leaders"]["items"] if one["at"] < 4} - {""}
         self.assertGreater(len(during_cut), 1)
 
+    def test_what_retention_deletes_is_no_loss(self):
+        limits = 'config = { "segment.bytes" = 4096, "retention.bytes" = 8192 }'
+        text = CLUSTER.replace("6s", "3s").replace('"orders" }', f'"orders", {limits} }}')
+        text = text.replace('consumer = [{ name = "reader" }]', "")
+        result = self.run_real(text, "--set", "cluster.config.log.retention.check.interval.ms=200")
+        self.assertIn("retention.bytes deletes", json.dumps(result))
+
+    def test_a_server_that_dies_while_it_is_paused_is_a_finding(self):
+        command, paused = self.start_paused_run(fault("kill", at="3s", node="broker-0"), "4s")
+        os.kill(paused, signal.SIGKILL)
+        self.assertIn("broker-0 failed: it got signal 9", command.stdout.read())
+        self.assertEqual(command.wait(), 3)
+
     def test_what_needs_the_simulator_is_refused_by_name_or_left_out(self):
         text = CLUSTER.replace("6s", "1s") + fault("kill") + fault("power_loss")
         text += fault("pause", node="actor", when="log_truncated") + fault("bit_rot")
@@ -159,8 +172,12 @@ class Run(Case):
             self.assertIn(reason, self.call(2, "run", name, "--real", "--skip-unsupported").stderr)
         self.call(2, "run", "s.toml", "--real", "--shrink")
 
-    def start_paused_run(self):
-        text = CLUSTER.replace("6s", "100s") + fault("pause", at="0s", node="broker-0", for_="90s")
+    def start_paused_run(self, more="", duration="100s"):
+        """Returns the command, and the process of the broker that it has paused."""
+        text = CLUSTER.replace("6s", duration) + fault(
+            "pause", at="0s", node="broker-0", for_="90s"
+        )
+        text += more
         (self.folder / "s.toml").write_text(text)
         command = subprocess.Popen(
             [PROGRAM, "run", "s.toml", "--real"],
@@ -172,23 +189,23 @@ class Run(Case):
         )
         self.addCleanup(command.stdout.close)
 
-        def is_paused(process):
-            return ") T " in pathlib.Path(f"/proc/{process}/stat").read_text()
+        def paused_broker():
+            for process, words in self.processes().items():
+                if (
+                    "broker" in words
+                    and ") T " in pathlib.Path(f"/proc/{process}/stat").read_text()
+                ):
+                    return process
 
-        eventually(
-            lambda: any(
-                is_paused(id) for id, words in self.processes().items() if "broker" in words
-            )
-        )
-        return command
+        return command, eventually(paused_broker)
 
     def test_ctrl_c_leaves_nothing_behind(self):
-        command = self.start_paused_run()
+        command, _ = self.start_paused_run()
         os.killpg(command.pid, signal.SIGINT)
         self.assertEqual(command.wait(60), 130)
 
     def test_neither_does_sigkill(self):
-        command = self.start_paused_run()
+        command, _ = self.start_paused_run()
         command.kill()
         command.wait()
         eventually(lambda: not self.processes())

@@ -230,7 +230,7 @@ def the_player_shows_each_instant():
 
 def the_player_shows_the_servers_of_zookeeper():
     open_report_of("zookeeper/isolated-leader")
-    browser.evaluate("[...document.querySelectorAll('#player-strip .band')].at(-1).onclick()")
+    browser.evaluate("document.querySelectorAll('#player-strip .band')[2].onclick()")
     assert len(browser.visible("#player .node.down")) == 1
     assert len(browser.visible("#player-logs .replica")) == 3
 

@@ -13,7 +13,7 @@ namespace faultline::harness {
 
 /// The checks that look into the brokers, for the row "not checked".
 inline constexpr const char* checks_inside_brokers =
-    "invariants of replicas and quorum, final power loss";
+    "invariants of replicas, quorum and retention, final power loss";
 
 /// Implements System::fit_to_real_servers().
 Result<std::vector<std::string>> fit_to_real_brokers(Scenario& scenario);

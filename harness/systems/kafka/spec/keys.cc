@@ -241,7 +241,8 @@ static void describe(Fields& fields, Pipeline& pipeline) {
 
 static void read_value(const Source& source, CommandWords& command) {
   if (source.node.kind == Node::Kind::text) {
-    command.words = {"sh", "-c", source.node.text};
+    if (source.node.text.find_first_not_of(" \t\n") != std::string::npos)
+      command.words = {"sh", "-c", source.node.text};
   } else {
     read_value(source, command.words);
   }

@@ -159,6 +159,20 @@ class FinalReader {
     return state_.served_logs(partition);
   }
 
+  // RetentionMonitor hears each deletion of a simulated broker, and checks it. Of other brokers
+  // only the result is known.
+  void accept_retention(const TopicPartition& partition, std::int64_t first_offset) {
+    const std::string_view limit =
+        state_.topic_setting(partition.topic, "retention.bytes", "log.retention.bytes", "-1");
+    if (state_.served_logs || limit.starts_with('-')) return;
+    std::int64_t& deleted_below = state_.deleted_below[partition];
+    if (first_offset <= deleted_below) return;
+    deleted_below = first_offset;
+    state_.run.result.exemptions.push_back(
+        {to_string(partition) + " below offset " + std::to_string(first_offset),
+         "retention.bytes deletes records, and only the simulator sees whether it was right to"});
+  }
+
   // Reads the whole partition as a single poll in the history. The end offset is determined during
   // that poll.
   bool read(const TopicPartition& partition) {
@@ -215,6 +229,7 @@ class FinalReader {
       return give_up(Error(Errc::closed, "the compacted log was replaced during the read"));
 
     state_.complete_poll(operation, given);
+    accept_retention(partition, records.empty() ? *end : records.front().offset);
     if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
     // Skip these checks while other clients are active, because deletions and new records then
     // change the brokers' responses.

@@ -47,6 +47,15 @@ Verdict verdict_on(const TimedCalls& calls, RealTimeRules rules = {}) {
     }
   }
 
+  // Without a last read of all records, those that no call has read would count as lost.
+  std::vector<LogRecord> all;
+  for (std::int64_t offset = 0;
+       offset < std::ranges::count(calls, TimedCall::Kind::append, &TimedCall::kind); ++offset)
+    all.push_back({partition, offset, offset});
+  const Time end(2 * std::ssize(calls) * 1ms);
+  recorder.complete_poll(recorder.invoke_poll(static_cast<std::int32_t>(calls.size()), end, false),
+                         end, Outcome::ok, all);
+
   LogPromises promises;
   promises.real_time = std::move(rules);
   promises.tolerated.emplace_back(anomaly::stale_end);
@@ -116,7 +125,7 @@ TEST_CASE("real-time order: it is violated exactly if no order of the operations
     const TimedCalls calls = random_calls(random);
     const Verdict verdict = verdict_on(calls);
     REQUIRE(has_count(verdict, anomaly::not_linearizable) == !has_an_order(calls));
-    REQUIRE(verdict.linearizability.operations == calls.size());
+    REQUIRE(verdict.linearizability.operations == calls.size() + 1);
     violated += has_count(verdict, anomaly::not_linearizable) ? 1 : 0;
   }
   CHECK(violated > histories / 5);

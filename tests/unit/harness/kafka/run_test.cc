@@ -469,8 +469,11 @@ TEST_CASE(
   const checkers::Names& names = result.history.names;
   std::map<std::string, int> starts;
   for (const auto& [process, name] : names.processes) ++starts[name];
-  REQUIRE(starts == std::map<std::string, int>{
-                        {"writer-0", 1}, {"writer-1", 1}, {"reader-0", 2}, {"final-reader", 1}});
+  REQUIRE(starts == std::map<std::string, int>{{"writer-0", 1},
+                                               {"writer-1", 1},
+                                               {"reader-0", 2},
+                                               {"final-reader", 1},
+                                               {"end-reader", 2}});
   REQUIRE(names.value(record_number(1, 17)) == "writer-1#17");
   REQUIRE(names.nodes.size() == 1);
   for (const checkers::LogOperation& operation : result.history.operations) {

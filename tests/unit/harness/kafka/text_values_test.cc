@@ -8,11 +8,12 @@ using namespace faultline::harness;
 TEST_CASE("text values: durations carry their unit, largest first") {
   REQUIRE(parse_duration("250ms") == Duration(250ms));
   REQUIRE(parse_duration("1h30m") == Duration(90min));
+  REQUIRE(parse_duration("1.5s") == Duration(1500ms));
   REQUIRE(parse_duration("-3s") == Duration(-3s));
   REQUIRE(parse_duration("0s") == Duration(0));
   REQUIRE(parse_duration("7d") == Duration(168h));
   for (const char* bad :
-       {"", "-", "5", "s", "1.5s", "5 s", "1m2h", "1s2s", "5S", "--1s", "9999999999d"}) {
+       {"", "-", "5", "s", "1.s", "1,5s", "5 s", "1m2h", "1s2s", "5S", "--1s", "9999999999d"}) {
     INFO(bad);
     REQUIRE_FALSE(parse_duration(bad).has_value());
   }
