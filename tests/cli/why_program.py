@@ -46,7 +46,7 @@ CHAINS = {
     "kafka-15489": "cut off from all voters.*still led in term.*was killed",
     "kafka-16147": r"was given (orders-\d).*was given \1.*committed offset \d+ for \1",
     "kafka-16352": "held back.*stopped being the coordinator",
-    "kafka-16541": "began to lead.*lost power.*counted .* as synced",
+    "kafka-16541": "began to lead.*lost power.*where the epoch file has",
     "kafka-17754": (
         "lost packets.*a late EndTxn request.*an abort marker.*asked to end.*committed the "
         "transaction"

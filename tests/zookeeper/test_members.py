@@ -5,6 +5,7 @@ FAULTLINE_PREVIOUS names an older program, from which the last test upgrades.
 
 import json
 import os
+import socket
 import subprocess
 
 from bench.versus.clusters import wait_for
@@ -81,6 +82,18 @@ class Members(Case):
         self.await_health(five, ["not_a_member"])
         self.ensemble.kill(4, 5)
         self.await_health(three)
+
+    def test_a_server_gets_its_vote_although_the_check_of_another_takes_seconds(self):
+        three, five = (1, 2, 3), (1, 2, 3, 4, 5)
+        self.found(three)
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0), backlog=1000))
+        _, rest = self.ensemble.lines[4].split(":", 2)[1:]
+        self.ensemble.lines[4] = f"server.4=127.0.0.1:{silent.getsockname()[1]}:{rest}"
+        self.roll(three, five)
+        self.ensemble.start([4])
+        self.ensemble.configure(5, five)
+        self.ensemble.start([5])
+        self.await_voters(4)
 
     def test_a_single_voter_of_three_participants_is_not_healthy(self):
         self.found((1,))

@@ -49,9 +49,11 @@ raft::VoterSet NextStart::voters_to_dial() const {
 std::map<std::int32_t, Endpoint> NextStart::unusual_addresses() const {
   const ServerConfig& next = next_ ? *next_ : running_;
   const Members logged = replica_.state().configuration().members;
+  // A server that is not at its logged address dials the lines of its file, even with reconfig.
+  const bool dials_file = !next.is_reconfig_enabled || replica_.node().has_moved();
   std::map<std::int32_t, Endpoint> addresses;
   for (const auto& [id, line] : next.members) {
-    const bool is_dialled = !next.is_reconfig_enabled && id != running_.id &&
+    const bool is_dialled = dials_file && id != running_.id &&
                             replica_.core().voters().find(raft::NodeId(id)) != nullptr;
     if (is_dialled && logged.contains(id) && logged.at(id).address != line.address)
       addresses[id] = line.address;
