@@ -41,6 +41,14 @@ raft::VoterSet NextStart::voters_to_dial() const {
     if (!next.is_reconfig_enabled && line != next.members.end())
       voter.endpoint = to_string(line->second.address);
   }
+
+  // A rolling restart removes a voter by leaving it out. Its logged name may be long gone, and that
+  // does no harm while the file has a majority.
+  const auto is_left_out = [&](const raft::Voter& voter) {
+    return !next.is_reconfig_enabled && !next.members.contains(voter.key.node.value());
+  };
+  const auto left_out = static_cast<std::size_t>(std::ranges::count_if(voters, is_left_out));
+  if (voters.size() - left_out >= logged.majority()) std::erase_if(voters, is_left_out);
   return raft::VoterSet(std::move(voters));
 }
 
