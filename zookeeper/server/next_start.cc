@@ -43,7 +43,7 @@ raft::VoterSet NextStart::voters_to_dial() const {
   }
 
   // A rolling restart removes a voter by leaving it out. Its logged name may be long gone, and that
-  // does no harm while the file has a majority.
+  // does not matter while the file has a majority.
   const auto is_left_out = [&](const raft::Voter& voter) {
     return !next.is_reconfig_enabled && !next.members.contains(voter.key.node.value());
   };
