@@ -39,8 +39,17 @@ class AbortedBatches {
 /// A hash of the checksums of the purged batches that one pass has read, or 0 if there were none.
 using PurgeDigest = std::uint64_t;
 
-/// Calls `visit` for the other replica's batches from `begin` to `end`. Aborted batches are emptied
-/// first, because this log may no longer know that they were aborted.
+/// Returns whether the log must keep the records of this aborted batch. Without compaction they
+/// belong to the log, and read_uncommitted consumers see them. But a log that was compacted earlier
+/// may no longer know that they were aborted, and would then serve them as committed.
+bool keeps_aborted(const PartitionLog& log, const protocol::BatchView& batch) {
+  const replication::TransactionIndex& transactions = log.producers().transactions();
+  return !log.config().compaction &&
+         transactions.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
+}
+
+/// Calls `visit` for the other replica's batches from `begin` to `end`. Aborted batches that the
+/// log does not keep are emptied first.
 Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read,
                               std::int64_t begin, std::int64_t end, const VisitBatch& visit) {
   PurgeDigest digest = 0;
@@ -66,7 +75,8 @@ Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read
 
       if (batch.is_purged())
         digest = mix64(digest ^ batch.crc(), static_cast<std::uint64_t>(offset) + 1) | 1;
-      TRY(visit(aborted.includes(batch) ? compaction::emptied(batch, false) : batch));
+      const bool is_dropped = aborted.includes(batch) && !keeps_aborted(log, batch);
+      TRY(visit(is_dropped ? compaction::emptied(batch, false) : batch));
       rest = rest.from(given.size());
       offset = batch.next_offset();
     }

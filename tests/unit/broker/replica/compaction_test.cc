@@ -45,7 +45,7 @@ struct CompactingCluster : ReplicaCluster {
   std::string on_disk(BrokerId id) {
     std::vector<protocol::BatchView> batches;
     with_replica(id, [&](Partition& replica) {
-      for (std::int64_t offset = 0; offset < replica.log_end_offset();
+      for (std::int64_t offset = replica.log_start_offset(); offset < replica.log_end_offset();
            offset = batches.back().next_offset()) {
         const Result<ReadResult> read = replica.log().read(
             offset, {.upper_bound = INT64_MAX, .max_bytes = 1, .from_disk = true});
@@ -55,12 +55,14 @@ struct CompactingCluster : ReplicaCluster {
     });
     return shown(batches);
   }
-  void damage_and_scrub(BrokerId id, std::int64_t offset) {
+  /// Damages the batch at byte `position` of the segment that holds `offset`.
+  void damage_and_scrub(BrokerId id, std::int64_t offset, std::size_t position = 0) {
     with_replica(id, [&](Partition& replica) {
       const std::string path = replica.log().segments().holding(offset)->path;
       const auto file =
           replica.log().context().disk.open(path, OpenMode::write, no_deadline).value();
-      REQUIRE(file->write_at(30, std::vector{Slice::copy_of("rot")}, no_deadline).has_value());
+      REQUIRE(file->write_at(position + 30, std::vector{Slice::copy_of("rot")}, no_deadline)
+                  .has_value());
       REQUIRE(replica.scrub(offset, 1000).has_value());
     });
     run_for(2s);
@@ -137,6 +139,27 @@ TEST_CASE_METHOD(CompactingCluster,
     damage_and_scrub(2, 2);
     CHECK(on_disk(2) == "1:b=1 5:z=1");
   }
+}
+
+TEST_CASE_METHOD(CompactingCluster,
+                 "compaction: a log that only looks compacted keeps aborted records in a repair") {
+  set_config("table", "cleanup.policy", "delete");
+  write("a=1");
+  write("a=2");
+  write(keyed_batch("b=1", in_transaction));
+  write(protocol::marker_batch(7, 0, {.commit = false}, 0));
+  write("z=1");
+  // With the first batch gone, the copy is shorter than the indexed run, and so does not fit.
+  with_replica(1, [](Partition& leader) { REQUIRE(leader.delete_records_before(1).has_value()); });
+  run_for(2s);
+  const std::string intact = on_disk(1);
+  REQUIRE(intact == "1:a=2 2:b=1 3:marker 4:z=1");
+
+  // Recovery concludes this from a damaged record count.
+  partition(2, name)->log().segments().holding(1)->thinned = true;
+  damage_and_scrub(2, 1, keyed_batch("a=1").size());
+  CHECK(partition(2, name)->log().segments().holding(1)->generation != 0);
+  CHECK(on_disk(2) == intact);
 }
 
 TEST_CASE_METHOD(CompactingCluster,
