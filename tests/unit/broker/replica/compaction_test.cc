@@ -135,6 +135,12 @@ TEST_CASE_METHOD(CompactingCluster,
     damage_and_scrub(1, 0);
     CHECK(on_disk(1) == "0:a=1 1:b=1 2:a 4:marker 5:z=1");
   }
+  SECTION("after compaction was turned off") {
+    set_config("table", "cleanup.policy", "delete");
+    run_for(1s);
+    damage_and_scrub(1, 0);
+    CHECK(on_disk(1) == "0:a=1 1:b=1 2:a 4:marker 5:z=1");
+  }
   SECTION("from one that is more") {
     damage_and_scrub(2, 2);
     CHECK(on_disk(2) == "1:b=1 5:z=1");
