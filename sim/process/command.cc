@@ -155,8 +155,14 @@ std::optional<std::string> directory_with(const std::string& executable,
   }
 
   for (const std::string& directory : directories) {
-    if (::access((std::filesystem::path(directory) / executable).c_str(), X_OK) == 0)
-      return directory;
+    const std::filesystem::path path = std::filesystem::path(directory) / executable;
+    if (::access(path.c_str(), X_OK) != 0) continue;
+
+    // The other programs of its package are beside the target of a link, and not beside the link.
+    std::error_code ignored;
+    const std::filesystem::path target = std::filesystem::read_symlink(path, ignored);
+    return target.is_absolute() && target.filename() == executable ? target.parent_path().string()
+                                                                   : directory;
   }
   return std::nullopt;
 }

@@ -38,7 +38,8 @@ Result<> find_executable(const Command& command);
 
 /// Looks for an executable in PATH, in the active conda environment, and in `patterns` (glob(7)).
 /// Among the matches of a pattern, the highest version is tried first.
-/// Returns: the executable's directory, or nothing if it is not found.
+/// Returns: the executable's directory, or nothing if it is not found. For a link to the same name
+/// elsewhere, that is the directory of its target.
 std::optional<std::string> directory_with(const std::string& executable,
                                           const std::vector<std::string>& patterns);
 

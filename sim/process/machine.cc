@@ -53,6 +53,11 @@ class SupervisedMachine final : public Machine, private Inspector {
     if (const std::shared_ptr<Supervisor> supervisor = running_.lock()) supervisor->wake();
   }
 
+  void hold_timers(bool is_on) override {
+    if (const std::shared_ptr<Supervisor> supervisor = running_.lock())
+      supervisor->hold_timers(is_on);
+  }
+
   Result<> erase_files() override {
     auto fresh = std::make_shared<Container>(container_->options());
     TRY(fresh->open());

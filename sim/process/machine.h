@@ -58,6 +58,9 @@ struct MachineOptions {
   /// random bytes and its schedule come from this seed and not from the world's. Such a start can
   /// be copied (copies.h). Requires: the machine has no disk.
   std::optional<std::uint64_t> start_seed{};
+  /// If set, each restart sees the clocks of a machine that has booted at the last full hour, so
+  /// that it is the same in many runs. Its wall clock is stepped forward when the start ends.
+  bool shares_restarts = false;
   /// If set, a thread that computes for 10 s without a system call does not end the program, but
   /// is preempted. See MachineNotes::was_preempted.
   bool may_be_preempted = false;
@@ -95,6 +98,8 @@ struct MachineNotes {
   /// "log/1 had 512 bytes instead of 700".
   std::vector<std::string> damage{};
   bool was_preempted = false;  // That happened in real time, so the run does not repeat.
+  /// The calls that were served in the longest start, if that left a single process.
+  std::uint64_t start_calls = 0;
 };
 
 class Inspector;
@@ -152,6 +157,9 @@ class Machine {
   /// Sets the program's monotonic clock forward, and fires the timers that are then due. The wall
   /// clock belongs to the node. In real time this does nothing.
   virtual void skip_time(Duration /*step*/) {}
+  /// While this is on, no timer wakes the running process. The network and signals still do, and
+  /// the timers that are due then fire too. In real time this does nothing.
+  virtual void hold_timers(bool /*is_on*/) {}
   /// Discards all files that the program has written, so that it next starts in a fresh container.
   /// Errors: unsupported in real time; as supervised().
   virtual Result<> erase_files() {

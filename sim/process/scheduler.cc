@@ -99,6 +99,10 @@ Duration Scheduler::read_clocks() {
   return Duration(data.wall_offset - std::exchange(wall_offset_, data.wall_offset));
 }
 
+void Scheduler::round_wall_clock_down(Duration unit) {
+  wall_offset_ = vdso_.data().wall_offset -= (wall() % unit).count();
+}
+
 void Scheduler::follow_wall_clock(Duration step) {
   for (Thread& thread : threads) {
     if (thread.wait.follows_wall_clock) thread.wait.deadline -= step;

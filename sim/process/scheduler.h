@@ -65,6 +65,8 @@ class Scheduler {
                      std::optional<clockid_t> clock = std::nullopt) const;
   /// Catches up with the node's clocks. Returns: by how much the wall clock has stepped.
   Duration read_clocks();
+  /// Sets the wall clock back to the last multiple of `unit`, until the next read_clocks().
+  void round_wall_clock_down(Duration unit);
   void follow_wall_clock(Duration step);
   bool waits_for_wall_clock() const;
   /// Charges a read of the cycle counter, which runs at 1 GHz.

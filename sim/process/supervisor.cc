@@ -188,6 +188,7 @@ Result<bool> Supervisor::idle() {
           ? std::clamp(length / silence_per_lateness, polling_interval, lateness_max)
           : polling_interval;
   if (silence_.is_polling) deadline = std::max(deadline, scheduler_.now() + lateness);
+  if (holds_timers_) deadline = no_deadline;
 
   const Result<> woken = changed_.wait(scheduler_.on_node_clock(deadline));
   if (!woken && woken.error() == Errc::cancelled) return woken.error();
@@ -248,6 +249,7 @@ bool Supervisor::serve_call(Thread& thread) {
 Outcome Supervisor::dispatch(Thread& thread) {
   thread.spins = 0;
   scheduler_.count_call();
+  ++calls_;
   const long number = thread.tracee.call_number();
   const CallRow& row = row_of_call(number);
   if (row.handler != nullptr) return row.handler(handlers_, thread);

@@ -29,6 +29,9 @@ class Supervisor {
   bool signal_handlers(int signal);
   /// Makes an idle program read its clocks again.
   void wake() { changed_.notify_all(); }
+  void hold_timers(bool is_on) {
+    if (std::exchange(holds_timers_, is_on) != is_on) wake();
+  }
 
   // These implement Inspector.
   bool listens(std::uint16_t port) const { return handlers_.sockets.listens(port); }
@@ -78,6 +81,8 @@ class Supervisor {
   Handlers handlers_;
   std::vector<pollfd> polled_;
   Silence silence_;
+  bool holds_timers_ = false;
+  std::uint64_t calls_ = 0;
 
   bool is_ahead_ = false;  // The program's first use of the network ends its start.
   std::optional<std::vector<EarlyLine>> early_lines_;  // Set until the world has caught up.

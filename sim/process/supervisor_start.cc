@@ -30,6 +30,7 @@ Duration processor_time_of(pid_t process) {
 void add_notes(MachineNotes& to, const MachineNotes& notes) {
   to.refused_calls.insert(notes.refused_calls.begin(), notes.refused_calls.end());
   to.was_preempted = to.was_preempted || notes.was_preempted;
+  to.start_calls = std::max(to.start_calls, notes.start_calls);
   to.unknown_hosts.insert(notes.unknown_hosts.begin(), notes.unknown_hosts.end());
 }
 
@@ -39,8 +40,11 @@ Result<> Supervisor::start_ahead() {
   const Time begin = next_start_time(env_.clock.now() - start_lateness_max);
   TRY(sleep_until(begin));
   if (scheduler_.end) return {};
+  const bool is_shared = container_.options().shares_restarts && start_ > 1;
+  if (is_shared) container_.skipped_time = Time{} - begin;
   scheduler_.read_clocks();
   scheduler_.clocks().monotonic -= (env_.clock.now() - begin).count();
+  if (is_shared) scheduler_.round_wall_clock_down(1h);
 
   const pid_t last_id = start_ == 1 ? 1 : TRY(container_.skip_to_round_id());
   const Result<ChangedFiles> files = container_.options().traces_calls
@@ -104,6 +108,11 @@ Result<> Supervisor::start_cold() {
   }
   is_ahead_ = false;
   come_to_rest();
+
+  const auto is_of_first = [this](const Thread& one) {
+    return one.process == scheduler_.threads.front().process;
+  };
+  if (std::ranges::all_of(scheduler_.threads, is_of_first)) container_.notes.start_calls = calls_;
   return {};
 }
 

@@ -374,8 +374,18 @@ const std::map<long, CallRow>& call_table() {
 
 const CallRow& row_of_call(long number) {
   static const CallRow newer{CallRow::Treatment::refused, "", ENOSYS};
-  const auto row = call_table().find(number);
-  return row == call_table().end() ? newer : row->second;
+  // Each stop of a program comes here.
+  static const std::vector<const CallRow*> by_number = [] {
+    std::vector<const CallRow*> rows(static_cast<std::size_t>(call_table().rbegin()->first) + 1,
+                                     &newer);
+    for (const auto& [known, row] : call_table()) {
+      if (known >= 0) rows[static_cast<std::size_t>(known)] = &row;
+    }
+    return rows;
+  }();
+  return number >= 0 && number < std::ssize(by_number)
+             ? *by_number[static_cast<std::size_t>(number)]
+             : newer;
 }
 
 std::string name_of_call(long number) {

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "catch2.h"
+#include "runtime/sync.h"
 #include "sim/process/machine.h"
 #include "sim/world.h"
 
@@ -109,6 +110,40 @@ with open("/tmp/seen", "w") as seen:
   const Seen other_file = run_starts(script, 2, 2);
   CHECK(other_file.starts.copied == 1);
   CHECK(other_file.printed != cold.printed);
+}
+
+TEST_CASE("copies: a shared restart is copied at any time, and then has the true time") {
+  const std::string code = std::string(prelude) + R"(
+before = time.monotonic()
+meet_world()
+time.sleep(0.01)
+print(round(time.time()) % 1000, time.monotonic() - before < 1)
+)";
+  const auto restart_at = [&](Duration time) {
+    const std::unique_ptr<Machine> machine =
+        Machine::supervised({.command = {{"/usr/bin/python3", "-BS", "-c", code}},
+                             .hosts = {"app"},
+                             .start_seed = 1,
+                             .shares_restarts = true})
+            .value();
+    Seen seen;
+    World world({.seed = 1});
+    world.add_node("app", {"app"}, [&](Env& env) {
+      const OnLine keep = [&](auto, std::string_view line) { seen.printed = line; };
+      (void)machine->run(env, keep);
+      (void)sleep_until(Time(time));
+      (void)machine->run(env, keep);
+    });
+    take_start_counts();
+    world.run_for(1h);
+    seen.starts = take_start_counts();
+    return seen;
+  };
+
+  CHECK(restart_at(100s).printed == "100 True");
+  const Seen later = restart_at(700s);
+  CHECK(later.starts == StartCounts{.copied = 2});
+  CHECK(later.printed == "700 True");
 }
 
 TEST_CASE("copies: a program that cannot be copied starts cold, with the reason") {
