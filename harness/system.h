@@ -45,6 +45,8 @@ class Deployment {
   virtual bool set_up() { return true; }
   /// The harness is about to start the clients and the faults.
   virtual void start_workload() {}
+  /// May run the world itself, for at most the scenario's duration. Returns: whether it has.
+  virtual bool drive_workload() { return false; }
   /// The scenario's duration is over, and the harness is about to end all faults. May run the
   /// world.
   virtual void stop_workload() {}

@@ -195,10 +195,18 @@ std::string frame_text(const StackFrame& frame) {
                      frame.source.empty() ? "" : ": ", frame.source);
 }
 
+std::string causes_text(const Explanation& explanation, std::size_t lines_max) {
+  return links_text(explanation.chain, lines_max) + history_text(explanation);
+}
+
+std::string stack_and_fix_text(const Explanation& explanation) {
+  const bool has_evidence = explanation.history || explanation.stack;
+  return stack_text(explanation) + (has_evidence && !explanation.fix.empty() ? "\n" : "") +
+         fix_text(explanation.fix);
+}
+
 std::string chain_text(const Explanation& explanation, std::size_t lines_max) {
-  const std::string evidence = history_text(explanation) + stack_text(explanation);
-  return links_text(explanation.chain, lines_max) + evidence +
-         (evidence.empty() || explanation.fix.empty() ? "" : "\n") + fix_text(explanation.fix);
+  return causes_text(explanation, lines_max) + stack_and_fix_text(explanation);
 }
 
 std::string explanation_text(const Explanation& explanation) {

@@ -14,6 +14,9 @@ namespace faultline::reports {
 /// loses links in its middle. It keeps the steps that did the damage, the first fault, and a
 /// program's faults and its first error.
 std::string chain_text(const Explanation& explanation, std::size_t lines_max = SIZE_MAX);
+/// The two parts of chain_text(): up to the stack trace, and from there on.
+std::string causes_text(const Explanation& explanation, std::size_t lines_max = SIZE_MAX);
+std::string stack_and_fix_text(const Explanation& explanation);
 /// If the two steps at the first difference begin alike for too long to see it, returns "..." and
 /// the rest of the run's step. Otherwise returns an empty string.
 std::string hidden_difference(const RecordHistory& history);

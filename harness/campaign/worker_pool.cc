@@ -28,11 +28,18 @@ struct Board {
 };
 
 struct Header {
+  enum class Kind : std::uint64_t { started, message, result };
+
   std::uint64_t seed;
-  std::uint64_t bytes;
-  // 1 if the worker is starting this seed, with no payload. 0 if the seed's result follows.
-  std::uint64_t started;
+  std::uint64_t bytes;  // Of the text that follows.
+  Kind kind;
 };
+
+// In a worker: its pipe to the parent, and the seed in progress.
+struct Assignment {
+  int fd = -1;
+  std::uint64_t seed = 0;
+} assignment;
 
 void write_all(int fd, const void* data, std::size_t bytes) {
   const auto* at = static_cast<const char*>(data);
@@ -43,6 +50,12 @@ void write_all(int fd, const void* data, std::size_t bytes) {
     at += written;
     bytes -= static_cast<std::size_t>(written);
   }
+}
+
+void send(Header::Kind kind, const std::string& text) {
+  const Header header{assignment.seed, text.size(), kind};
+  write_all(assignment.fd, &header, sizeof(header));
+  write_all(assignment.fd, text.data(), text.size());
 }
 
 void empty(int fd) {
@@ -60,12 +73,9 @@ void empty(int fd) {
       std::exit(0);  // Run the exit handlers, because `./dev profile` saves its counts there.
 
     if (words >= 0) empty(words);
-    const Header start{seed, /*bytes=*/0, /*started=*/1};
-    write_all(fd, &start, sizeof(start));
-    const std::string result = work(seed);
-    const Header header{seed, result.size(), 0};
-    write_all(fd, &header, sizeof(header));
-    write_all(fd, result.data(), result.size());
+    assignment = {fd, seed};
+    send(Header::Kind::started, "");
+    send(Header::Kind::result, work(seed));
   }
 }
 
@@ -105,8 +115,13 @@ class Pool {
     for (unsigned i = 0; i < jobs; ++i) {
       if (!start_worker() && workers_.empty()) return false;
     }
+    if (events_.meanwhile) {
+      is_busy_ = true;
+      events_.meanwhile([this] { wait_for_input(0); });
+      board_.next.store(seeds_.last + 1);
+    }
     while (!workers_.empty()) {
-      wait_for_input();
+      wait_for_input(tick_ms);
       events_.on_tick();
       if (events_.enough()) kill_workers();
     }
@@ -167,10 +182,10 @@ class Pool {
     workers_.clear();
   }
 
-  void wait_for_input() {
+  void wait_for_input(int timeout_ms) {
     std::vector<pollfd> polled;
     for (const Worker& worker : workers_) polled.push_back({worker.fd, POLLIN, 0});
-    if (::poll(polled.data(), polled.size(), tick_ms) <= 0) return;
+    if (::poll(polled.data(), polled.size(), timeout_ms) <= 0) return;
     for (std::size_t i = polled.size(); i-- > 0;) {
       if (polled[i].revents != 0) receive(i);
     }
@@ -193,8 +208,10 @@ class Pool {
       if (worker.input.size() < sizeof(header) + header.bytes) return;
       std::string result = worker.input.substr(sizeof(header), header.bytes);
       worker.input.erase(0, sizeof(header) + header.bytes);
-      if (header.started == 1) {
+      if (header.kind == Header::Kind::started) {
         worker.seed = header.seed;
+      } else if (header.kind == Header::Kind::message) {
+        events_.on_message(header.seed, std::move(result));
       } else {
         worker.seed.reset();
         events_.on_result(header.seed, std::move(result));
@@ -212,7 +229,7 @@ class Pool {
     close_files(worker);
     if (!worker.seed) return;
     events_.on_crash(*worker.seed, std::move(how));
-    if (board_.next.load() <= seeds_.last) start_worker();
+    if (!is_busy_ && board_.next.load() <= seeds_.last) start_worker();
   }
 
   const SeedRange seeds_;
@@ -220,9 +237,12 @@ class Pool {
   const PoolEvents& events_;
   Board& board_;
   std::vector<Worker> workers_;
+  bool is_busy_ = false;  // A worker that was forked now would be in the middle of `meanwhile`.
 };
 
 }  // namespace
+
+void tell_pool(const std::string& message) { send(Header::Kind::message, message); }
 
 bool died_of(const std::string& how, int signal) {
   return how.starts_with(cause_of_death(W_EXITCODE(0, signal), -1));

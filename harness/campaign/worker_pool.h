@@ -36,7 +36,15 @@ struct PoolEvents {
   /// If `quiet` is set, this is called before `on_crash` with the tail of the worker's stderr for
   /// the crashed seed.
   std::function<void(std::string words)> on_last_words{};
+  /// Receives what the work on a seed passes to tell_pool().
+  std::function<void(std::uint64_t seed, std::string message)> on_message{};
+  /// The parent does this while the workers run, and calls `poll` to receive their events. Once it
+  /// returns, no further seed is begun.
+  std::function<void(const std::function<void()>& poll)> meanwhile{};
 };
+
+/// Sends a message to PoolEvents::on_message at once. Requires: it is called by a worker's `work`.
+void tell_pool(const std::string& message);
 
 /// Runs `work` for every seed, in `jobs` processes. Returns: false if no process could be started.
 bool run_in_workers(SeedRange seeds, unsigned jobs,

@@ -77,9 +77,10 @@ Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed
       fault_free_link_(world.options().link),
       active_(scenario.faults.size()) {}
 
-void Nemesis::schedule(Time start) {
+void Nemesis::schedule(Time start, std::int64_t turn) {
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
-    world_.schedule(start + scenario_.faults[i].at.low, [this, i] { begin(i); });
+    if (scenario_.faults[i].turn == turn)
+      world_.schedule(start + scenario_.faults[i].at.low, [this, i] { begin(i); });
   }
 }
 
@@ -98,8 +99,11 @@ void Nemesis::begin(std::size_t index) {
 }
 
 void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t subject_id) {
-  const auto is_due = [&](std::size_t index) { return scenario_.faults[index].when == probe.name; };
+  const auto is_due = [&](std::size_t index) {
+    return active_[index].probes_reached == scenario_.faults[index].occurrence;
+  };
   for (const std::size_t index : waiting_) {
+    if (scenario_.faults[index].when == probe.name) ++active_[index].probes_reached;
     if (!is_due(index)) continue;
     world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, node,
                                                                               subject_id] {
@@ -445,6 +449,11 @@ std::vector<Nemesis::InForce> Nemesis::in_force() const {
 
 void Nemesis::heal() {
   cease();
+  end_faults();
+}
+
+void Nemesis::end_faults() {
+  waiting_.clear();
   while (!in_force_.empty()) end(in_force_.back());
   world_.heal_all();
   for (const auto& [name, id] : nodes_) world_.restart(id, Duration{});

@@ -28,14 +28,16 @@ class Nemesis {
           const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment,
           const OnInjection& on_injection);
 
-  /// Schedules all faults, with times relative to `start`.
-  void schedule(Time start);
+  /// Schedules the faults of one turn, with times relative to `start`. Turn 0 is the whole run.
+  void schedule(Time start, std::int64_t turn = 0);
   /// Prevents any further fault from beginning.
   void cease() { ceased_ = true; }
   /// Reports that `node` has reached a probe. Faults that wait for the probe are injected after the
   /// node's turn.
   void reached(const Probe& probe, const std::string& node, std::int32_t subject_id);
-  /// Ends every fault, starts every node that is down, and lets no further fault begin.
+  /// Ends every fault, also those that wait for a probe, and starts every node that is down.
+  void end_faults();
+  /// Like end_faults(), and lets no further fault begin.
   void heal();
 
   struct InForce {
@@ -70,6 +72,7 @@ class Nemesis {
     std::int64_t ppm = 0;
   };
   struct Active {
+    std::int64_t probes_reached = 0;
     std::vector<std::string> nodes;  // The nodes that the fault hit.
     std::vector<sim::NetworkPartition> partitions;
     std::optional<sim::Hold> hold;

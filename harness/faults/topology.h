@@ -63,6 +63,7 @@ struct Topology {
   /// The nodes of the harness that only read. No fault hits them, and what happens to their
   /// messages explains no failure.
   NodeNames observers{};
+  bool has_turns = false;  // The deployment calls Run::begin_turn().
 };
 
 /// Targets for a fault that waits for a probe. `actor` is the node that reached the probe, and

@@ -207,7 +207,7 @@ void Run::work() {
   nemesis_->schedule(began_);
   is_watched_ = true;
   tick();
-  world.run_for(scenario.duration);
+  if (!deployment_->drive_workload()) world.run_for(scenario.duration);
 }
 
 void Run::settle() {

@@ -101,6 +101,10 @@ class Run {
   /// Returns the faults that are currently active, with one entry per affected node.
   std::vector<Nemesis::InForce> faults_in_force() const { return nemesis_->in_force(); }
   std::uint64_t faults_begun() const;
+  /// Schedules the faults that have this `turn`, with times relative to now.
+  void begin_turn(std::int64_t turn) { nemesis_->schedule(world.now(), turn); }
+  /// Like heal(), but the faults of a later turn may still begin.
+  void end_faults() { nemesis_->end_faults(); }
   /// Ends all faults now, and starts each node that is down.
   void heal() { nemesis_->heal(); }
   /// Injects no further fault, and ends the ticks. The run then has no meaningful verdict.

@@ -65,6 +65,8 @@ static void describe(Fields& fields, FaultSpec& fault) {
   fields.add("at", fault.at, required);
   fields.add("kind", fault.kind, required);
   fields.add("id", fault.id);
+  fields.add("turn", fault.turn, {.min = 0, .max = 1000, .fixed = true});
+  fields.add("occurrence", fault.occurrence, {.min = 1, .max = 1'000'000, .fixed = true});
   describe_parameters(fields, fault);
 }
 

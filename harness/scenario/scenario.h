@@ -105,6 +105,10 @@ struct FaultSpec : FaultParameters {
   /// Names the fault's random streams, so that they stay the same when other faults are removed.
   /// Defaults to the kind and the time.
   std::string id;
+  /// If positive, `at` counts from the beginning of this turn of a batch (Run::begin_turn()).
+  std::int64_t turn = 0;
+  /// The fault begins when its probe is reached for this time, counted from `at`.
+  std::int64_t occurrence = 1;
 
   bool operator==(const FaultSpec&) const = default;
 };

@@ -56,6 +56,12 @@ class ScenarioChecker {
       const std::string path = item_path("fault", i);
       if (!fault.id.empty() && !ids.insert(fault.id).second)
         problems_.add(path + ".id", "another fault has the same id");
+      if (fault.occurrence > 1 && fault.when.empty())
+        problems_.add(path + ".occurrence", "this counts a probe: name it with when = ...");
+      if (fault.turn > 0 && !topology_.has_turns)
+        problems_.add(path + ".turn", "only an application with input_turns = true has turns");
+      if (fault.turn == 0 && topology_.has_turns)
+        problems_.add(path, "with input_turns = true, each fault needs a turn: add turn = 1");
       if (problems_.was_read(path + ".kind")) check_fault(path, fault, fault.kind);
     }
   }
@@ -63,6 +69,8 @@ class ScenarioChecker {
   void check_families() {
     for (const auto& [name, family] : scenario_.chaos.families) {
       const std::string path = path_below("chaos", name);
+      if (topology_.has_turns)
+        problems_.add(path, "with input_turns = true, only a [[fault]] with a turn can begin");
       if (!problems_.was_read(path + ".kind")) continue;
       if (const auto kind = family_kind(name, family)) {
         const Alias<FaultKind>* alias = family.kind ? nullptr : find_alias<FaultKind>(name);

@@ -34,8 +34,12 @@ std::string fault_text(const Topology& topology, const FaultSpec& fault) {
     text += " of " + node_text(topology, fault.node);
   }
 
-  text += fault.when.empty() ? " at " : fmt::format(" at the first {} after ", fault.when);
+  const std::string request =
+      fault.occurrence == 1 ? "the first " + fault.when
+                            : fmt::format("occurrence {} of {}", fault.occurrence, fault.when);
+  text += fault.when.empty() ? " at " : fmt::format(" at {} after ", request);
   text += in_seconds(fault.at.low);
+  if (fault.turn > 0) text += fmt::format(" of turn {}", fault.turn);
   return fault.lasts ? text + " for " + in_seconds(fault.lasts->low) : text;
 }
 

@@ -125,10 +125,12 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
     explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature,
                           budget, options);
     failure.rule = explanation.rule;
+    options.on_chain(failure);
     const auto& decisive = recorded.record.violation_of(failure.rule)->decisive;
     if (decisive && options.takes_stack_trace)
       explanation.stack = explainer_of(recorded.sampled)
                               .stack_at(*decisive, recorded.sampled, failure.seed, options.jobs);
+    options.on_stack_trace(failure);
   }
 
   const bool improves_report = explanation.complete && failure.build == reports::assets::build;

@@ -77,6 +77,9 @@ struct InvestigateOptions {
   /// This function is called several times a second. `doing` is a text such as "leaving out parts".
   std::function<void(std::string_view doing, std::uint64_t runs)> on_progress =
       [](std::string_view, std::uint64_t) {};
+  /// These two are called as soon as that part of the explanation is known, or known to be absent.
+  std::function<void(const Failure& so_far)> on_chain = [](const Failure&) {};
+  std::function<void(const Failure& so_far)> on_stack_trace = [](const Failure&) {};
   /// Returns whether to stop now and report the results so far.
   std::function<bool()> stop = [] { return false; };
 };

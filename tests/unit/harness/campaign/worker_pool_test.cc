@@ -12,6 +12,28 @@
 
 using namespace faultline::harness;
 
+TEST_CASE("worker pool: the parent gets messages during its own work, which ends the seeds") {
+  std::vector<std::string> messages;
+  bool has_crashed = false;
+  const auto work = [](std::uint64_t seed) -> std::string {
+    tell_pool("seed " + std::to_string(seed));
+    if (seed == 2) ::_exit(1);
+    return "";
+  };
+  REQUIRE(run_in_workers(
+      {1, 1000}, 1, work,
+      {.on_result = [](std::uint64_t, const std::string&) {},
+       .on_crash = [&](std::uint64_t, const std::string&) { has_crashed = true; },
+       .on_tick = [] {},
+       .on_message = [&](std::uint64_t, std::string text) { messages.push_back(std::move(text)); },
+       .meanwhile =
+           [&](const std::function<void()>& poll) {
+             while (!has_crashed) poll();
+           }}));
+  // No worker was forked in the middle of the parent's work.
+  CHECK(messages == std::vector<std::string>{"seed 1", "seed 2"});
+}
+
 TEST_CASE("worker pool: a crashed seed is reported with the beginning of its own output") {
   std::map<std::uint64_t, std::string> crashes;
   std::set<std::uint64_t> results;
