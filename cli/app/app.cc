@@ -1,6 +1,7 @@
 #include "cli/app/app.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -18,6 +19,7 @@
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
+#include "harness/faults/words.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/kafka/broker_faults.h"
 #include "harness/programs/application/plan/retarget.h"
@@ -26,6 +28,7 @@
 #include "harness/report/report_folder.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "reports/explanation_text.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
 #include "sim/process/copies.h"
@@ -34,7 +37,8 @@ namespace faultline::cli {
 namespace {
 
 constexpr Duration app_shrinking_time = 10s;
-constexpr double slow_search_seconds = 30;
+// Each fault of a batch that the shrinker tries to leave out costs a whole run.
+constexpr Duration batch_shrinking_time = 2min;
 
 /// Returns the fault kinds that the options select. Combinations are left out.
 Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& options) {
@@ -64,8 +68,10 @@ Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& 
 
 using harness::BaselineFailure;
 
-const Result<harness::Prepared, BaselineFailure>& prepared_for(const harness::Scenario& scenario) {
-  return harness::prepare_applications(harness::sample(scenario, harness::baseline_seed).scenario);
+const Result<harness::Prepared, BaselineFailure>& prepared_for(const harness::Scenario& scenario,
+                                                               const harness::OnStatus& on_status) {
+  return harness::prepare_applications(harness::sample(scenario, harness::baseline_seed).scenario,
+                                       on_status);
 }
 
 // The files are not masked, so they stay outside the folder of the report, which users pass on.
@@ -105,31 +111,15 @@ void drop_kinds_without_subject(harness::FaultPlan& plan) {
   }
 }
 
-harness::AppSearch search_in_terminal(const AppOptions& options, const harness::FaultPlan& plan,
-                                      const std::string& kept_folder) {
-  const Interruption interruption;
-  Progress progress("runs");
-  const auto show = [&](std::uint64_t runs, std::uint64_t failures, double seconds_left) {
-    progress.show(
-        runs,
-        runs == 0 ? "" : fmt::format(", {} failed, about {:.0f} s left", failures, seconds_left));
-  };
-  return search_app(
-      plan,
-      {.budget = options.budget_ns ? std::optional(Duration(*options.budget_ns)) : std::nullopt,
-       .runs = options.runs,
-       .jobs = options.jobs,
-       .in_real_time = options.tested.real_time,
-       .kept = {options.keep_from == "all" ? options.keep : std::vector<std::string>(),
-                kept_folder},
-       .seconds =
-           [] {
-             return std::chrono::duration<double>(
-                        std::chrono::steady_clock::now().time_since_epoch())
-                 .count();
-           },
-       .is_interrupted = [&] { return interruption.requested(); },
-       .on_progress = show});
+std::string progress_text(const harness::SearchProgress& progress) {
+  std::vector<std::string> parts;
+  if (progress.runs > 0)
+    parts.push_back(harness::counted(static_cast<std::int64_t>(progress.runs), "run"));
+  if (progress.failures > 0) parts.push_back(fmt::format("{} failed", progress.failures));
+  if (progress.seconds_left)
+    parts.push_back(fmt::format("about {:.0f} s left", *progress.seconds_left));
+  if (!progress.status.empty()) parts.push_back(progress.status);
+  return parts.empty() ? "making the first run" : fmt::format("{}", fmt::join(parts, ", "));
 }
 
 class AppTest {
@@ -140,14 +130,21 @@ class AppTest {
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
     sim::process::use_copies(!options_.no_copies);
     const harness::BaselineCheck searched = search();
-    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\033[K");
+    progress_.reset();
     if (!searched) return give_up(searched.error());
+
+    // The verdict comes first, because the replays for a report may be interrupted or killed.
+    if (result_.search.worst) result_.finding = result_.search.worst->result.findings.front();
+    result_.seconds = seconds();
+    if (result_.search.worst)
+      save_verdict_early(options_.ci, "app", test_cases_of(result_), seconds());
+    print_verdict(text_file(), result_);
     if (result_.search.worst) explain(*result_.search.worst);
 
     keep_files();
     result_.stale_reports = stale_reports();
     result_.seconds = seconds();
-    print_result(options_.json ? stderr : stdout, result_);
+    print_ending(text_file(), result_);
     if (options_.json) fmt::print("{}\n", reports::json_text(result_json(result_), 2));
     return tell_ci(options_.ci, "app", test_cases_of(result_), seconds(), result_.exit_code());
   }
@@ -155,6 +152,15 @@ class AppTest {
  private:
   double seconds() const {
     return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
+  }
+
+  std::FILE* text_file() const { return options_.json ? stderr : stdout; }
+
+  void print_now(const std::string& text) const {
+    // The progress line of the replays must not stay before the text.
+    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\r\033[K");
+    fmt::print(text_file(), "{}", text);
+    std::fflush(text_file());
   }
 
   std::string kept_folder() const { return kept_folder_of(options_, folder_->path()); }
@@ -190,9 +196,10 @@ class AppTest {
       fmt::print(stderr,
                  "In real time the program has your own network and files, each run takes its full "
                  "duration, and none is reproducible.\n");
-    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "running the fault-free baseline\r");
 
-    const Result<harness::Prepared, BaselineFailure>& prepared = prepared_for(fault_free);
+    const Result<harness::Prepared, BaselineFailure>& prepared = prepared_for(
+        fault_free,
+        [this](const std::string& status) { progress_->show_text("without faults, " + status); });
     if (!prepared) return prepared.error();
     result_.prepared = &*prepared;
     const auto sends_nothing = [](const harness::Baseline& one) {
@@ -202,15 +209,20 @@ class AppTest {
       return BaselineFailure(BaselineFailure::Kind::tested_nothing,
                              "the program sent no request to Kafka; point it at "
                              "$KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
-    TRY(prepare_irregular_input(fault_free));
 
-    std::vector<harness::FaultSetting> settings;
-    for (const auto& [trace, expectation] : prepared->baselines)
-      settings.push_back({fault_free, expectation.program, trace, expectation,
-                          harness::kafka_faults(), options_.fatal_faults});
-    harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
-    if (options_.thorough) plan.make_thorough();
-    if (options_.faults.empty()) drop_kinds_without_subject(plan);
+    interruption_.emplace();
+    const harness::AppSearchOptions how = search_options();
+    harness::FaultPlan draft = plan_for(fault_free, categories);
+    draft.keep_only(shard);
+    harness::BaselineCheck irregular;
+    const harness::EarlyRuns early = search_beside(
+        [&](const harness::OnStatus& on_status) {
+          irregular = prepare_irregular_input(fault_free, on_status);
+        },
+        draft, how);
+    TRY(irregular);
+
+    harness::FaultPlan plan = plan_for(fault_free, categories);
     if (!options_.shard.empty()) add_plan(result_.identity, plan);
     plan.keep_only(shard);
     if (!options_.save.empty()) {
@@ -218,16 +230,54 @@ class AppTest {
       harness::keep_public(saved);
       TRY(harness::save_text(options_.save, saved));
     }
-    result_.search = search_in_terminal(options_, plan, kept_folder());
+    result_.search = search_app(plan, how, early);
     return {};
+  }
+
+  harness::FaultPlan plan_for(const harness::Scenario& fault_free,
+                              const std::vector<harness::FaultCategory>& categories) const {
+    std::vector<harness::FaultSetting> settings;
+    for (const auto& [trace, expectation] : result_.prepared->baselines)
+      settings.push_back({fault_free, expectation.program, trace, expectation,
+                          harness::kafka_faults(), options_.fatal_faults});
+    harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
+    if (options_.thorough) plan.make_thorough();
+    if (options_.faults.empty()) drop_kinds_without_subject(plan);
+    return plan;
+  }
+
+  harness::AppSearchOptions search_options() {
+    const auto on_failure = [this](const harness::AppFinding& finding, bool is_confirmed) {
+      // Many failures may follow the first one while the table is filled.
+      if (!std::exchange(is_confirmed ? has_told_failure_ : has_told_suspicion_, true))
+        progress_->say(fmt::format("progress: {} a failure: {}",
+                                   is_confirmed ? "found" : "confirming", finding.text()));
+    };
+    return {
+        .budget = options_.budget_ns ? std::optional(Duration(*options_.budget_ns)) : std::nullopt,
+        .runs = options_.runs,
+        .jobs = options_.jobs,
+        .in_real_time = options_.tested.real_time,
+        .batches_faults = !options_.no_batching,
+        .coalesces_timers = !options_.no_coalescing,
+        .kept = {options_.keep_from == "all" ? options_.keep : std::vector<std::string>(),
+                 kept_folder()},
+        .seconds = [this] { return seconds(); },
+        .is_interrupted = [this] { return interruption_->requested(); },
+        .on_progress =
+            [this](const harness::SearchProgress& progress) {
+              progress_->show_text(progress_text(progress));
+            },
+        .on_failure = on_failure};
   }
 
   /// Runs the program without faults on input with aborted transactions and gaps from compaction.
   /// In real time that is skipped, because the compaction would take too long.
-  harness::BaselineCheck prepare_irregular_input(const harness::Scenario& fault_free) {
+  harness::BaselineCheck prepare_irregular_input(const harness::Scenario& fault_free,
+                                                 const harness::OnStatus& on_status) {
     if (!takes_irregular_input(fault_free) || options_.tested.real_time) return {};
     const Result<harness::Prepared, BaselineFailure>& irregular =
-        prepared_for(harness::with_irregular_input(fault_free));
+        prepared_for(harness::with_irregular_input(fault_free), on_status);
     // Some clients hand transaction markers to the program. That must not keep it from its test.
     if (!irregular && irregular.error().kind == BaselineFailure::Kind::crashed &&
         !is_failure(result_.program, harness::Warning::crash)) {
@@ -288,13 +338,11 @@ class AppTest {
   // Shrinks the failed run and writes its report. Runs in real time are not reproducible, so
   // they get no report.
   void explain(const harness::FailedRun& failed) {
-    result_.finding = failed.result.findings.front();
     if (options_.tested.real_time) return;
 
-    // The replay takes as long as the failed run did, and shows no progress of its own.
-    if (seconds() > slow_search_seconds)
-      fmt::print(stderr, "progress: found a failure; replaying it for the report\n");
-    const auto deadline = std::chrono::steady_clock::now() + app_shrinking_time;
+    const auto deadline =
+        std::chrono::steady_clock::now() +
+        (failed.result.failing_batch.empty() ? app_shrinking_time : batch_shrinking_time);
     harness::Failure found{
         .scenario = harness::as_saved_failure(
             harness::sample(failed.scenario, failed.seed).scenario, failed.result.injected),
@@ -305,6 +353,14 @@ class AppTest {
     harness::InvestigateOptions how{
         .shrinking = to_the_end, .out = folder_->path(), .jobs = options_.jobs, .max_tries = 1};
     how.stop = [&] { return std::chrono::steady_clock::now() > deadline; };
+    how.on_chain = [this](const harness::Failure& so_far) {
+      print_now("\n" + (so_far.shrunk ? so_far.origin + "\n" : "") +
+                reports::causes_text(so_far.explanation));
+    };
+    how.on_stack_trace = [this](const harness::Failure& so_far) {
+      print_now(reports::stack_and_fix_text(so_far.explanation));
+      result_.has_printed_fix = true;
+    };
     // A failure with a single fault cannot be shrunk further.
     const bool is_targeted = failed.scenario.chaos.families.empty();
     if (result_.search.interrupted || (is_targeted && found.scenario.faults.size() <= 1))
@@ -316,20 +372,30 @@ class AppTest {
       found.scenario.faults = harness::sample(failed.scenario, failed.seed).scenario.faults;
       known = investigate_in_terminal(found, how);
     }
-    if (!known && known.error() == Errc::cancelled)
-      known = investigate_in_terminal(found, {.out = folder_->path()});
+    if (!known && known.error() == Errc::cancelled) {
+      how.shrinking = none;
+      how.stop = [] { return false; };
+      known = investigate_in_terminal(found, how);
+    }
     // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed
     // while recording the run.
-    if (!known && known.error() == Errc::not_found) result_.search.is_deterministic = false;
+    if (!known && known.error() == Errc::not_found && !interruption_->requested())
+      result_.search.is_deterministic = false;
     if (!known) return fmt::print(stderr, "no report: {}\n", known.error().detail);
     result_.failure = *std::move(known);
     if (const Result<> kept = folder_->keep_new_report(); !kept)
       fmt::print(stderr, "--out {}\n", kept.error().detail);
-    if (result_.failure->recorded_hash == failed.result.hash) return;
+    const bool is_same_run = result_.failure->recorded_hash == failed.result.hash;
+    const bool has_same_faults =
+        !result_.failure->shrunk && options_.keep_from != "all" &&
+        found.scenario.faults == harness::sample(failed.scenario, failed.seed).scenario.faults;
+    if (is_same_run || has_same_faults)
+      result_.search.is_deterministic = is_same_run && result_.search.is_deterministic != false;
+    if (is_same_run) return;
 
     // Shrinking has changed the run, and with it the counts and maybe the cause.
     const std::vector<harness::AppFinding> shrunk =
-        harness::run_and_check(result_.failure->scenario, result_.failure->seed).findings;
+        harness::run_and_check(result_.failure->scenario, result_.failure->seed).whole.findings;
     const auto same = std::ranges::find(shrunk, result_.finding.rule, &harness::AppFinding::rule);
     if (same != shrunk.end()) result_.finding = *same;
   }
@@ -357,6 +423,11 @@ class AppTest {
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::unique_ptr<harness::ReportFolder> folder_;
   AppResult result_;
+
+  std::optional<Progress> progress_{std::in_place, "runs"};
+  std::optional<Interruption> interruption_;  // From the first run with faults to the end.
+  bool has_told_failure_ = false;
+  bool has_told_suspicion_ = false;
 };
 
 }  // namespace

@@ -36,9 +36,9 @@ struct AppOptions {
   bool thorough = false;
   std::string shard;   // I/N, or empty.
   bool merge = false;  // If set, the command's words are the JSON files of shards.
-  /// Without a budget, all required runs are made, however long they take.
+  /// Without these two, all required runs are made, however long they take, and a few more.
   std::optional<std::int64_t> budget_ns;
-  std::uint64_t runs = UINT64_MAX;
+  std::optional<std::uint64_t> runs;
   unsigned jobs = 1;
   std::string out = "app-report";
   /// The command line or the test's name has chosen `out`, so any report there is this test's.
@@ -47,6 +47,8 @@ struct AppOptions {
   std::vector<std::string> keep;      // The paths of files that the program writes.
   std::string keep_from = "failure";  // Or "all".
   bool no_copies = false;
+  bool no_batching = false;
+  bool no_coalescing = false;
   bool verbose = false;
   bool json = false;
   CiOptions ci;

@@ -117,7 +117,7 @@ std::string verdict_of(const AppResult& result) {
 
 std::string summary_of(const AppResult& result) {
   const AppSearch& search = result.search;
-  if (search.worst) return result.failure ? result.finding.impact : result.finding.text();
+  if (search.worst) return result.finding.impact;
 
   std::string text = count_text(search.runs, "run") + " with faults";
   if (search.required_left > 0)
@@ -282,7 +282,7 @@ std::string exploration_text(const AppSearch& search) {
   const bool was_still_finding = search.last_new_run * 4 > search.runs * 3;
   const std::string found = count_text(search.behaviours, "behaviour") + " of the program, and ";
   if (was_still_finding)
-    return fmt::format("{}still new ones at the end; a longer --budget has {} to make", found,
+    return fmt::format("{}still new ones at the end; --budget has up to {} to make", found,
                        count_text(search.runs_left, "more run"));
   return fmt::format("{}no new one in the last {}", found,
                      count_text(search.runs - search.last_new_run, "run"));
@@ -308,7 +308,6 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
     items.push_back({"explored", "--thorough requires " + count_text(search.rare_left, "more run") +
                                      " with rare bad records, rare paths and hour-long faults"});
   std::ranges::move(unchecked_in(result), std::back_inserter(items));
-  std::ranges::copy(result.stale_reports, std::back_inserter(items));
 
   std::vector<reports::Row> rows = result.conditions;
   for (const reports::Row& item : items) {
@@ -372,7 +371,9 @@ void print_warnings(std::FILE* to, const AppResult& result) {
       fmt::print(to, "  {:<16}bad records that blocked it: {}\n", "",
                  abridged(std::vector(blocking.begin(), blocking.end()), 70));
   }
+}
 
+void print_repetition(std::FILE* to, const AppResult& result) {
   if (result.search.preempted_runs > 0) {
     fmt::print(
         to,
@@ -392,8 +393,17 @@ std::string report_path(const AppResult& result) {
   return result.failure->written_to + "/report.html";
 }
 
-std::vector<reports::Row> starts_of(const harness::AppSearch& search) {
+std::vector<reports::Row> shortcuts_of(const harness::AppSearch& search) {
   std::vector<reports::Row> rows;
+  if (search.batched > 0) rows.push_back({"in a batch", count_text(search.batched, "fault")});
+  if (!search.batching_obstacle.empty()) rows.push_back({"no batches", search.batching_obstacle});
+  for (const auto& [reason, count] : search.unbatched)
+    rows.push_back({"again alone", count_text(count, "fault") + ", because " + reason});
+  if (search.coalesced > 0)
+    rows.push_back(
+        {"coalesced", "idle timers fired late in " + count_text(search.coalesced, "further run")});
+  if (search.has_bad_coalescing)
+    rows.push_back({"coalescing", "was turned off, because a warning did not recur without it"});
   if (search.starts.copied > 0)
     rows.push_back({"from a copy", count_text(search.starts.copied, "start")});
   for (const auto& [reason, count] : search.starts.cold)
@@ -477,17 +487,29 @@ ExitCode AppResult::exit_code() const {
                                                                          : ExitCode::vacuous;
 }
 
-void print_result(std::FILE* to, const AppResult& result) {
+void print_verdict(std::FILE* to, const AppResult& result) {
   const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
-  fmt::print(to, "{}: {}\n\n", coloured(to, colour, verdict_of(result)), summary_of(result));
+  fmt::print(to, "{}: {}\n", coloured(to, colour, verdict_of(result)), summary_of(result));
+  if (!result.finding.cause.empty())
+    fmt::print(to, "{}",
+               reports::rows_text(std::vector<reports::Row>{{"cause", result.finding.cause}}));
+  fmt::print(to, "\n");
   for (const harness::Baseline& baseline : result.prepared->baselines) {
     if (const std::string crashes = harness::crashes_in(baseline.trace); !crashes.empty())
       fmt::print(to, "Warning: {}\n\n", crashes);
   }
   print_table(to, result);
   fmt::print(to, "\n{}", reports::rows_text(conditions_of(result)));
-  if (result.options.verbose) fmt::print(to, "\n{}", reports::rows_text(starts_of(result.search)));
+  if (result.options.verbose)
+    fmt::print(to, "\n{}", reports::rows_text(shortcuts_of(result.search)));
   print_warnings(to, result);
+  std::fflush(to);
+}
+
+void print_ending(std::FILE* to, const AppResult& result) {
+  if (!result.stale_reports.empty())
+    fmt::print(to, "\n{}", reports::rows_text(result.stale_reports));
+  print_repetition(to, result);
   if (!result.kept_folder.empty())
     fmt::print(to, "\nKept {} in {}{}\n", count_text(result.kept_files, "file"), result.kept_folder,
                result.kept_files == 0 ? ": no path of --keep existed at the end of a run" : "");
@@ -500,11 +522,9 @@ void print_result(std::FILE* to, const AppResult& result) {
             ? ""
             : ", with " + harness::listed(passed) + " in your environment";
     fmt::print(
-        to,
-        "\n{}\nReport: {}\nTo replay it{} (`debug` in place of `run` stops it at a step):\n{}\n",
-        reports::chain_text(result.failure->explanation), report_path(result), condition,
-        coloured(to, Colour::plain, prefix + command_of(result)));
-  } else if (!fix_of(result.finding).empty()) {
+        to, "\nReport: {}\nTo replay it{} (`debug` in place of `run` stops it at a step):\n{}\n",
+        report_path(result), condition, coloured(to, Colour::plain, prefix + command_of(result)));
+  } else if (!fix_of(result.finding).empty() && !result.has_printed_fix) {
     fmt::print(to, "\n{}", reports::fix_text(fix_of(result.finding)));
   }
 }
@@ -541,11 +561,19 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"wall_seconds", result.seconds}};
 
   for (const reports::Row& row : conditions_of(result)) json["conditions"][row.label] = row.text;
+  for (const reports::Row& row : result.stale_reports) {
+    nlohmann::ordered_json& stale = json["conditions"][row.label];
+    stale = stale.is_null() ? row.text : stale.get<std::string>() + "; " + row.text;
+  }
   if (!result.kept_folder.empty())
     json["kept"] = {{"folder", result.kept_folder}, {"files", result.kept_files}};
   if (!result.options.shard.empty())
     json["shard"] = {{"part", result.options.shard}, {"of_test", result.identity}};
   json["starts"] = {{"copied", search.starts.copied}, {"cold", search.starts.cold}};
+  json["shortcuts"] = {{"batched", search.batched},
+                       {"again_alone", search.unbatched},
+                       {"no_batches_because", search.batching_obstacle},
+                       {"coalesced", search.coalesced}};
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);

@@ -28,6 +28,7 @@ struct AppResult {
   harness::AppFinding finding{};  // The first finding of search.worst, after shrinking.
   /// The shrunk failure of search.worst, with its report.
   std::optional<harness::Failure> failure{};
+  bool has_printed_fix = false;
   TestIdentity identity{};  // Only a shard has it.
   std::vector<reports::Row> stale_reports{};
   std::string kept_folder{};  // Empty if no run was asked to keep its files.
@@ -39,7 +40,10 @@ struct AppResult {
 
 ExitCode exit_code_of(const harness::AppRunResult& run);
 
-void print_result(std::FILE* to, const AppResult& result);
+/// Prints all that the search itself has shown. The explanation of a failure follows.
+void print_verdict(std::FILE* to, const AppResult& result);
+/// Prints what is known only after the report, and how to replay the failure.
+void print_ending(std::FILE* to, const AppResult& result);
 nlohmann::ordered_json result_json(const AppResult& result);
 std::vector<reports::TestCase> test_cases_of(const AppResult& result);
 

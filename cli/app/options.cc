@@ -12,6 +12,7 @@
 #include "cli/common/shared_options.h"
 #include "harness/programs/application/explain/rules.h"
 #include "harness/programs/application/plan/fault_kinds.h"
+#include "harness/programs/application/search.h"
 
 namespace faultline::cli {
 
@@ -165,7 +166,8 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
                 "Also inject faults that a correct program need not survive: fatal error codes,\n"
                 "and the loss of the application's files");
   sub->add_option("--budget", options.budget_ns,
-                  "How long to search; default: 1m, or longer if that is needed to try every fault")
+                  fmt::format("Search for this long; default: the required runs, and {} more",
+                              harness::default_further_runs))
       ->transform(as_nanoseconds())
       ->type_name("TIME");
   sub->add_option(
@@ -176,8 +178,12 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--no-copies", options.no_copies,
                 "Start the program anew each time, and never from a copy of an earlier start");
+  sub->add_flag("--no-batching", options.no_batching,
+                "Give each fault a run of its own, and each restart its true time");
+  sub->add_flag("--no-coalescing", options.no_coalescing,
+                "Let timers fire on time even while the application only waits, which is slower");
   sub->add_flag("--verbose,-v", options.verbose,
-                "Also print how many starts came from a copy, and why the others did not");
+                "Print a row for each kind of fault, and how often copies and batches were used");
   sub->add_flag("--real-time", tested.real_time,
                 "Run in real time on loopback ports, for an application that cannot be simulated");
   sub->add_option("--out", options.out, "The folder for the report of a failure")
@@ -206,7 +212,8 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
        "--name", "--partitions", "--topic", "--instances", "--env", "--like", "--real-time"});
   set_heading(*sub, "Search",
               {"--faults", "--skip-faults", "--fatal-faults", "--idempotent", "--thorough",
-               "--budget", "--runs", "--shard", "--merge", "--jobs", "--no-copies"});
+               "--budget", "--runs", "--shard", "--merge", "--jobs", "--no-copies", "--no-batching",
+               "--no-coalescing"});
   set_heading(*sub, "Output", {"--save", "--keep", "--keep-from", "--verbose"});
 }
 

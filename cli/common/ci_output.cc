@@ -19,6 +19,11 @@ bool prepare_ci(const CiOptions& options) {
   return options.junit.empty() || save_junit(options, "");
 }
 
+void save_verdict_early(const CiOptions& options, const std::string& suite,
+                        std::span<const reports::TestCase> cases, double seconds) {
+  if (!options.junit.empty()) save_junit(options, reports::junit_xml(suite, cases, seconds));
+}
+
 ExitCode tell_ci(const CiOptions& options, const std::string& suite,
                  std::span<const reports::TestCase> cases, double seconds, ExitCode verdict) {
   // An annotation must start on a new line, even if stdout and stderr go to the same file.

@@ -20,6 +20,10 @@ struct CiOptions {
 /// Returns false if the file cannot be written.
 bool prepare_ci(const CiOptions& options);
 
+/// Writes the JUnit file ahead of tell_ci(), for a job that is killed before that.
+void save_verdict_early(const CiOptions& options, const std::string& suite,
+                        std::span<const reports::TestCase> cases, double seconds);
+
 /// Writes the requested GitHub annotations and JUnit file. Returns `verdict`, or `internal` if the
 /// file could not be written.
 ExitCode tell_ci(const CiOptions& options, const std::string& suite,

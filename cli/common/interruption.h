@@ -13,12 +13,13 @@ namespace faultline::cli {
 class Interruption {
  public:
   Interruption() {
-    requested_ = 0;
+    if (depth_++ == 0) requested_ = 0;
     struct sigaction action{};
     action.sa_handler = on_signal;
     for (std::size_t i = 0; i < signals.size(); ++i) ::sigaction(signals[i], &action, &before_[i]);
   }
   ~Interruption() {
+    --depth_;
     for (std::size_t i = 0; i < signals.size(); ++i) ::sigaction(signals[i], &before_[i], nullptr);
   }
   Interruption(const Interruption&) = delete;
@@ -40,6 +41,7 @@ class Interruption {
 
   static inline std::atomic<std::chrono::steady_clock::time_point> requested_at_{};
   static inline volatile std::sig_atomic_t requested_ = 0;
+  static inline int depth_ = 0;  // An inner object keeps the request that an outer one has got.
   static constexpr std::array signals{SIGINT, SIGTERM};
   std::array<struct sigaction, signals.size()> before_{};
 };

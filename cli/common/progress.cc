@@ -1,6 +1,7 @@
 #include "cli/common/progress.h"
 
 #include <fmt/format.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -43,11 +44,27 @@ void Progress::show(std::uint64_t done, std::uint64_t violations) {
   show(done, fmt::format(", {} violation{}", violations, violations == 1 ? "" : "s"));
 }
 
-void Progress::show(std::uint64_t done, std::string_view note) {
+bool Progress::is_due() {
   const auto now = std::chrono::steady_clock::now();
-  if (now < next_) return;
+  if (now < next_) return false;
   next_ =
       now + (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
+  return true;
+}
+
+void Progress::show_text(std::string_view text) {
+  if (!is_due()) return;
+  // A line that wraps could not be overwritten.
+  winsize size{};
+  if (terminal_ && ::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+    text = text.substr(0, size.ws_col - 1u);
+  std::fputs(
+      (terminal_ ? fmt::format("\r{}\033[K", text) : fmt::format("progress: {}\n", text)).c_str(),
+      stderr);
+}
+
+void Progress::show(std::uint64_t done, std::string_view note) {
+  if (!is_due()) return;
 
   const std::string of_all = total_ == 0 ? "" : fmt::format(" of {}", std::max(total_, done));
   const std::string metrics = fmt::format("{}{} {}, {:.1f}/s{}", done, of_all, unit_,

@@ -24,11 +24,15 @@ class Progress {
   void show(std::uint64_t done, std::uint64_t violations);
   /// Shows the progress with `note` after the counters.
   void show(std::uint64_t done, std::string_view note);
+  /// Shows `text` in place of the counters.
+  void show_text(std::string_view text);
   /// Prints a line that the bar does not overwrite.
   void say(std::string_view line) const;
   double seconds() const;
 
  private:
+  bool is_due();
+
   const std::uint64_t total_;  // The total is 0 if it is unknown.
   const std::string unit_;
   const bool terminal_;

@@ -122,6 +122,9 @@ void describe(Fields& fields, Program& program) {
   fields.add("input_waits", program.input_waits, fixed);
   fields.add("input_transactions", program.input_transactions, fixed);
   fields.add("input_gaps", program.input_gaps, fixed);
+  fields.add("input_turns", program.input_turns, fixed);
+  fields.add("coalesce_timers", program.coalesce_timers, fixed);
+  fields.add("share_restarts", program.share_restarts, fixed);
   fields.add("spare", program.spare, {.min = 0, .max = 16, .fixed = true});
   fields.add("real_time", program.real_time, fixed);
   fields.add("suspect", program.suspect, fixed);

@@ -132,6 +132,11 @@ struct ApplicationKeys {
   /// The input also has transactions that stay open for a while, and are then aborted.
   bool input_transactions = false;
   bool input_gaps = false;  // Compaction has left gaps between the first input records.
+  /// The input comes in turns, each for the faults with that `turn` (application/trace/turn.h).
+  bool input_turns = false;
+  /// While nothing moves after a fault, timers fire late (application/check/coalescing.h).
+  bool coalesce_timers = false;
+  bool share_restarts = false;  // See MachineOptions::shares_restarts.
 
   std::int64_t spare = 0;  // These further instances start only at an `add_instance` fault.
   bool real_time = false;

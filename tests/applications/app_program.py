@@ -60,7 +60,7 @@ import ctypes, confluent_kafka
 SET_TIMERSLACK, GET_TIMERSLACK = 29, 30
 prctl = ctypes.CDLL(None).prctl
 prctl(SET_TIMERSLACK, 12345)
-sum(range(10_000_000))
+sum(range(40_000_000))
 producer = confluent_kafka.Producer({"bootstrap.servers": "localhost:9092"})
 producer.produce("out", "first")
 producer.flush()
@@ -71,7 +71,7 @@ producer.flush()
 NEW_KEYS = """
 import urllib.request, uuid, confluent_kafka
 PREFIX = uuid.uuid4().hex
-sum(range(10_000_000))
+sum(range(40_000_000))
 settings = {"group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False}
 consumer = confluent_kafka.Consumer({"bootstrap.servers": "localhost:9092"} | settings)
 consumer.subscribe(["in"])

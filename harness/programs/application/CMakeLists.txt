@@ -1,7 +1,11 @@
 # Each folder is a component, and can include only those that it names, directly or not. So the
 # folders form no cycle, and trace/, check/ and run/ cannot know kafka/. README.md has the picture.
+# Only the parts that run for each request and each tick are optimised.
 function(application_part NAME)
-  faultline_component(app_${NAME} harness/programs/application SUBFOLDERS ${NAME} COLD
+  if(NOT NAME MATCHES "^(trace|check|protocols|run|kafka|queues)$")
+    set(cold COLD)
+  endif()
+  faultline_component(app_${NAME} harness/programs/application SUBFOLDERS ${NAME} ${cold}
     DEPS ${ARGN}
     PRIVATE_LIBS fmt::fmt re2::re2 Boost::headers)
 endfunction()

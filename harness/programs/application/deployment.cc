@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "harness/programs/application/explain/diagnosis.h"
 #include "harness/programs/application/explain/rules.h"
+#include "harness/programs/application/explain/status.h"
 #include "harness/programs/application/kafka/kafka_broker.h"
 #include "harness/programs/application/queues/queue_broker.h"
 #include "harness/programs/application/records/applications.h"
@@ -50,6 +51,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
         refusal_(std::move(refusal)) {
     broker_on = cluster_->broker_on;
     if (setting) {
+      on_status_ = setting->on_status;
       applications_.emplace(
           run, for_scenario(*std::move(setting), run.scenario),
           [&](Dependencies& dependencies) { return brokers_of(run, *cluster_, dependencies); });
@@ -64,12 +66,14 @@ class ApplicationsDeployment final : public KafkaDeployment {
 
   bool set_up() override {
     if (!applications_ || applications_->failure()) return false;
+    if (on_status_) on_status_("starting the servers");
     if (cluster_->set_up()) return applications_->set_up();
     refusal_ = "the brokers did not start, or refused the topics; check the topics' names";
     return false;
   }
 
   void start_workload() override { applications_->start_workload(); }
+  bool drive_workload() override { return applications_->drive_workload(); }
   void stop_workload() override { applications_->stop_workload(); }
   void settle() override { applications_->settle(); }
   void audit() override { applications_->audit(); }
@@ -97,6 +101,11 @@ class ApplicationsDeployment final : public KafkaDeployment {
   void on_tick() override {
     cluster_->on_tick();
     applications_->on_tick();
+    if (!on_status_ || ticks_++ % ticks_per_status != 0) return;
+
+    const auto [trace, expectation] = applications_->traces().front();
+    on_status_(status_of(run_, trace, expectation,
+                         run_.is_over() ? applications_->awaited() : std::nullopt));
   }
 
   void report_unexpected_errors() override { cluster_->report_unexpected_errors(); }
@@ -122,10 +131,14 @@ class ApplicationsDeployment final : public KafkaDeployment {
   }
 
  private:
+  static constexpr std::uint64_t ticks_per_status = 10;
+
   Run& run_;
   const std::unique_ptr<KafkaDeployment> cluster_;
   const OnRunEnd on_end_;
   std::string refusal_;
+  OnStatus on_status_;
+  std::uint64_t ticks_ = 0;
   std::optional<Applications> applications_;
 };
 

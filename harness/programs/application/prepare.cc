@@ -6,6 +6,7 @@
 #include <list>
 
 #include "harness/programs/application/check/baselines.h"
+#include "harness/programs/application/check/catch_up.h"
 #include "harness/programs/application/dependencies/setup.h"
 #include "harness/programs/application/deployment.h"
 #include "harness/programs/application/plan/fault_plan.h"
@@ -23,6 +24,8 @@ using Traces = std::vector<AppTrace>;
 constexpr Duration other_date = -(25h + 1min + 1s);
 // This limit exceeds the number of hunt profiles that have programs.
 constexpr std::size_t prepared_kept = 16;
+// Turn 0 has no fault, and a batch with one fault saves nothing.
+constexpr std::size_t turns_min = 3;
 
 std::list<std::pair<Scenario, OrFailure<Prepared>>>& prepared_so_far() {
   static std::list<std::pair<Scenario, OrFailure<Prepared>>> all;
@@ -163,12 +166,14 @@ OrFailure<std::shared_ptr<const ServerData>> servers_for(const Scenario& fault_f
   return std::make_shared<const ServerData>(TRY(data_after_setup(spec_of(fault_free).programs)));
 }
 
-OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free) {
+OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free, const OnStatus& on_status) {
+  if (on_status) on_status("setting up the servers and the input");
   const auto input = std::make_shared<ScenarioInput>(TRY(input_of(fault_free)));
   Prepared prepared{TRY(servers_for(fault_free)), input};
   TRY(record_enqueued(fault_free, *prepared.servers, *input));
   RunSetting setting{*prepared.servers, *prepared.input,
                      first_expectations(fault_free, *prepared.input)};
+  setting.on_status = on_status;
 
   // A producer that confirms its records says itself what is expected, so it needs one run.
   const auto is_confirming_producer = [](const Expectation& one) {
@@ -201,8 +206,10 @@ OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free) {
 }
 
 /// Adds a baseline for input with transactions or gaps. Requires: there is one application.
-OrFailure<Prepared> prepare_irregular_input(const Scenario& fault_free, Prepared plain) {
+OrFailure<Prepared> prepare_irregular_input(const Scenario& fault_free, Prepared plain,
+                                            const OnStatus& on_status) {
   RunSetting draft = plain.setting();
+  draft.on_status = on_status;
   draft.expectations.front().knowledge = Expectation::Knowledge::draft;
   const AppTrace trace = TRY(run_baseline(fault_free, draft)).front();
 
@@ -225,6 +232,37 @@ OrFailure<Prepared> prepare_irregular_input(const Scenario& fault_free, Prepared
   return plain;
 }
 
+/// Adds a baseline for input in turns, which shows the output at the end of each turn. Requires:
+/// takes_input_in_turns().
+OrFailure<Prepared> prepare_turns(Scenario fault_free, Prepared plain, const OnStatus& on_status) {
+  const auto refusal = [](std::string_view why) {
+    return Error(Errc::unsupported, fmt::format("its input cannot come in turns, because {}", why));
+  };
+  const Baseline& usual = plain.baselines.front();
+  if (const std::string_view why = obstacle_to_turns(usual); !why.empty()) return refusal(why);
+  if (usual.trace.input.size() != plain.input->of_application.front().size())
+    return refusal("it reads its own output");
+
+  std::vector<std::string> queues;
+  for (const FedRecord& record : usual.trace.input) queues.push_back(record.receipt.queue);
+  Expectation expectation = usual.expectation;
+  expectation.turns = cut_into_turns(queues);
+  if (expectation.turns.size() < turns_min) return refusal("it has too few records");
+
+  RunSetting draft{*plain.servers, *plain.input, {expectation}};
+  draft.on_status = on_status;
+  draft.expectations.front().knowledge = Expectation::Knowledge::draft;
+  fault_free.duration = longest_time_of_turns(expectation, std::ssize(expectation.turns));
+  AppTrace trace = TRY(run_baseline(fault_free, draft)).front();
+  if (const std::string_view why = difference_in_turns(trace, expectation); !why.empty())
+    return refusal(why);
+
+  for (TurnTrace& turn : trace.turns) expectation.turn_records.push_back(std::move(turn.output));
+  plain.baselines = {{std::move(trace), std::move(expectation)}};
+  ++plain.runs;
+  return plain;
+}
+
 const OrFailure<Prepared>& cached(const Scenario& fault_free,
                                   const std::function<OrFailure<Prepared>()>& make) {
   auto& all = prepared_so_far();
@@ -232,9 +270,9 @@ const OrFailure<Prepared>& cached(const Scenario& fault_free,
       std::ranges::find_if(all, [&](const auto& one) { return one.first == fault_free; });
   if (found != all.end()) return found->second;
 
-  // The first two entries stay, because the command has prepared them for all of its runs.
+  // The first three entries stay, because the command has prepared them for all of its runs.
   OrFailure<Prepared> made = make();
-  if (all.size() >= prepared_kept) all.erase(std::next(all.begin(), 2));
+  if (all.size() >= prepared_kept) all.erase(std::next(all.begin(), 3));
   return all.emplace_back(fault_free, std::move(made)).second;
 }
 
@@ -263,7 +301,8 @@ Result<AppTrace> watch_application(const Scenario& sampled) {
   return trace;
 }
 
-const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled) {
+const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled,
+                                                              const OnStatus& on_status) {
   Scenario fault_free(*sampled.system);
   fault_free.name = "baseline";
   fault_free.duration = 1s;
@@ -276,7 +315,7 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
   // These settings matter only under faults, so runs that differ in them share their baselines.
   for (Topic& topic : spec_of(fault_free).topics) topic.config.erase("min.insync.replicas");
   for (Program& program : spec_of(fault_free).programs) {
-    program.settle_always = false;
+    program.settle_always = program.coalesce_timers = program.share_restarts = false;
     program.input_until.reset();
     program.input_waits.reset();
     program.spare = 0;
@@ -284,12 +323,16 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
 
   Scenario of_plain_input = fault_free;
   for (Program& program : spec_of(of_plain_input).programs)
-    program.input_transactions = program.input_gaps = false;
+    program.input_transactions = program.input_gaps = program.input_turns = false;
 
   const OrFailure<Prepared>& plain =
-      cached(of_plain_input, [&] { return prepare_plain_input(of_plain_input); });
+      cached(of_plain_input, [&] { return prepare_plain_input(of_plain_input, on_status); });
   if (!plain || of_plain_input == fault_free) return plain;
-  return cached(fault_free, [&] { return prepare_irregular_input(fault_free, *plain); });
+  return cached(fault_free, [&] {
+    return applications_of(fault_free).front()->input_turns
+               ? prepare_turns(fault_free, *plain, on_status)
+               : prepare_irregular_input(fault_free, *plain, on_status);
+  });
 }
 
 }  // namespace faultline::harness

@@ -21,7 +21,8 @@ struct Prepared {
 
 /// The result is cached in this process and its forks. It does not depend on the scenario's faults.
 /// Requires: the scenario was sampled, and has a program.
-const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled);
+const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled,
+                                                              const OnStatus& on_status = {});
 
 /// Makes one fault-free run of the first application, and checks nothing. Requires: the same.
 /// Errors: a server or the program cannot be started, or the input cannot be made.

@@ -208,6 +208,9 @@ class ProgramChecker {
             "this setting needs one application, which reads only topics");
     require(!program_.input_gaps || takes_irregular_input(scenario_), "input_gaps",
             "this setting needs one application, which reads only topics");
+    require(!program_.input_turns || takes_input_in_turns(scenario_), "input_turns",
+            "this setting needs one simulated application, which reads only topics or queues, and "
+            "has none of confirms, input_time, input_transactions and input_gaps");
 
     const bool is_alone =
         all_.size() == 1 && !program_.tls && !program_.login && program_.broker_addresses.empty();

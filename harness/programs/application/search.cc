@@ -4,436 +4,495 @@
 #include <chrono>
 
 #include "harness/campaign/worker_pool.h"
-#include "harness/programs/application/check/holds.h"
-#include "harness/programs/application/deployment.h"
-#include "harness/programs/application/explain/rules.h"
-#include "harness/programs/application/plan/explorer.h"
 #include "harness/programs/application/prepare.h"
+#include "harness/programs/application/records/applications.h"
+#include "harness/programs/application/search_worker.h"
 #include "harness/programs/application/sequels.h"
 #include "sim/process/copies.h"
 
 namespace faultline::harness {
 namespace {
 
-using Severity = RunResult::Outcome;
-
-constexpr Duration default_budget = 1min;
-// After a failure, the required runs continue for this fraction of the budget, so that the table
+// After a failure, the required runs continue for this fraction of a budget, so that the table
 // shows which other fault kinds pass.
 constexpr double share_after_failure = 0.25;
 // The runs after the required ones are chosen in waves, each from the results of the earlier ones.
 // The sizes do not depend on the number of workers, so the runs do not either.
 constexpr std::uint64_t first_wave = 32;
 constexpr std::uint64_t largest_wave = 128;
+// Fewer runs would not pay for the baseline that batches need.
+constexpr std::size_t batched_runs_min = 4;
+constexpr double status_seconds = 0.25;
 
-void raise(RecordCounts& most, const RecordCounts& counts) {
-  for (const auto count :
-       {&RecordCounts::duplicated, &RecordCounts::dead_letters, &RecordCounts::failed_requests})
-    most.*count = std::max(most.*count, counts.*count);
-}
+/// Returns how many runs the search makes if none fails.
+std::uint64_t runs_wanted(const FaultPlan& plan, const AppSearchOptions& options) {
+  if (plan.is_empty()) return 0;
+  if (!options.runs && !options.budget)
+    return plan.required + (options.in_real_time ? 0 : default_further_runs);
 
-void add_run(KindResult& kind, const AppRunResult& run) {
-  ++kind.runs;
-  for (const Warning warning : run.warnings) ++kind.warnings[warning];
-  if (run.has_failed()) {
-    if (kind.failures++ == 0) kind.example = run;
-    return;
-  }
-
-  if (run.outcome == AppOutcome::inconclusive) ++kind.inconclusive;
-  raise(kind.most, run.counts);
-}
-
-int rank_of(const AppRunResult& run) {
-  if (run.severity == Severity::safety) return run.counts.lost > 0 ? 3 : 2;
-  return run.severity == Severity::liveness ? 1 : 0;
-}
-
-// A loss ranks above any other failure. If two failures are equally severe, the failure with fewer
-// faults is preferred, because it is easier to read.
-bool is_worse(const AppRunResult& run, const AppRunResult& than) {
-  if (rank_of(run) != rank_of(than)) return rank_of(run) > rank_of(than);
-  return run.injected.size() < than.injected.size();
-}
-
-/// Returns how many runs of the plan contain `runs_with_faults`. The plan also has runs without
-/// faults, which repeat what a baseline has shown.
-std::uint64_t runs_needed_for(std::uint64_t runs_with_faults, const FaultPlan& plan) {
-  std::uint64_t needed = std::min<std::uint64_t>(runs_with_faults, UINT64_MAX / 2);
+  // The plan also has runs without faults, which repeat what a baseline has shown.
+  std::uint64_t needed = std::min<std::uint64_t>(options.runs.value_or(UINT64_MAX), UINT64_MAX / 2);
   for (std::uint64_t number = 0; number <= needed && number < plan.runs.size(); ++number) {
     if (!plan.runs[number].category) ++needed;
   }
   return needed;
 }
 
-/// Returns the scenario with its killed servers down for so much longer that no timer of the
-/// program can fire at the healing of both.
-Scenario with_later_healing(Scenario scenario) {
-  constexpr Duration delay = 2 * (healing_delay + recovery_time);
-  scenario.duration += delay;
-  for (FaultSpec& fault : scenario.faults) {
-    if (!fault.restart_after) continue;
-    fault.restart_after->low += delay;
-    fault.restart_after->high += delay;
-  }
-  return scenario;
+KeptFiles kept_of(const AppSearchOptions& options, std::uint64_t number) {
+  return {options.kept.paths, options.kept.folder + "/run-" + std::to_string(number)};
 }
+
+/// A warning that only runs with coalesced timers have shown, and those runs by their duration.
+using UnconfirmedWarning = std::pair<Warning, std::multimap<Duration, PlannedRun>>;
 
 class AppSearcher {
  public:
-  AppSearcher(const FaultPlan& plan, const AppSearchOptions& options)
+  AppSearcher(const FaultPlan& plan, const AppSearchOptions& options, const EarlyRuns& early)
       : options_(options),
         plan_(plan),
-        budget_seconds_(
-            std::chrono::duration<double>(options.budget.value_or(default_budget)).count()),
-        runs_(plan.runs.begin(), plan.runs.begin() + static_cast<std::ptrdiff_t>(plan.required)),
-        wanted_(plan.is_empty() ? 0 : runs_needed_for(options.runs, plan)) {}
+        early_(early),
+        wanted_(runs_wanted(plan, options)),
+        runs_(plan.runs.begin(),
+              plan.runs.begin() + static_cast<std::ptrdiff_t>(std::min(plan.required, wanted_))) {}
 
   void run() {
-    std::uint64_t first = 0;
-    for (std::uint64_t wave = first_wave; !is_over(); wave = std::min(2 * wave, largest_wave)) {
-      const std::uint64_t end = std::min<std::uint64_t>(runs_.size(), wanted_);
-      if (first < end) run_wave({first, end - 1});
-      learn_from(std::exchange(first, end));
-      while (!is_over() && runs_.size() < std::min(end + wave, wanted_))
+    const std::uint64_t leading = add_leading_jobs();
+    // A failure of these runs is known sooner if the baseline for batches follows them.
+    if (options_.jobs == 1 || early_.empty()) run_jobs();
+    if (!is_over()) add_required_jobs(leading);
+    if (options_.is_interrupted() && jobs_.size() == leading) add_early_jobs(leading);
+    required_jobs_ = jobs_.size();
+
+    std::uint64_t learned = 0;
+    for (std::uint64_t wave = first_wave;; wave = std::min(2 * wave, largest_wave)) {
+      run_jobs();
+      learn_from(std::exchange(learned, runs_.size()));
+      if (is_over() || first_failed_job_ || runs_.size() >= wanted_) return;
+      while (runs_.size() < std::min(learned + wave, wanted_)) {
         runs_.push_back(explorer_.next());
+        if (runs_.size() == 1) mark_first_run();
+        add_job(runs_.size() - 1);
+      }
     }
+  }
+
+  EarlyRuns run_beside(const std::function<void(const OnStatus&)>& baselines) {
+    const std::uint64_t leading = add_leading_jobs();
+    for (std::uint64_t number = leading; number < runs_.size(); ++number) {
+      // A long run would keep the search from beginning.
+      if (!is_batched(number) && !runs_[number].extension) add_job(number);
+    }
+
+    run_jobs([&](const std::function<void()>& poll) {
+      const OnStatus on_status = [&](const std::string& status) {
+        poll();
+        show_progress("without faults, " + status);
+      };
+      is_in_baseline_ = true;
+      baselines(on_status);
+      if (!first_failed_job_ && !options_.is_interrupted())
+        baseline_for(batched_from(leading), on_status);
+      is_in_baseline_ = false;
+    });
+
+    EarlyRuns made;
+    for (auto& [number, entry] : results_) {
+      if (finished_.contains(entry.job) || entry.results.back().has_failed())
+        made.emplace_back(runs_[number], std::move(entry.results));
+    }
+    return made;
+  }
+
+  /// Returns whether a warning is due to coalesced timers, as when the program has a watchdog. The
+  /// runs that have shown it are repeated with exact timers until one shows it again.
+  bool is_warned_by_coalescing() {
+    if (first_failed_job_ || has_bad_copy_ || options_.is_interrupted()) return false;
+    const std::vector<UnconfirmedWarning> open = unconfirmed_warnings();
+    if (open.empty()) return false;
+
+    const auto try_runs = [&](std::uint64_t index) -> std::string {
+      for (const auto& [duration, planned] : open[index].second) {
+        const AppRunResult run = run_and_check(plan_.scenario(planned), planned.seed).whole;
+        if (run.has_failed()) break;
+        if (std::ranges::count(run.warnings, open[index].first) > 0) return "confirmed";
+      }
+      return "";
+    };
+    std::size_t confirmed = 0;
+    const auto take_answer = [&](std::uint64_t, const std::string& answer) {
+      if (!answer.empty()) ++confirmed;
+    };
+    run_in_workers({0, open.size() - 1}, options_.jobs, try_runs,
+                   {.on_result = take_answer,
+                    .on_crash = [](std::uint64_t, const std::string&) {},
+                    .on_tick = [this] { show_progress("confirming a warning"); },
+                    .enough = options_.is_interrupted});
+    return confirmed < open.size() && !options_.is_interrupted();
   }
 
   bool has_bad_copy() const { return has_bad_copy_; }
 
   AppSearch sum_up() const {
-    AppSearch search{.interrupted = options_.is_interrupted()};
-    std::map<FaultCategory, KindResult> rows = empty_rows();
-    search.rare_left = plan_.rare;
-    const auto rare = std::span(plan_.runs).subspan(plan_.required, plan_.rare);
-    for (const auto& [number, results] : results_) {
-      if (number >= wanted_) break;
-      const PlannedRun& planned = runs_[number];
-      const AppRunResult& run = results.front();
-      KindResult& kind = planned.category ? rows.at(*planned.category) : search.baseline;
-      if (planned.category) ++search.runs;
-      if (planned.category && number < plan_.required) ++kind.required_made;
-      if (number >= plan_.required && search.rare_left > 0 &&
-          std::ranges::count(rare, planned.faults, &PlannedRun::faults) > 0)
-        --search.rare_left;
-      if (number == 0 && !options_.in_real_time) search.is_deterministic = !run.diverges;
-      if (run.diverges) search.difference = run.difference;
-      if (with_news_.contains(number)) search.last_new_run = search.runs;
-      if (has_missed(planned, run)) {
-        if (number < plan_.required) ++kind.missed;
-        kind.has_missed_settling = kind.has_missed_settling || planned.settles;
-      }
-      add_results(search, rows, planned, results);
+    SearchSummary summary(plan_);
+    std::uint64_t last_new_run = 0;
+    std::uint64_t required_made = 0;
+    for (const auto& [number, entry] : results_) {
+      if (!is_wanted(entry.job)) continue;
+      summary.add(number, runs_[number], entry.results,
+                  std::bind_front(&AppSearcher::failure_of, this, entry.job));
+      if (with_news_.contains(number)) last_new_run = summary.runs();
+      if (number < plan_.required && entry.is_final) ++required_made;
     }
 
-    for (auto& [category, row] : rows) {
-      search.required += row.required;
-      search.required_left += row.required - row.required_made;
-      search.kinds.push_back(std::move(row));
-    }
+    AppSearch search = std::move(summary).take();
+    search.interrupted = options_.is_interrupted();
+    search.is_cut_short = required_made < plan_.required;
+    search.last_new_run = last_new_run;
     search.behaviours = explorer_.behaviours();
-    search.runs_left = explorer_.runs_left() + runs_.size() - results_.size();
-    search.is_cut_short = !has_all_before(plan_.required);
+    search.runs_left =
+        explorer_.runs_left() + std::max(runs_.size(), plan_.required) - results_.size();
+    search.batching_obstacle = batching_obstacle_;
     return search;
   }
 
  private:
-  bool is_over() const {
-    return options_.is_interrupted() || has_bad_copy() || has_all_before(wanted_) ||
-           is_out_of_time();
+  struct Entry {
+    std::size_t job = 0;
+    std::vector<AppRunResult> results;  // The run's own, and then those of its sequels.
+    bool is_final = true;
+  };
+
+  // --- the jobs ---
+
+  // The report of a failure comes from an exact run, so this one shows whether such runs repeat.
+  void mark_first_run() {
+    runs_.front().is_exact = true;
+    runs_.front().checks_repetition = !options_.in_real_time;
   }
 
-  void run_wave(SeedRange numbers) {
+  /// Adds the first run, and the kills that the plan has put before all others. Returns: how many.
+  std::uint64_t add_leading_jobs() {
+    if (!runs_.empty()) mark_first_run();
+    std::uint64_t number = 0;
+    for (; number < runs_.size(); ++number) {
+      const PlannedRun& run = runs_[number];
+      if (number > 0 && run.category && (run.target || run.category != FaultCategory::kill)) break;
+      add_job(number);
+    }
+    return number;
+  }
+
+  bool is_batched(std::uint64_t number) const {
+    return options_.batches_faults && suits_batch(runs_[number], plan_.settings.front().baseline) &&
+           takes_input_in_turns(plan_.settings.front().fault_free);
+  }
+
+  std::vector<std::uint64_t> batched_from(std::uint64_t first) const {
+    std::vector<std::uint64_t> numbers;
+    for (std::uint64_t number = first; number < runs_.size(); ++number) {
+      if (is_batched(number)) numbers.push_back(number);
+    }
+    return numbers;
+  }
+
+  /// Returns the baseline for batches of these runs, or nullptr if they are made one by one.
+  const AppTrace* baseline_for(std::span<const std::uint64_t> numbers, const OnStatus& on_status) {
+    if (numbers.size() < batched_runs_min) return nullptr;
+    const Result<Prepared, BaselineFailure>& prepared = prepare_applications(
+        sample(with_turns(plan_.settings.front().fault_free), baseline_seed).scenario, on_status);
+    if (!prepared) batching_obstacle_ = prepared.error().text;
+    return prepared ? &prepared->baselines.front().trace : nullptr;
+  }
+
+  // The long jobs come first, so that no worker has one left when the others are done.
+  void add_required_jobs(std::uint64_t first) {
+    const std::vector<std::uint64_t> numbers = batched_from(first);
+    const AppTrace* in_turns = baseline_for(
+        numbers, [this](const std::string& status) { show_progress("without faults, " + status); });
+
+    std::set<std::uint64_t> in_batches;
+    if (in_turns != nullptr) {
+      for (Batch& batch : plan_batches(plan_, numbers, *in_turns)) {
+        for (const BatchedRun& run : batch.runs) in_batches.insert(run.number);
+        jobs_.push_back(std::move(batch));
+      }
+    }
+    for (std::uint64_t number = first; number < runs_.size(); ++number) {
+      if (!in_batches.contains(number)) add_job(number);
+    }
+  }
+
+  // An early run may have found a failure before the interrupt.
+  void add_early_jobs(std::uint64_t first) {
+    for (std::uint64_t number = first; number < runs_.size(); ++number) {
+      if (std::ranges::count(early_, runs_[number], &EarlyRuns::value_type::first) > 0)
+        add_job(number);
+    }
+  }
+
+  void add_job(std::uint64_t number) {
+    jobs_.push_back({{{number}}});
+    const auto known = std::ranges::find(early_, runs_[number], &EarlyRuns::value_type::first);
+    if (known == early_.end()) return;
+    finished_.insert(jobs_.size() - 1);
+    take(jobs_.size() - 1, {.number = number, .results = known->second});
+  }
+
+  /// After a failure, later jobs are ignored, so it does not matter which worker finishes first.
+  bool is_wanted(std::size_t job) const {
+    const bool fills_table = options_.budget && !options_.in_real_time && job < required_jobs_;
+    return !first_failed_job_ || job <= *first_failed_job_ || fills_table;
+  }
+
+  bool has_jobs_left() const {
+    for (std::size_t job = 0; job < jobs_.size(); ++job) {
+      if (is_wanted(job) && !finished_.contains(job)) return true;
+    }
+    return false;
+  }
+
+  bool is_over() const {
+    return options_.is_interrupted() || has_bad_copy_ || is_out_of_time() ||
+           (!is_wanted(jobs_.size()) && !has_jobs_left());
+  }
+
+  void run_jobs(const decltype(PoolEvents::meanwhile)& meanwhile = {}) {
+    std::vector<std::size_t> open;
+    for (std::size_t job = 0; job < jobs_.size(); ++job) {
+      if (is_wanted(job) && !finished_.contains(job)) open.push_back(job);
+    }
+    if (open.empty() || is_over()) return;
+
     const PoolEvents events{
-        .on_result = [this](
-                         std::uint64_t number,
-                         const std::string& text) { take(number, decode_app_run_results(text)); },
-        .on_crash =
-            [this](std::uint64_t number, const std::string& how) {
-              take(number, {{.outcome = AppOutcome::inconclusive,
-                             .severity = Severity::internal,
-                             .findings = {{"crash", "the process of the run was " + how}}}});
+        .on_result = [&](std::uint64_t index, const std::string&) { finish(open[index]); },
+        .on_crash = [&](std::uint64_t index, const std::string& how) { crash(open[index], how); },
+        .on_tick = [this] { show_progress(statuses_.empty() ? "" : statuses_.begin()->second); },
+        .enough = [this] { return is_over() || !has_jobs_left(); },
+        .on_message =
+            [&](std::uint64_t index, const std::string& text) {
+              take(open[index], decode_worker_message(text));
             },
-        .on_tick = [this] { show_progress(); },
-        .enough = [this] { return is_over(); }};
+        .meanwhile = meanwhile};
+    const unsigned workers = options_.in_real_time ? 1 : options_.jobs - (meanwhile ? 1 : 0);
     const bool has_started = run_in_workers(
-        numbers, options_.in_real_time ? 1 : options_.jobs,
-        [this](std::uint64_t number) { return work(number); }, events);
-    if (!has_started) events.on_crash(numbers.first, "not started");
+        {0, open.size() - 1}, workers, [&](std::uint64_t index) { return work(open[index]); },
+        events);
+    if (!has_started) crash(open.front(), "not started");
+  }
+
+  /// This function runs in a worker process.
+  std::string work(std::size_t job) const {
+    const OnStatus on_status = [this, next = options_.seconds() +
+                                             status_seconds](const std::string& status) mutable {
+      if (options_.seconds() < next) return;
+      next = options_.seconds() + status_seconds;
+      tell_pool(encode(WorkerMessage{.status = status}));
+    };
+    const auto run = [&](const Scenario& scenario, std::uint64_t seed, std::uint64_t number) {
+      CheckedRun checked = run_and_check(scenario, seed, kept_of(options_, number), on_status);
+      checked.whole.diverges_from_copy = sim::process::has_any_copy_failed();
+      return checked;
+    };
+
+    make_runs(jobs_[job], runs_, plan_,
+              {.coalesces_timers = options_.coalesces_timers && !options_.in_real_time,
+               .shares_restarts = options_.batches_faults && !options_.in_real_time,
+               .stops_at_failure = !options_.budget,
+               .run = run,
+               .repeat =
+                   [&](const Scenario& scenario, std::uint64_t seed, std::uint64_t number,
+                       AppRunResult& result) {
+                     check_repetition(scenario, seed, result, kept_of(options_, number), on_status);
+                   },
+               .send = [](const WorkerMessage& message) { tell_pool(encode(message)); }});
+    return {};
+  }
+
+  // --- the results ---
+
+  void take(std::size_t job, WorkerMessage message) {
+    if (message.results.empty()) {
+      statuses_[job] = std::move(message.status);
+      return;
+    }
+
+    Entry& entry = results_[message.number] = {job, std::move(message.results), message.is_final};
+    AppRunResult& last = entry.results.back();
+    has_bad_copy_ = has_bad_copy_ || last.diverges_from_copy;
+    if (!entry.is_final) options_.on_failure(std::exchange(last.findings, {}).front(), false);
+    if (!last.has_failed() || has_bad_copy_) return;
+
+    if (failures_++ == 0) failed_after_seconds_ = seconds();
+    first_failed_job_ = std::min(first_failed_job_.value_or(job), job);
+    if (!options_.budget) finished_.insert(job);
+    if (!is_over() || is_in_baseline_ || last.starts.copied > 0)
+      options_.on_failure(last.findings.front(), true);
+  }
+
+  void finish(std::size_t job) {
+    finished_.insert(job);
+    statuses_.erase(job);
+
+    // The first job is no batch, and says little about the others.
+    if (finished_.size() == 1) return;
+    const std::uint64_t jobs = jobs_.size() + wanted_ - runs_.size();
+    expected_end_ = seconds() * static_cast<double>(jobs) / static_cast<double>(finished_.size());
+  }
+
+  void crash(std::size_t job, const std::string& how) {
+    const std::vector<BatchedRun>& runs = jobs_[job].runs;
+    const auto lacks_result = std::ranges::find_if(runs, [this](const BatchedRun& run) {
+      return !results_.contains(run.number) || !results_.at(run.number).is_final;
+    });
+    finish(job);
+    take(job, {.number = (lacks_result != runs.end() ? *lacks_result : runs.back()).number,
+               .results = {{.outcome = AppOutcome::inconclusive,
+                            .severity = RunResult::Outcome::internal,
+                            .findings = {{"crash", "the process of the run was " + how}}}}});
+  }
+
+  FailedRun failure_of(std::size_t job, const PlannedRun& planned, const AppRunResult& run) const {
+    if (run.failing_batch.empty()) return {plan_.scenario(planned), planned.seed, run};
+    Batch batch = jobs_[job];
+    std::erase_if(batch.runs, [&](const BatchedRun& one) {
+      return std::ranges::count(run.failing_batch, one.number) == 0;
+    });
+    return {scenario_of_batch(batch, plan_), batch.seed, run};
+  }
+
+  std::vector<UnconfirmedWarning> unconfirmed_warnings() const {
+    std::map<Warning, UnconfirmedWarning::second_type> shown;
+    // Input is blocked only after minutes without progress, which no rest accounts for.
+    std::set<Warning> confirmed{Warning::blocked};
+    for (const auto& [number, entry] : results_) {
+      const std::vector<PlannedRun> runs = with_sequels(runs_[number], entry.results, plan_);
+      for (std::size_t index = 0; index < entry.results.size(); ++index) {
+        const AppRunResult& result = entry.results[index];
+        for (const Warning warning : result.warnings) {
+          if (!result.was_coalesced || std::ranges::count(result.warnings_before_rest, warning) > 0)
+            confirmed.insert(warning);
+          shown[warning].emplace(runs[index].duration(), runs[index]);
+        }
+      }
+    }
+    std::erase_if(shown, [&](const auto& one) { return confirmed.contains(one.first); });
+    return {shown.begin(), shown.end()};
   }
 
   void learn_from(std::uint64_t first) {
     for (auto entry = results_.lower_bound(first); entry != results_.end(); ++entry) {
-      AppRunResult& run = entry->second.front();
-      std::int64_t last_fault = 0;
-      for (const auto& [id, at] : run.injected) last_fault = std::max(last_fault, at);
-      if (!has_missed(runs_[entry->first], run) &&
-          explorer_.learn(runs_[entry->first],
-                          {run.behaviours, run.premature_commits, Duration(last_fault)}))
-        with_news_.insert(entry->first);
-      for (AppRunResult& one : entry->second) one.behaviours = {};
-    }
-  }
-
-  /// A run with a longer fault replaces the earlier result, except for its warnings. One with a
-  /// further fault is a pair.
-  void add_results(AppSearch& search, std::map<FaultCategory, KindResult>& rows,
-                   const PlannedRun& planned, std::span<const AppRunResult> results) const {
-    const std::vector<PlannedRun> runs = with_sequels(planned, results, plan_);
-    bool is_replaced = false;
-    for (std::size_t index = results.size(); index-- > 0;) {
-      const PlannedRun& made = runs[index];
-      const AppRunResult& run = results[index];
-      search.starts.add(run.starts);
-      if (made.category != planned.category) ++search.runs;
-      KindResult& kind = made.category ? rows.at(*made.category) : search.baseline;
-      if (made.category != planned.category || !std::exchange(is_replaced, true)) {
-        add_result(search, kind, made, run);
-      } else {
-        for (const Warning warning : run.warnings) kind.warnings.try_emplace(warning, 1);
+      std::vector<AppRunResult>& results = entry->second.results;
+      const std::vector<PlannedRun> runs = with_sequels(runs_[entry->first], results, plan_);
+      // The sequel of a run that was made only for its times is the learned run itself.
+      for (std::size_t index = 0; index < (runs.front().then ? results.size() : 1); ++index) {
+        if (is_wanted(entry->second.job) && !has_missed(runs[index], results[index]) &&
+            explorer_.learn(runs[index], lesson_of(results[index])))
+          with_news_.insert(entry->first);
       }
+      if (runs.front().then) continue;
+      for (AppRunResult& one : results) one.behaviours = {};
     }
   }
 
-  void add_result(AppSearch& search, KindResult& kind, const PlannedRun& planned,
-                  const AppRunResult& run) const {
-    if (run.was_preempted) ++search.preempted_runs;
-    for (const auto& [message, is_met] : run.assertions)
-      search.assertions[message] = search.assertions[message] || is_met;
-    if (has_missed(planned, run)) return;
-
-    add_run(kind, run);
-    if (run.has_settled) ++search.settled_runs;
-    if (run.has_failed()) {
-      if (!search.worst) search.first_failed_run = search.runs;
-      if (!search.worst || is_worse(run, search.worst->result))
-        search.worst = {plan_.scenario(planned), planned.seed, run};
-      return;
-    }
-
-    for (const std::string& doubt : run.doubts) ++search.doubts[doubt];
-    search.needs_option = search.needs_option || run.needs_option;
-    if (run.is_partial) ++kind.partial;
-    if (std::ranges::count(run.warnings, Warning::blocked) > 0 && !planned.faults.empty() &&
-        planned.faults.front().kind == FaultKind::bad_record)
-      search.blocking_records.insert(planned.faults.front().form);
-    if (planned.duration() > longest_fault_time &&
-        was_held_up(planned, run, {longest_fault_time * 3 / 4, {}, /*needs_retries=*/true}))
-      search.has_outlasting_retries = true;
-  }
-
-  std::map<FaultCategory, KindResult> empty_rows() const {
-    std::map<FaultCategory, KindResult> rows;
-    for (const CategoryInfo& kind : fault_categories()) {
-      const auto count_in = [&](std::span<const PlannedRun> runs) {
-        return static_cast<std::uint64_t>(
-            std::ranges::count(runs, kind.category, &PlannedRun::category));
-      };
-      // A shard has only some runs of a kind, so only the merged result can miss one.
-      const bool is_shard = plan_.shard.count > 1;
-      const bool is_planned = kind.is_combination() || is_shard || count_in(plan_.runs) > 0;
-      if (plan_.has_kind(kind.category) || kind.is_combination())
-        rows[kind.category] = {std::string(kind.name),
-                               std::string(kind.what),
-                               std::string(kind.group),
-                               plan_.has_kind(kind.category) && !is_shard,
-                               is_planned,
-                               count_in(std::span(plan_.runs).first(plan_.required))};
-    }
-    return rows;
-  }
-
-  /// This function runs in a worker process.
-  std::string work(std::uint64_t number) const {
-    std::vector<AppRunResult> results{
-        make(runs_[number], number, /*checks_repetition=*/number == 0)};
-    while (!results.back().has_failed() && !results.back().diverges_from_copy) {
-      const std::vector<PlannedRun> runs = with_sequels(runs_[number], results, plan_);
-      if (runs.size() == results.size()) break;
-      results.push_back(make(runs[results.size()], number, false));
-    }
-    return encode(results);
-  }
-
-  AppRunResult make(const PlannedRun& planned, std::uint64_t number, bool checks_repetition) const {
-    const KeptFiles kept{options_.kept.paths,
-                         options_.kept.folder + "/run-" + std::to_string(number)};
-    const Scenario scenario = plan_.scenario(planned);
-    const auto run = [&] { return run_and_check(scenario, planned.seed, kept); };
-    AppRunResult result = run();
-    result.diverges_from_copy = sim::process::has_any_copy_failed();
-    if (checks_repetition && !options_.in_real_time && !result.diverges_from_copy) {
-      const bool had_copies = sim::process::use_copies(false);
-      const std::uint64_t cold = run().hash;
-      result.diverges_from_copy =
-          cold != result.hash && result.starts.copied > 0 && run().hash == cold;
-      result.diverges = cold != result.hash;
-      if (result.diverges && !result.diverges_from_copy && !result.was_preempted)
-        result.difference = first_difference_of(scenario, planned.seed);
-      sim::process::use_copies(had_copies);
-    }
-
-    // The program has waited for the healing only if it also waits for a later one.
-    if (result.has_stalled_until_healing && result.findings.size() == 1 && !result.diverges) {
-      AppRunResult control = run_and_check(with_later_healing(scenario), planned.seed);
-      if (!control.has_failed()) result = std::move(control);
-    }
-    return result;
-  }
-
-  // Records a run's results. After a failure, runs with higher numbers are ignored unless they are
-  // required. This makes the result independent of which worker finishes first.
-  void take(std::uint64_t number, std::vector<AppRunResult> results) {
-    has_bad_copy_ = has_bad_copy_ || results.back().diverges_from_copy;
-    if (results.back().has_failed()) {
-      if (failures_++ == 0) failed_after_seconds_ = seconds();
-      wanted_ = std::min(
-          wanted_, std::max<std::uint64_t>(number + 1, options_.in_real_time ? 0 : plan_.required));
-    }
-    results_.emplace(number, std::move(results));
-  }
+  // --- time ---
 
   double seconds() const { return options_.seconds() - started_; }
 
-  std::uint64_t finished_runs_below(std::uint64_t number) const {
-    return static_cast<std::uint64_t>(
-        std::distance(results_.begin(), results_.lower_bound(number)));
-  }
-  bool has_all_before(std::uint64_t number) const { return finished_runs_below(number) == number; }
-
-  /// Returns the number of runs that must finish even if they exceed the time budget.
-  std::uint64_t required() const {
-    return options_.budget || failures_ > 0 ? 0 : std::min<std::uint64_t>(plan_.required, wanted_);
-  }
-
+  /// Requires: there is a budget.
   double seconds_allowed() const {
-    return failures_ == 0 ? budget_seconds_
-                          : std::min(budget_seconds_,
-                                     failed_after_seconds_ + budget_seconds_ * share_after_failure);
+    const double budget = std::chrono::duration<double>(*options_.budget).count();
+    return failures_ == 0 ? budget
+                          : std::min(budget, failed_after_seconds_ + budget * share_after_failure);
   }
 
   bool is_out_of_time() const {
-    return !results_.empty() && has_all_before(required()) && seconds() >= seconds_allowed();
+    // The budget does not end a confirmation, or the verdict would pass over a likely failure.
+    const auto is_final = [](const auto& entry) { return entry.second.is_final; };
+    return options_.budget && !results_.empty() && seconds() >= seconds_allowed() &&
+           std::ranges::all_of(results_, is_final);
   }
 
-  void show_progress() {
-    if (results_.empty()) return options_.on_progress(0, 0, 0);
-    const double seconds_per_run = seconds() / static_cast<double>(results_.size());
-    const auto seconds_for = [&](std::uint64_t end) {
-      return seconds_per_run * static_cast<double>(end - finished_runs_below(end));
-    };
-    const double left = std::max(seconds_for(required()),
-                                 std::min(seconds_allowed() - seconds(), seconds_for(wanted_)));
-    options_.on_progress(results_.size(), failures_, left);
+  void show_progress(const std::string& status) const {
+    SearchProgress progress{results_.size(), failures_, std::nullopt, status};
+    if (!std::ranges::all_of(results_, [](const auto& one) { return one.second.is_final; })) {
+      progress.status = "confirming a failure, " + status;
+    } else if (failures_ == 0 && expected_end_ > seconds() + 1) {
+      progress.seconds_left = expected_end_ - seconds();
+    }
+    if (options_.budget)
+      progress.seconds_left = std::min(progress.seconds_left.value_or(seconds_allowed()),
+                                       std::max(seconds_allowed() - seconds(), 0.0));
+    options_.on_progress(progress);
   }
 
+  // These members never change.
   const AppSearchOptions& options_;
   const FaultPlan& plan_;
-  const double budget_seconds_;
+  const EarlyRuns& early_;
+  const std::uint64_t wanted_;
   const double started_ = options_.seconds();
 
+  // These members change, and exist only in memory.
   Explorer explorer_{plan_};
   std::vector<PlannedRun> runs_;  // The index is the number of the run.
-  /// The result of each run, and then those of its sequels. The key is the number of the run.
-  std::map<std::uint64_t, std::vector<AppRunResult>> results_;
-  std::set<std::uint64_t> with_news_;  // The runs that have shown a new behaviour.
-  std::uint64_t wanted_;               // Only the runs with a lower number than this are needed.
+  std::vector<Batch> jobs_;       // In the order in which workers take them.
+  std::size_t required_jobs_ = SIZE_MAX;
+  std::set<std::size_t> finished_;
+  std::map<std::size_t, std::string> statuses_;  // Of the jobs in progress.
+  std::map<std::uint64_t, Entry> results_;       // The key is the number of the run.
+  std::set<std::uint64_t> with_news_;            // The runs that have shown a new behaviour.
+  std::optional<std::size_t> first_failed_job_;
   std::uint64_t failures_ = 0;
   double failed_after_seconds_ = 0;
+  double expected_end_ = 0;  // Like seconds().
   bool has_bad_copy_ = false;
+  bool is_in_baseline_ = false;  // This process makes one beside the workers.
+  std::string batching_obstacle_;
 };
 
 /// A program must not be blamed for its copy, so the failure that is reported is repeated cold.
-bool is_caused_by_copy(const AppSearch& search) {
+bool is_caused_by_copy(AppSearch& search, const AppSearchOptions& options) {
   if (!search.worst || search.interrupted || search.worst->result.starts.copied == 0) return false;
-  sim::process::use_copies(false);
-  const AppRunResult cold = run_and_check(search.worst->scenario, search.worst->seed);
-  sim::process::use_copies(true);
-  return cold.hash != search.worst->result.hash && search.is_deterministic != false &&
-         !cold.was_preempted;
-}
-
-/// Orders the findings as the concluded run does, which also has those about the brokers.
-std::vector<AppFinding> findings_of(const RunResult& run, const AppRunResult& own) {
-  std::vector<AppFinding> findings;
-  for (const checkers::Finding& finding : run.findings) {
-    const auto typed = std::ranges::find(own.findings, finding.anomaly, &AppFinding::rule);
-    if (typed != own.findings.end()) {
-      findings.push_back(*typed);
-    } else if (finding.anomaly != program_rules::not_run) {
-      findings.push_back({finding.anomaly, to_text(finding.sentence)});
-    }
-  }
-  return findings;
-}
-
-/// Adds what the search learns from one application.
-void add_lessons(AppRunResult& result, const TracedApp& application) {
-  const auto& [trace, expectation] = application;
-  const std::string& name = expectation.program.name;
-  std::ranges::move(behaviours_in(trace, name), std::back_inserter(result.behaviours));
-  if (const InputCommit* commit = premature_commit(trace)) {
-    const std::int64_t sent = (commit->sent - trace.began).count();
-    result.premature_commits.push_back(
-        {name + " premature commit", std::string(commit->kind->after.name), "", name, sent, sent});
-  }
-
-  result.longest_hold = std::max(result.longest_hold, longest_hold(trace).count());
-  for (const ProgramStart& start : trace.starts) {
-    if (start.ended)
-      result.first_exit = std::min(result.first_exit, (*start.ended - trace.began).count());
-  }
-  if (trace.last_restore) result.last_restores[name] = (*trace.last_restore - trace.began).count();
-  result.was_preempted = result.was_preempted || trace.was_preempted;
+  AppRunResult repeated = search.worst->result;
+  check_repetition(search.worst->scenario, search.worst->seed, repeated,
+                   kept_of(options, search.worst->number), [&](const std::string& status) {
+                     options.on_progress({search.runs, 1, std::nullopt, "a replay: " + status});
+                   });
+  search.is_deterministic = !repeated.diverges;
+  search.difference = repeated.difference;
+  return repeated.diverges_from_copy;
 }
 
 }  // namespace
 
-void KindResult::add(const KindResult& other) {
-  for (const auto count :
-       {&KindResult::required, &KindResult::required_made, &KindResult::runs, &KindResult::failures,
-        &KindResult::inconclusive, &KindResult::partial, &KindResult::missed})
-    this->*count += other.*count;
-  raise(most, other.most);
-  for (const auto& [warning, count] : other.warnings) warnings[warning] += count;
+EarlyRuns search_beside(const std::function<void(const OnStatus&)>& baselines,
+                        const FaultPlan& draft, const AppSearchOptions& options) {
+  // The files of a run that is discarded would stay.
+  if (options.jobs == 1 || options.in_real_time || !options.kept.paths.empty() ||
+      draft.required == 0) {
+    baselines([&](const std::string& status) {
+      options.on_progress({.status = "without faults, " + status});
+    });
+    return {};
+  }
+  const EarlyRuns none;
+  return AppSearcher(draft, options, none).run_beside(baselines);
 }
 
-AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed, const KeptFiles& kept) {
-  const SampledScenario sampled = sample(scenario, seed);
-  RunSetting setting = prepare_applications(sampled.scenario)->setting();
-  setting.kept = kept;
-  AppRunResult result;
-  sim::process::take_start_counts();
-  std::map<std::string, Duration> injected;
-  const sim::World* world = nullptr;
-  RunOptions options{.on_built = [&](sim::World& built, Deployment&) { world = &built; }};
-  options.on_injection = [&](const FaultSpec& fault, const std::string&) {
-    injected.emplace(fault.id, world->now() - Time{});
-  };
-  const RunResult run =
-      run_applications(sampled, setting, options, [&](Run& ended, const RunEnd& end) {
-        result = report_run(ended, end);
-        for (const TracedApp& one : end.applications) {
-          add_lessons(result, one);
-          for (const std::string& id : one.trace.idle_faults) injected.erase(id);
-        }
-      });
-
-  // A dependency that does not start again is no finding about the application.
-  result.findings = findings_of(run, result);
-  if (!result.findings.empty()) result.severity = run.outcome;
-  result.hash = run.hash;
-  result.starts = sim::process::take_start_counts();
-  for (const auto& [id, at] : injected) result.injected[id] = (at - run.set_up_time).count();
-  return result;
-}
-
-AppSearch search_app(const FaultPlan& plan, const AppSearchOptions& options) {
-  AppSearcher searcher(plan, options);
+AppSearch search_app(const FaultPlan& plan, const AppSearchOptions& options,
+                     const EarlyRuns& early) {
+  AppSearcher searcher(plan, options, early);
   searcher.run();
+  if (searcher.is_warned_by_coalescing()) {
+    AppSearchOptions exact = options;
+    exact.coalesces_timers = false;
+    AppSearch search = search_app(plan, exact);
+    search.has_bad_coalescing = true;
+    return search;
+  }
+
   AppSearch search = searcher.sum_up();
-  if (!searcher.has_bad_copy() && !is_caused_by_copy(search)) return search;
+  if (!searcher.has_bad_copy() && !is_caused_by_copy(search, options)) return search;
 
   sim::process::use_copies(false);
   search = search_app(plan, options);

@@ -1,98 +1,53 @@
-// The search of `faultline app` makes the runs of a fault plan in worker processes, and sums up the
-// results for each kind of fault.
+// The search of `faultline app` hands the runs of a fault plan to worker processes
+// (search_worker.h), and sums up their results (search_summary.h).
+//
+// Without a budget it makes the required runs and a fixed number of further ones, and ends at the
+// first failure in their order. So its result depends neither on the machine nor on the number of
+// workers.
 #pragma once
 
-#include <cstdint>
 #include <functional>
-#include <map>
-#include <optional>
-#include <set>
-#include <string>
-#include <vector>
 
-#include "harness/programs/application/explain/run_result.h"
-#include "harness/programs/application/plan/fault_plan.h"
-#include "harness/programs/application/run/kept_files.h"
+#include "harness/programs/application/checked_run.h"
+#include "harness/programs/application/search_summary.h"
 
 namespace faultline::harness {
 
-/// Makes one run, and checks it. Requires: the scenario's applications can be prepared.
-AppRunResult run_and_check(const Scenario& scenario, std::uint64_t seed,
-                           const KeptFiles& kept = {});
+/// The number of runs after the required ones, unless a budget or a number of runs is given.
+inline constexpr std::uint64_t default_further_runs = 10;
+
+struct SearchProgress {
+  std::uint64_t runs = 0;
+  std::uint64_t failures = 0;
+  std::optional<double> seconds_left{};
+  std::string status{};  // What the oldest unfinished run is waiting for.
+};
 
 struct AppSearchOptions {
-  /// Without a budget, all required runs are made, however long they take.
   std::optional<Duration> budget;
-  std::uint64_t runs = UINT64_MAX;  // The most runs with faults.
+  std::optional<std::uint64_t> runs;  // The most runs with faults. Each fault of a batch counts.
   unsigned jobs = 1;
   bool in_real_time = false;
+  bool batches_faults = true;
+  bool coalesces_timers = true;
   KeptFiles kept{};                 // Each run gets a folder below `kept.folder`, such as run-7.
   std::function<double()> seconds;  // Reads a monotonic clock of the real machine.
   std::function<bool()> is_interrupted;
-  std::function<void(std::uint64_t runs, std::uint64_t failures, double seconds_left)> on_progress;
+  std::function<void(const SearchProgress& progress)> on_progress;
+  /// Receives a failure at once if the search does not end with it at once.
+  std::function<void(const AppFinding& finding, bool is_confirmed)> on_failure;
 };
 
-/// One row of the result.
-struct KindResult {
-  std::string name;
-  std::string what;
-  std::string group;       // See CategoryInfo.
-  bool is_chosen = false;  // If true, the verdict "held" needs a run of this kind.
-  bool is_planned = false;
-  std::uint64_t required = 0;
-  std::uint64_t required_made = 0;
-  std::uint64_t runs = 0;  // The runs in which all faults were injected, and the failed ones.
-  std::uint64_t failures = 0;
-  std::uint64_t inconclusive = 0;
-  std::uint64_t partial = 0;  // See Difference::is_partial.
-  /// The required runs in which the program never sent the request that a fault waited for.
-  std::uint64_t missed = 0;
-  bool has_missed_settling = false;  // That happened in the run that waits for late duplicates.
-  RecordCounts most{};               // The highest counts in the runs that passed.
-  std::map<Warning, std::uint64_t> warnings{};  // The number of runs with each warning.
-  std::optional<AppRunResult> example{};        // The first failed run.
+/// Runs that were made before the plan was complete, each with its results.
+using EarlyRuns = std::vector<std::pair<PlannedRun, std::vector<AppRunResult>>>;
 
-  /// Adds the runs of another kind, and keeps its own example.
-  void add(const KindResult& other);
-  bool lacks_verdict() const { return is_chosen && is_planned && runs == inconclusive; }
-};
+/// Calls `baselines`, and then makes the baseline for batches. Meanwhile all other workers make the
+/// first runs of `draft`. With one worker, it only calls `baselines`.
+EarlyRuns search_beside(const std::function<void(const OnStatus&)>& baselines,
+                        const FaultPlan& draft, const AppSearchOptions& options);
 
-struct FailedRun {
-  Scenario scenario;
-  std::uint64_t seed = 0;
-  AppRunResult result;
-};
-
-struct AppSearch {
-  /// The runs without faults. They exist only to reproduce a finding from a baseline run.
-  KindResult baseline{"none", "", "", false, true};
-  std::vector<KindResult> kinds{};
-  std::optional<FailedRun> worst{};
-  std::uint64_t runs = 0;
-  std::uint64_t settled_runs = 0;
-  std::uint64_t required = 0;  // With faults.
-  std::uint64_t required_left = 0;
-  std::uint64_t rare_left = 0;     // The rare runs that were not made (plan/fault_plan.h).
-  std::uint64_t runs_left = 0;     // The planned and the learned runs that were not made.
-  std::uint64_t behaviours = 0;    // See trace/behaviour.h.
-  std::uint64_t last_new_run = 0;  // The count of runs when the last new behaviour appeared.
-  std::uint64_t first_failed_run = 0;
-  bool has_outlasting_retries = false;  // The program still retried after the longest fault.
-  bool is_cut_short = false;            // It has ended before its required runs, for any reason.
-  bool interrupted = false;
-  std::optional<bool> is_deterministic{};  // True if a run that was made twice gave the same hash.
-  sim::process::StartCounts starts{};
-  std::string difference{};  // Where two runs of one seed differ, if that is known.
-  std::uint64_t preempted_runs = 0;
-  bool has_bad_copy = false;  // A copy has changed a run, so the search was made without copies.
-  /// Why runs were inconclusive, each with the number of runs.
-  std::map<std::string, std::uint64_t> doubts{};
-  bool needs_option = false;                 // See Doubt::needs_option().
-  std::set<std::string> blocking_records{};  // The forms of the bad records that blocked its input.
-  /// Maps the message of each assertion to whether some run has met the assertion.
-  std::map<std::string, bool> assertions{};
-};
-
-AppSearch search_app(const FaultPlan& plan, const AppSearchOptions& options);
+/// An early run counts only if `plan` has the same run.
+AppSearch search_app(const FaultPlan& plan, const AppSearchOptions& options,
+                     const EarlyRuns& early = {});
 
 }  // namespace faultline::harness

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/programs/application/plan/explorer.h"
+#include "base/check.h"
 
 namespace faultline::harness {
 namespace {
@@ -35,7 +35,14 @@ void add_changes_in_restore(std::vector<PlannedRun>& runs, const PlannedRun& par
 std::vector<PlannedRun> sequels_of(const PlannedRun& planned, const AppRunResult& result,
                                    const FaultPlan& plan) {
   std::vector<PlannedRun> sequels;
-  if (result.has_failed() || result.diverges || has_missed(planned, result)) return sequels;
+  if (result.has_failed() || result.diverges || result.diverges_from_copy ||
+      has_missed(planned, result))
+    return sequels;
+  ENSURE(!result.took_shortcut || !has_timed_sequel(planned, result));
+
+  if (planned.then) {
+    if (auto run = with_learned_fault(planned, lesson_of(result), plan)) sequels.push_back(*run);
+  }
   for (const Behaviour& commit : result.premature_commits) {
     const std::optional<PlannedRun> with_kill = with_kill_after(commit, planned);
     if (with_kill && planned.follows_up && plan.has_kind(FaultCategory::kill))
@@ -44,6 +51,7 @@ std::vector<PlannedRun> sequels_of(const PlannedRun& planned, const AppRunResult
   if (planned.disturbs_restore) add_changes_in_restore(sequels, planned, result, plan);
   if (planned.extension && was_held_up(planned, result, *planned.extension)) {
     sequels.push_back(planned.prolonged());
+    sequels.back().checks_repetition = sequels.back().is_exact = false;
     sequels.back().follows_up = planned.follows_up && result.premature_commits.empty();
   }
   return sequels;
@@ -63,6 +71,21 @@ bool was_held_up(const PlannedRun& planned, const AppRunResult& run, const Exten
   const bool has_given_up = Duration(run.first_exit) < end || run.counts.dead_letters > 0;
   return Duration(run.longest_hold) >= extension.after_hold &&
          !(extension.needs_retries && has_given_up);
+}
+
+bool has_timed_sequel(const PlannedRun& planned, const AppRunResult& run) {
+  // A kill follows only a commit that comes while the faults last.
+  const Duration end = lesson_of(run).last_fault + planned.duration();
+  const bool has_early_commit = std::ranges::any_of(
+      run.premature_commits, [&](const Behaviour& commit) { return Duration(commit.at) < end; });
+  return planned.then || (planned.follows_up && has_early_commit) ||
+         (planned.disturbs_restore && !run.last_restores.empty());
+}
+
+RunLesson lesson_of(const AppRunResult& run) {
+  std::int64_t last_fault = 0;
+  for (const auto& [id, at] : run.injected) last_fault = std::max(last_fault, at);
+  return {run.behaviours, run.premature_commits, Duration(last_fault), !run.took_shortcut};
 }
 
 std::vector<PlannedRun> with_sequels(const PlannedRun& planned,

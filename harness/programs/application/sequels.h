@@ -6,7 +6,7 @@
 #include <span>
 
 #include "harness/programs/application/explain/run_result.h"
-#include "harness/programs/application/plan/fault_plan.h"
+#include "harness/programs/application/plan/explorer.h"
 
 namespace faultline::harness {
 
@@ -16,6 +16,12 @@ bool has_missed(const PlannedRun& planned, const AppRunResult& run);
 
 /// Returns whether the run's only fault has held the program up as the extension requires.
 bool was_held_up(const PlannedRun& planned, const AppRunResult& run, const Extension& extension);
+
+/// Returns whether a sequel needs a time from the run, so that the run must be exact.
+bool has_timed_sequel(const PlannedRun& planned, const AppRunResult& run);
+
+/// Returns a view of `run`.
+RunLesson lesson_of(const AppRunResult& run);
 
 /// Returns `planned` and its sequels. `results[i]` belongs to the run with index i, and a
 /// further result can only add runs at the end.

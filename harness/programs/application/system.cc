@@ -38,6 +38,7 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
 
   add_programs(topology, spec_of(scenario).programs);
   topology.sets.push_back({"all programs", topology.programs, true});
+  topology.has_turns = std::ranges::any_of(spec_of(scenario).programs, &Program::input_turns);
   if (topology.servers != server_names(scenario)) topology.files.clear();
 
   // A program resolves only the names that its machine knew at startup, so no broker can be

@@ -96,15 +96,6 @@ Time surplus_deadline(const AppTrace& trace, const Expectation& expectation) {
                   trace.skipped.deadline(waits_since(trace), wait + limits.stall));
 }
 
-std::optional<Pending> pending_surplus(const AppTrace& trace, const Expectation& expectation,
-                                       Time now) {
-  const bool forbids_surplus = expectation.is_baseline() ||
-                               expectation.program.guarantee != checkers::Guarantee::at_least_once;
-  const Time until = surplus_deadline(trace, expectation);
-  if (!forbids_surplus || now >= until) return std::nullopt;
-  return Pending{Reason::surplus_possible, until};
-}
-
 std::optional<Pending> pending_producer(const AppTrace& trace, const Expectation& expectation,
                                         bool has_all_output, Time now) {
   const Time healed = trace.healed.value_or(now);
@@ -130,6 +121,7 @@ WaitLimits wait_limits_for(const Program& program, const AppTrace* baseline) {
   ClientTimeouts timeouts;
   Duration output_wait{};
   Duration own_wait{};
+  Duration start_time{};
   if (baseline != nullptr) {
     const auto after_input = [&](Time time) {
       return baseline->skipped.between(baseline->last_input(), time);
@@ -139,6 +131,10 @@ WaitLimits wait_limits_for(const Program& program, const AppTrace* baseline) {
     output_wait = std::max(after_input(baseline->last_output()), Duration{});
     own_wait =
         std::max({output_wait, baseline->longest_delay, after_input(baseline->last_progress)});
+    Time first_request = baseline->last_output();
+    for (const auto& [moment, times] : baseline->moments)
+      first_request = std::min(first_request, times.front().at);
+    start_time = baseline->client.first_delivery.value_or(first_request) - baseline->began;
   }
 
   const Duration session = timeouts.session_or_default();
@@ -154,7 +150,9 @@ WaitLimits wait_limits_for(const Program& program, const AppTrace* baseline) {
       .retry = program.real_time ? real_wait : output_wait + request_timeout + margin,
       .commit = 2 * own_wait + session + 3 * margin,
       .standstill = own_wait + std::max(session, timeouts.transaction) + request_timeout + margin,
-      .stall = own_wait + std::min(longest, client_timeout_max) + 3 * margin};
+      .stall = own_wait + std::min(longest, client_timeout_max) + 3 * margin,
+      .silent_work = own_wait,
+      .silent_start = start_time};
 }
 
 std::optional<Pending> pending(const AppTrace& trace, const Expectation& expectation,
@@ -195,6 +193,15 @@ std::optional<Pending> pending(const AppTrace& trace, const Expectation& expecta
   if (trace.output_read_until <= std::max(now - 1500ms, trace.last_activity()))
     return Pending{Reason::output_unread, busy_deadline(trace, limits)};
   return std::nullopt;
+}
+
+std::optional<Pending> pending_surplus(const AppTrace& trace, const Expectation& expectation,
+                                       Time now) {
+  const bool forbids_surplus = expectation.is_baseline() ||
+                               expectation.program.guarantee != checkers::Guarantee::at_least_once;
+  const Time until = surplus_deadline(trace, expectation);
+  if (!forbids_surplus || now >= until) return std::nullopt;
+  return Pending{Reason::surplus_possible, until};
 }
 
 bool has_settled(const AppTrace& trace, const Expectation& expectation, Time now) {

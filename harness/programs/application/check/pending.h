@@ -40,6 +40,10 @@ struct Pending {
 std::optional<Pending> pending(const AppTrace& trace, const Expectation& expectation,
                                bool has_all_output, Time now);
 
+/// The part of pending() that waits for output which the guarantee forbids.
+std::optional<Pending> pending_surplus(const AppTrace& trace, const Expectation& expectation,
+                                       Time now);
+
 /// Returns whether the program has had the whole settle time since its last progress.
 bool has_settled(const AppTrace& trace, const Expectation& expectation, Time now);
 

@@ -27,10 +27,15 @@ Duration skip_step(const AppTrace& trace, const Expectation& expectation, Time n
       std::max({timeouts.session_or_default(), timeouts.transaction, for_work});
   if (now - idle_since < std::min(longest, stated_timeout_max) + idle_margin) return {};
 
+  return std::max(step_within_timeouts(trace), skip_step_min);
+}
+
+Duration step_within_timeouts(const AppTrace& trace) {
+  const ClientTimeouts& timeouts = trace.client.timeouts;
   const Duration shortest = timeouts.has_request_timeout
                                 ? timeouts.shortest
                                 : std::min(timeouts.shortest, usual_request_timeout);
-  return std::max(std::min(shortest * 2 / 3, trace.skipped.step_max), skip_step_min);
+  return std::min(shortest * 2 / 3, trace.skipped.step_max);
 }
 
 }  // namespace faultline::harness

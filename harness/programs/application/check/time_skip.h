@@ -21,5 +21,7 @@ inline constexpr Duration skip_step_min = 500ms;
 
 /// Returns how far the program's clocks may jump now, or zero if it has not been idle for long.
 Duration skip_step(const AppTrace& trace, const Expectation& expectation, Time now);
+/// Returns the longest jump after which no timeout that the client has stated or shown expires.
+Duration step_within_timeouts(const AppTrace& trace);
 
 }  // namespace faultline::harness

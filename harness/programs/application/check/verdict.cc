@@ -70,19 +70,17 @@ std::vector<Warning> warnings_in(const AppTrace& trace, const Expectation& expec
   const bool lacks_confirmations =
       !expectation.is_endless && !verdict.is_stuck && !unconfirmed_ids(trace, expectation).empty();
   const std::pair<Warning, bool> signs[] = {
-      {Warning::crash, std::ranges::any_of(trace.starts, &ProgramStart::has_crashed)},
-      {Warning::rewind, trace.client.has_rewound},
       {Warning::standstill,
        !verdict.is_stall && trace.longest_standstill.length >= expectation.limits.standstill},
-      {Warning::hang, first_hung_start(trace) != nullptr},
       {Warning::stopped_commits, has_stopped_commits},
-      {Warning::failed_sends, trace.client.abandoned_sends > 0 || lacks_confirmations},
+      {Warning::failed_sends, lacks_confirmations && trace.client.abandoned_sends.empty()},
       {Warning::aborted_input, !expectation.output_from_aborted.empty()}};
 
-  std::vector<Warning> warnings;
+  std::vector<Warning> warnings = warnings_during(trace, {});
   for (const auto& [warning, is_shown] : signs) {
     if (is_shown) warnings.push_back(warning);
   }
+  std::ranges::sort(warnings);
   return warnings;
 }
 
@@ -143,9 +141,25 @@ bool is_failure(const Program& program, Warning warning) {
   return breaks_guarantee || std::ranges::count(program.fail_on, warning) > 0;
 }
 
-const ProgramStart* first_hung_start(const AppTrace& trace) {
+std::vector<Warning> warnings_during(const AppTrace& trace, Period period) {
+  const auto is_within = [&](Time time) { return period.contains(time); };
+  const auto has_crashed = [&](const ProgramStart& start) {
+    return start.has_crashed() && is_within(start.ended.value_or(start.began));
+  };
+
+  std::vector<Warning> warnings;
+  if (std::ranges::any_of(trace.starts, has_crashed)) warnings.push_back(Warning::crash);
+  if (std::ranges::any_of(trace.client.rewinds, is_within)) warnings.push_back(Warning::rewind);
+  if (first_hung_start(trace, period) != nullptr) warnings.push_back(Warning::hang);
+  if (std::ranges::any_of(trace.client.abandoned_sends, is_within))
+    warnings.push_back(Warning::failed_sends);
+  return warnings;
+}
+
+const ProgramStart* first_hung_start(const AppTrace& trace, Period period) {
   const auto hung = std::ranges::find_if(trace.starts, [&](const ProgramStart& start) {
-    return start.has_hung && !trace.disrupted_stops.contains(*start.terminated);
+    return start.has_hung && period.contains(*start.terminated) &&
+           !trace.disrupted_stops.contains(*start.terminated);
   });
   return hung == trace.starts.end() ? nullptr : &*hung;
 }

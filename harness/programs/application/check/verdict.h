@@ -36,8 +36,11 @@ AppVerdict check(std::span<const TracedApp> applications, std::size_t index);
 /// guarantee is not at-least-once.
 bool is_failure(const Program& program, Warning warning);
 
+/// Returns the warnings that an event in this period causes. The others concern a whole run.
+std::vector<Warning> warnings_during(const AppTrace& trace, Period period);
+
 /// Returns the first process that hung after SIGTERM while the servers were available, or nullptr.
-const ProgramStart* first_hung_start(const AppTrace& trace);
+const ProgramStart* first_hung_start(const AppTrace& trace, Period period = {});
 /// Returns the ids that a producer confirms in the baseline, and has not confirmed in this run.
 std::set<std::string> unconfirmed_ids(const AppTrace& trace, const Expectation& expectation);
 

@@ -17,15 +17,18 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, co
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
                                    is_partial, behaviours, premature_commits, longest_hold,
                                    first_exit, last_restores, assertions, injected, starts, hash,
-                                   was_preempted, diverges, difference, diverges_from_copy)
+                                   was_preempted, diverges, difference, diverges_from_copy,
+                                   took_shortcut, was_batched, was_coalesced, warnings_before_rest,
+                                   alone_because, failing_batch)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.
-std::string encode(const std::vector<AppRunResult>& results) {
-  return nlohmann::json(results).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+std::string encode(const WorkerMessage& message) {
+  return nlohmann::json(message).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-std::vector<AppRunResult> decode_app_run_results(const std::string& text) {
-  return nlohmann::json::parse(text).get<std::vector<AppRunResult>>();
+WorkerMessage decode_worker_message(const std::string& text) {
+  return nlohmann::json::parse(text).get<WorkerMessage>();
 }
 
 }  // namespace faultline::harness

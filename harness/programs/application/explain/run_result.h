@@ -66,11 +66,29 @@ struct AppRunResult {
   std::string difference{};         // Where two such runs differ.
   bool diverges_from_copy = false;  // A copy has failed, or has changed the hash.
 
+  /// See ../search_worker.h. A run with a shortcut is never reported as a failure.
+  bool took_shortcut = false;
+  bool was_batched = false;
+  bool was_coalesced = false;
+  std::vector<Warning> warnings_before_rest{};  // Coalescing cannot have caused these.
+  /// If its batch gave no result, this completes "The fault got a run of its own, because ...".
+  std::string alone_because{};
+  /// If the fault passes alone and fails after others: the numbers of all of them in the plan.
+  std::vector<std::uint64_t> failing_batch{};
+
   bool has_failed() const { return severity != RunResult::Outcome::valid; }
 };
 
-std::string encode(const std::vector<AppRunResult>& results);
+/// A worker's message to the search. It has either a status or results.
+struct WorkerMessage {
+  std::string status{};
+  std::uint64_t number = 0;
+  std::vector<AppRunResult> results{};  // Of the planned run with that number, and of its sequels.
+  bool is_final = true;  // Otherwise the last result is a failure that is being confirmed.
+};
+
+std::string encode(const WorkerMessage& message);
 /// Requires: encode() has made the text.
-std::vector<AppRunResult> decode_app_run_results(const std::string& text);
+WorkerMessage decode_worker_message(const std::string& text);
 
 }  // namespace faultline::harness

@@ -53,6 +53,8 @@ class MessageBroker {
   /// Returns whether a program could read and write now, although some servers may be down. Called
   /// ten times a second.
   virtual bool can_serve() = 0;
+  /// Returns whether nothing is left of an earlier fault, such as a replica that is behind.
+  virtual bool has_recovered() { return can_serve(); }
   /// The programs' clocks jump by `step`. A broker that redelivers on a timer must jump with them.
   virtual void skip_time(Duration /*step*/) {}
 };

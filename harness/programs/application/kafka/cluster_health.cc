@@ -58,6 +58,22 @@ bool ClusterHealth::can_serve() const {
   return true;
 }
 
+bool ClusterHealth::has_all_replicas() const {
+  const auto is_whole = [](const metadata::PartitionRecord& partition) {
+    return partition.leader >= 0 && partition.isr.size() == partition.replicas.size();
+  };
+  return std::ranges::all_of(servers_, [&](const std::string& name) {
+    if (!run_.is_running(name)) return false;
+    if (has_program_brokers(run_.scenario) || !is_broker(name)) return true;
+
+    const Broker* broker = running_server(name);
+    if (broker == nullptr || broker->image().topics().empty()) return false;
+    return std::ranges::all_of(broker->image().topics(), [&](const auto& topic) {
+      return std::ranges::all_of(topic.second.partitions, is_whole);
+    });
+  });
+}
+
 void ClusterHealth::note_leaders() {
   if (has_program_brokers(run_.scenario)) return;
 

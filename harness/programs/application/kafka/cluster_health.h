@@ -14,6 +14,8 @@ class ClusterHealth {
   /// Returns whether the cluster can serve all partitions. Servers may be down if the others have
   /// taken over all of their work.
   bool can_serve() const;
+  /// Returns whether all servers run, and each of them sees all replicas in sync.
+  bool has_all_replicas() const;
 
   /// Records whether the brokers disagree about the leaders. This matters because a deposed leader
   /// may report an end offset that is too low. Call this several times a second.

@@ -101,8 +101,9 @@ class KafkaClient final : public BrokerClient {
     if (!is_over) return;
 
     facts.unread_queues = offsets_.unread_partitions();
-    facts.abandoned_sends = abandoned_sends(trace_).size();
-    facts.has_rewound = !wire_->rewinds.empty();
+    for (const FailedSend& send : abandoned_sends(trace_))
+      facts.abandoned_sends.push_back(send.exchange->sent);
+    for (const Rewind& rewind : wire_->rewinds) facts.rewinds.push_back(rewind.at);
     facts.reads_aborted = wire_->reads_uncommitted;
     facts.begins_at_end = offsets_.begins_at_end();
     // This is librdkafka's issue 5586. As a failure it would end the test of each of its consumers
@@ -139,6 +140,7 @@ class KafkaBroker final : public MessageBroker {
   }
 
   bool can_serve() override { return cluster_.health.can_serve(); }
+  bool has_recovered() override { return cluster_.health.has_all_replicas(); }
 
  private:
   Cluster cluster_;

@@ -310,6 +310,9 @@ class RequestProxy::Connection final : public InterceptedStream {
       if (!woken && woken.error() == Errc::cancelled) return woken.error();
     }
 
+    while (is_empty_fetch && asked_.empty() && interceptor().shared.is_resting)
+      TRY(interceptor().shared.skipped.wait());
+
     // Delay a response only if no other request is pending. Otherwise the delays would add up for a
     // client that pipelines its requests.
     const bool is_lookup = api == ApiKey::metadata || api == ApiKey::find_coordinator;
@@ -320,6 +323,8 @@ class RequestProxy::Connection final : public InterceptedStream {
     wire_.read_delivery(asked.exchange(), response, now());
     if (asked.exchange().error != protocol::ErrorCode::none)
       interceptor().note_failure(*probes_of(api), true);
+    if (asked.exchange().error == protocol::ErrorCode::none)
+      interceptor().note_success(*probes_of(api));
     const bool is_membership_request = api == ApiKey::heartbeat ||
                                        api == ApiKey::consumer_group_heartbeat ||
                                        api == ApiKey::sync_group;

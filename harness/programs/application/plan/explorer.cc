@@ -35,6 +35,15 @@ constexpr FurtherFault further_faults[] = {
     {FaultCategory::late_response, true}, {FaultCategory::error_response, std::nullopt},
     {FaultCategory::broker_down, false},  {FaultCategory::change, true}};
 
+/// Returns the run without its sequels, and with the times that its scenario gives.
+PlannedRun as_parent(PlannedRun run, std::optional<LearnedFault> then = {}) {
+  run.settles = run.follows_up = run.disturbs_restore = run.checks_repetition = false;
+  run.extension.reset();
+  run.then = std::move(then);
+  run.is_exact = true;
+  return run;
+}
+
 /// The run is identical to its parent until the target, or until the parent's faults end.
 PlannedRun with_further_fault(FaultSpec fault, const Behaviour& target, const PlannedRun& parent,
                               Duration last_fault) {
@@ -46,13 +55,11 @@ PlannedRun with_further_fault(FaultSpec fault, const Behaviour& target, const Pl
                : std::min(earliest, parent.duration()));
   fault.at = {armed, armed};
 
-  PlannedRun run = parent;
+  PlannedRun run = as_parent(parent);
   run.category = FaultCategory::pairs;
   run.input_until = parent.input_until.value_or(parent.duration());
   run.wait = std::max(parent.wait, at - armed + (is_exact ? Duration{} : recovery_margin));
   run.faults.push_back(std::move(fault));
-  run.settles = run.follows_up = run.disturbs_restore = false;
-  run.extension.reset();
   return run;
 }
 
@@ -94,6 +101,20 @@ std::optional<PlannedRun> with_fault_at(const Behaviour& target, FaultCategory c
   return with_further_fault(std::move(fault), target, parent, not_before);
 }
 
+std::optional<PlannedRun> with_learned_fault(const PlannedRun& parent, const RunLesson& lesson,
+                                             const FaultPlan& plan) {
+  const auto is_it = [&](const Behaviour& one) {
+    return one.name == parent.then->behaviour && Duration(one.at) > lesson.last_fault;
+  };
+  if (const auto commit = std::ranges::find_if(lesson.premature_commits, is_it);
+      commit != lesson.premature_commits.end())
+    return with_kill_after(*commit, parent);
+
+  const auto target = std::ranges::find_if(lesson.behaviours, is_it);
+  if (target == lesson.behaviours.end()) return std::nullopt;
+  return with_fault_at(*target, parent.then->category, parent, lesson.last_fault, plan);
+}
+
 Explorer::Explorer(const FaultPlan& plan) : plan_(plan), next_planned_(plan.required + plan.rare) {
   for (const FaultSetting& setting : plan.settings) {
     for (const Behaviour& usual : behaviours_in(setting.baseline, setting.program.name))
@@ -109,13 +130,20 @@ bool Explorer::learn(const PlannedRun& run, const RunLesson& lesson) {
   const bool can_be_parent = !run.faults.empty() && run.faults.size() < faults_max &&
                              std::ranges::all_of(run.faults, suits_combinations);
   if (!can_be_parent) return seen_.size() > known;
+  if (run.then)
+    repeated_.push_back({as_parent(run),
+                         {lesson.behaviours.begin(), lesson.behaviours.end()},
+                         {lesson.premature_commits.begin(), lesson.premature_commits.end()},
+                         lesson.last_fault});
 
   for (const Behaviour& one : lesson.behaviours) {
     if (Duration(one.at) > lesson.last_fault && targeted_.insert(one.name).second)
-      add_runs_at(one, run, lesson.last_fault);
+      add_runs_at(one, run, lesson);
   }
   for (const Behaviour& commit : lesson.premature_commits) {
-    const std::optional<PlannedRun> with_kill = with_kill_after(commit, run);
+    const std::optional<PlannedRun> with_kill =
+        lesson.is_exact ? with_kill_after(commit, run)
+                        : as_parent(run, LearnedFault{commit.name, FaultCategory::kill});
     const std::string name = commit.name + " " + std::string(info_of(run.faults.back().kind).name);
     if (with_kill && plan_.has_kind(FaultCategory::kill) &&
         Duration(commit.at) > lesson.last_fault && targeted_.insert(name).second && !run.follows_up)
@@ -125,14 +153,16 @@ bool Explorer::learn(const PlannedRun& run, const RunLesson& lesson) {
   return seen_.size() > known;
 }
 
-void Explorer::add_runs_at(const Behaviour& target, const PlannedRun& parent, Duration last_fault) {
+void Explorer::add_runs_at(const Behaviour& target, const PlannedRun& parent,
+                           const RunLesson& lesson) {
   const bool is_after = moment_of(target, setting_of(target, plan_)).is_after;
   for (const auto& [category, side] : further_faults) {
     if (side.value_or(is_after) != is_after) continue;
-    if (auto run = with_fault_at(target, category, parent, last_fault, plan_))
+    if (auto run = with_fault_at(target, category, parent, lesson.last_fault, plan_))
       learned_.emplace(Priority(rank_of(target, parent), turn_,
                                 hash_text(target.name, static_cast<std::uint64_t>(category))),
-                       *std::move(run));
+                       lesson.is_exact ? *std::move(run)
+                                       : as_parent(parent, LearnedFault{target.name, category}));
   }
 }
 
@@ -154,8 +184,21 @@ PlannedRun Explorer::next() {
   const std::uint64_t turn = turn_++ % turns_per_random_run;
   if (turn == turns_per_random_run - 1 || plan_.runs.empty())
     return {.category = FaultCategory::random, .seed = new_seed()};
-  if (turn % 2 == 0 || learned_.empty()) return next_planned();
-  return std::move(learned_.extract(learned_.begin()).mapped());
+  std::optional<PlannedRun> learned = turn % 2 == 0 ? std::nullopt : next_learned();
+  return learned ? *std::move(learned) : next_planned();
+}
+
+std::optional<PlannedRun> Explorer::next_learned() {
+  while (!learned_.empty()) {
+    PlannedRun run = std::move(learned_.extract(learned_.begin()).mapped());
+    const auto known =
+        run.then ? std::ranges::find(repeated_, as_parent(run), &ExactRun::run) : repeated_.end();
+    if (known == repeated_.end()) return run;
+    if (auto further = with_learned_fault(
+            run, {known->behaviours, known->premature_commits, known->last_fault}, plan_))
+      return further;
+  }
+  return std::nullopt;
 }
 
 // In the first round, only every third run has another seed, because the baseline's times are exact

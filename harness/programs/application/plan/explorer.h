@@ -4,6 +4,9 @@
 // further fault: the run is repeated, with one more fault at that request. Such runs alternate with
 // the plan's and with random ones. When the plan is used up, it begins again under other seeds.
 //
+// A run that was batched or coalesced is first made again without that, for the time of the
+// request.
+//
 // The choice depends only on the order of the calls, so it is the same for any number of workers.
 #pragma once
 
@@ -20,7 +23,14 @@ struct RunLesson {
   std::span<const Behaviour> behaviours;
   std::span<const Behaviour> premature_commits;
   Duration last_fault{};  // When its last fault was injected, since the workload began.
+  /// If false, the run was batched or coalesced, so its times are not those of its scenario.
+  bool is_exact = true;
 };
+
+/// Returns `parent` with the fault of PlannedRun::then, or nothing if it has not shown that
+/// behaviour after its own faults. Requires: the lesson is exact.
+std::optional<PlannedRun> with_learned_fault(const PlannedRun& parent, const RunLesson& lesson,
+                                             const FaultPlan& plan);
 
 /// Returns `parent` with a kill after that commit, or nothing if the faults were over by then.
 std::optional<PlannedRun> with_kill_after(const Behaviour& commit, const PlannedRun& parent);
@@ -49,7 +59,15 @@ class Explorer {
   /// Lower ranks come first. Runs of one rank and generation are shuffled by their hashes.
   using Priority = std::tuple<int, std::uint64_t, std::uint64_t>;
 
-  void add_runs_at(const Behaviour& target, const PlannedRun& parent, Duration last_fault);
+  struct ExactRun {
+    PlannedRun run;
+    std::vector<Behaviour> behaviours;
+    std::vector<Behaviour> premature_commits;
+    Duration last_fault;
+  };
+
+  void add_runs_at(const Behaviour& target, const PlannedRun& parent, const RunLesson& lesson);
+  std::optional<PlannedRun> next_learned();
   int rank_of(const Behaviour& target, const PlannedRun& parent) const;
   PlannedRun next_planned();
   std::uint64_t new_seed();
@@ -58,6 +76,7 @@ class Explorer {
   std::set<std::string> seen_;
   std::set<std::string> targeted_;  // A random run shows behaviours, but cannot be a parent.
   std::multimap<Priority, PlannedRun> learned_;
+  std::vector<ExactRun> repeated_;  // The runs that were made again for their exact times.
   std::uint64_t turn_ = 0;
   std::size_t next_planned_;
   std::size_t rare_made_ = 0;

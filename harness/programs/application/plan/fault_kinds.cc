@@ -263,12 +263,4 @@ FaultSpec FaultMaker::with_latency(FaultSpec made, Duration latency) {
   return made;
 }
 
-Duration length_of(const FaultSpec& fault) {
-  Duration length{};
-  for (const auto& time : {fault.delay, fault.lasts, fault.latency, fault.restart_after}) {
-    if (time) length += time->high;
-  }
-  return length;
-}
-
 }  // namespace faultline::harness

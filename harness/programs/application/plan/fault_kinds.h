@@ -130,7 +130,4 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
 /// program runs.
 bool has_changeable_input(const FaultSetting& setting);
 
-/// Returns how long a fault prevents the program from working.
-Duration length_of(const FaultSpec& fault);
-
 }  // namespace faultline::harness

@@ -79,7 +79,13 @@ void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rou
              (run->category != FaultCategory::pairs || other.seed == run->seed) &&
              (!run->extension || other.extension == run->extension);
     };
-    if (std::ranges::none_of(runs, has_same_faults)) runs.push_back(*run);
+    const auto same = std::ranges::find_if(runs, has_same_faults);
+    if (same == runs.end()) {
+      runs.push_back(*run);
+    } else if (in_rounds && !run->target) {
+      // The busiest request is also the first or the last one, which no batch could offer.
+      same->target.reset();
+    }
   }
 }
 
@@ -138,6 +144,9 @@ class Planner {
     }
     const bool writes_to_server = !data_moments_.empty() && !data_moments_.front().server.empty();
     if (writes_to_server && kills.size() >= 2) first.insert(first.end(), {kills[0], kills[1]});
+
+    // They come before all batches, so that the usual failure is known early.
+    for (PlannedRun& run : first) run.target.reset();
     return first;
   }
 
@@ -199,7 +208,7 @@ class Planner {
   void add_findings_of_baselines() {
     const bool has_failed_assertion = std::ranges::any_of(
         baseline_.assertions, [](const auto& one) { return one.second.has_failed; });
-    if (has_failed_assertion || baseline_.client.has_rewound ||
+    if (has_failed_assertion || !baseline_.client.rewinds.empty() ||
         std::ranges::any_of(baseline_.starts, &ProgramStart::has_crashed))
       queues_[std::nullopt].push_back({});
     if (irregular_ != nullptr && has_irregular_finding())

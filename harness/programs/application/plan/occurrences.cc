@@ -77,6 +77,16 @@ InjectionTime time_for(const Reached& target, const AppTrace& baseline) {
   return {since_begin(target.previous + (target.at - target.previous) / 2), since_begin(target.at)};
 }
 
+RequestPath path_of(const Reached& reached, const Moment& moment, const AppTrace& baseline) {
+  const auto is_unfinished = [&](const FedRecord& record) {
+    return record.written <= reached.at &&
+           reached.at <= record.first_acknowledged.value_or(no_deadline);
+  };
+  const auto [committed_ahead, has_committed, fed_ahead] = WorkUnderWay(baseline).at(reached.at);
+  return {moment.server, reached.context.path,
+          fed_ahead > 0 || std::ranges::any_of(baseline.input, is_unfinished)};
+}
+
 std::string_view subject_in(std::string_view path) { return path.substr(0, path.find(" | ")); }
 
 }  // namespace
@@ -90,7 +100,9 @@ InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrac
   if (occurrence == Occurrence::busiest) index = busiest_of(times, baseline);
   if (occurrence == Occurrence::middle) index = times.size() / 2;
   if (occurrence == Occurrence::last) index = times.size() - 1;
-  return time_for(times[index], baseline);
+  InjectionTime time = time_for(times[index], baseline);
+  if (occurrence == Occurrence::busiest) time.target = path_of(times[index], moment, baseline);
+  return time;
 }
 
 std::vector<PathTime> other_paths_of(const Moment& moment, const AppTrace& baseline) {
@@ -110,8 +122,35 @@ std::vector<PathTime> other_paths_of(const Moment& moment, const AppTrace& basel
                      subject_in(path) != subject_in(usual),
                      std::get<0>(WorkUnderWay(baseline).at(busiest.at, reading_time)) > 0,
                      busiest.at >= baseline.first_part_ended.value_or(no_deadline)});
+    paths.back().time.target = path_of(busiest, moment, baseline);
   }
   return paths;
+}
+
+std::optional<std::int64_t> occurrence_in(const TurnTrace& turn, std::string_view probe,
+                                          const RequestPath& target, const AppTrace& baseline) {
+  const Period burst{turn.armed, target.has_work ? turn.burst_ended : turn.period.to};
+  std::map<std::uint64_t, Time> at_work;  // The key is the occurrence.
+  std::vector<Reached> fitting;
+  for (const auto& [moment, times] : baseline.moments) {
+    if (moment.first != probe) continue;
+    for (const Reached& one : times) {
+      at_work[one.occurrence] = one.at;
+      if (burst.contains(one.at) && moment.second == target.server &&
+          one.context.path == target.path)
+        fitting.push_back(one);
+    }
+  }
+
+  // An idle request is no moment, but it is counted.
+  std::erase_if(at_work, [&](const auto& one) { return one.second < baseline.turns[0].period.to; });
+  if (fitting.empty() || at_work.rbegin()->first - at_work.begin()->first >= at_work.size())
+    return std::nullopt;
+
+  const std::uint64_t chosen =
+      fitting[target.has_work ? busiest_of(fitting, baseline) : 0].occurrence;
+  return std::ranges::count_if(
+      at_work, [&](const auto& one) { return one.first <= chosen && burst.contains(one.second); });
 }
 
 bool commits_ahead_of_output(const AppTrace& baseline) {

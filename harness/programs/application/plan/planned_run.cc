@@ -56,7 +56,10 @@ PlannedRun PlannedRun::with_seed(std::uint64_t other) const {
 
 PlannedRun run_at(FaultCategory category, FaultForm form, const InjectionTime& time) {
   for (FaultSpec& fault : form) fault.at = {time.armed, time.armed};
-  return {category, std::move(form), time.reached - time.armed};
+  return {.category = category,
+          .faults = std::move(form),
+          .wait = time.reached - time.armed,
+          .target = time.target};
 }
 
 Scenario scenario_of(const PlannedRun& run, const Scenario& fault_free) {

@@ -30,6 +30,14 @@ struct Extension {
   bool operator==(const Extension&) const = default;
 };
 
+/// A fault that is added at a behaviour, whose time is not known yet.
+struct LearnedFault {
+  std::string behaviour;  // Its name.
+  FaultCategory category;
+
+  bool operator==(const LearnedFault&) const = default;
+};
+
 struct PlannedRun {
   /// If unset, the run has no fault and reports a baseline's finding.
   std::optional<FaultCategory> category;
@@ -47,6 +55,14 @@ struct PlannedRun {
   bool follows_up = false;
   /// If the program restores its state in this run, it is repeated with changes during the restore.
   bool disturbs_restore = false;
+  /// If the program shows that behaviour in this run, it is repeated with that fault.
+  std::optional<LearnedFault> then{};
+
+  /// With this, the faults can also be injected in a turn of a batch (batches.h).
+  std::optional<RequestPath> target{};
+  /// The run takes no shortcut (../search_worker.h), because its times matter to another run.
+  bool is_exact = false;
+  bool checks_repetition = false;  // The run is made twice, and the hashes are compared.
 
   /// Returns the time in which faults may begin and last.
   Duration duration() const;

@@ -51,7 +51,8 @@ std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> 
                                RequestKinds kinds) {
   const FaultSpec* anchor = anchor_of(saved);
   const RequestKind* kind = anchor == nullptr ? nullptr : kind_with_probe(kinds, anchor->when);
-  if (kind == nullptr) return {};
+  // A fault in a turn counts requests, so a change of the program's pace does not move it.
+  if (kind == nullptr || anchor->turn > 0) return {};
 
   // Whether a loss needs the kill before or after the request can depend on a few milliseconds.
   const bool tries_both_sides = anchor->kind == FaultKind::kill && anchor->node == actor;

@@ -9,6 +9,7 @@ Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Inte
     : env(its_env), run(its_run), seen(trace), shared(of_run), start(seen.starts.size() - 1) {
   situation_.is_restarted =
       std::ranges::count(seen.starts, seen.starts[start].node, &ProgramStart::node) > 1;
+  seen.retries.end_attempts();
 }
 
 RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& target) const {
@@ -25,11 +26,34 @@ RequestContext Interceptor::context_of(const RequestKind& kind, const std::strin
 void Interceptor::note_transfer(const RequestKind& kind, const std::string& target) {
   situation_.path = std::string(kind.after.name) + " " + target;
   last_transfer_ = run.world.now();
+  shared.on_movement();
 }
 
 void Interceptor::note_failure(const RequestKind& kind, bool was_refused) {
   situation_.last_failed = &kind;
   situation_.was_refused = was_refused;
+  // A request without a response has waited for its timeout, and not in a loop of retries.
+  note_retry(&kind, kind.purpose != Purpose::other && was_refused);
+}
+
+// A client also keeps trying a broker that it does not need.
+void Interceptor::note_connection(bool is_to_server, bool has_failed) {
+  if (has_failed) note_retry(nullptr, is_to_server);
+  if (!has_failed && is_to_server && retried_ == nullptr) seen.retries.end_attempts();
+}
+
+void Interceptor::note_retry(const RequestKind* kind, bool moves_data) {
+  if (moves_data) {
+    retried_ = kind;
+    seen.retries.add_attempt(run.world.now());
+    shared.on_movement();
+  } else if (seen.retries.add_lookup(run.world.now())) {
+    shared.on_failed_lookup();
+  }
+}
+
+void Interceptor::note_success(const RequestKind& kind) {
+  if (retried_ == &kind) seen.retries.end_attempts();
 }
 
 Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
@@ -42,7 +66,7 @@ Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
   const Time now = run.world.now();
   const std::uint64_t occurrence = next_occurrence(probe);
   Reached& last = shared.last_reached[&probe];
-  Reached reached{now, std::max(seen.began, last.at), occurrence, std::move(context)};
+  Reached reached{now, std::max(seen.began, last.at), occurrence, std::move(context), server_id};
   last = reached;
 
   if (const std::optional<Time> until = shared.hold_until
@@ -115,6 +139,10 @@ bool Interceptor::has_request_in_flight(Duration unknown_for) const {
   return connecting > 0 || std::ranges::any_of(streams_, [&](const InterceptedStream* stream) {
            return stream->has_request_in_flight(unknown_for);
          });
+}
+
+bool Interceptor::awaits_server() const {
+  return std::ranges::any_of(streams_, &InterceptedStream::awaits_server);
 }
 
 InterceptedStream::InterceptedStream(Interceptor& interceptor, std::unique_ptr<Stream> inner)

@@ -35,7 +35,16 @@ struct Interception {
   /// request that only waits for new input must not stay in flight (check/time_skip.h).
   bool is_skipping = false;
   bool is_over = false;  // The programs may still exit, but each message breaks its connection.
-  Condition skipped{};   // Notified after each jump, and when skipping ends.
+  /// The programs' timers rest, and so must a client that polls for input (check/coalescing.h).
+  bool is_resting = false;
+  /// Notified after each jump, and when skipping or a rest ends.
+  Condition skipped{};
+  /// Called when a request has moved data or failed to, and when another request has failed.
+  std::function<void()> on_movement = [] {};
+  std::function<void()> on_failed_lookup = [] {};
+  /// When a program last sent each server a request that may change data, and when one last did.
+  std::map<std::string, Time> last_requests{};
+  std::map<std::string, Time> last_writes{};
   /// Each `lasting_error` fault with its end. They hit all instances, also across their restarts.
   std::vector<std::pair<const FaultSpec*, Time>> lasting_errors{};
   std::map<std::string, std::size_t> held_inputs{};  // By the fault's id. See one_record_form.
@@ -67,7 +76,12 @@ class Interceptor {
   RequestContext context_of(const RequestKind& kind, const std::string& target) const;
   /// Notes the response to a request that has moved data.
   void note_transfer(const RequestKind& kind, const std::string& target);
+  void note_success(const RequestKind& kind);
   void note_failure(const RequestKind& kind, bool was_refused);
+  /// Notes a connection that has succeeded or failed.
+  void note_connection(bool is_to_server, bool has_failed);
+  /// The next turn of a batch begins, whose requests are no reactions to the earlier faults.
+  void forget_faults() { situation_ = {.path = situation_.path}; }
 
   std::uint64_t next_occurrence(const Probe& probe) const;
 
@@ -94,6 +108,8 @@ class Interceptor {
   /// Returns whether the process waits for a connection or for a response. Where the protocol is
   /// unknown, a request that is older than `unknown_for` is taken to have no response.
   bool has_request_in_flight(Duration unknown_for) const;
+  /// Returns whether the process waits for a server of --with, even in a blocking request.
+  bool awaits_server() const;
 
   Env& env;
   const Run& run;
@@ -107,11 +123,14 @@ class Interceptor {
  private:
   friend class InterceptedStream;
 
+  void note_retry(const RequestKind* kind, bool moves_data);
+
   std::set<const InterceptedStream*> streams_;
   std::deque<const FaultSpec*> waiting_faults_;
   std::size_t delayed_ = 0;
   RequestContext situation_;  // Its `path` is that of the last transfer.
   Time last_transfer_{};
+  const RequestKind* retried_ = nullptr;  // Of the last failed attempt. Null for a connection.
   Time retries_drained_at_{};  // The time at which the leaky bucket of retries will be empty.
   std::int64_t retries_ = 0;
 };
@@ -153,8 +172,9 @@ class InterceptedStream : public ForwardingStream {
 
   Result<> shutdown_write() override;
 
-  /// See Interceptor::has_request_in_flight().
+  /// See the functions of Interceptor with these names.
   virtual bool has_request_in_flight(Duration unknown_for) const = 0;
+  virtual bool awaits_server() const { return false; }
 
  protected:
   Interceptor& interceptor() const { return interceptor_; }

@@ -84,6 +84,8 @@ class ServerConnection final : public InterceptedStream {
     });
   }
 
+  bool awaits_server() const override { return !has_ended_ && !awaited_.empty(); }
+
  private:
   static constexpr Duration keep_alive_interval = 10s;
   // A request that has waited this long without a timeout blocks on purpose, as BRPOP does.
@@ -290,6 +292,7 @@ class ServerConnection final : public InterceptedStream {
       call->is_one_way = request.is_one_way;
       call->is_idle = call->kind == &request_kinds::delivery;  // Until it has a message.
       set_last_request(*call->kind);
+      if (!call->is_idle) interceptor().shared.last_requests[call->server] = now();
       awaited.before =
           TRY(interceptor().reach(call->kind->before, server_.id,
                                   interceptor().context_of(*call->kind, statement_of(*call))));
@@ -446,6 +449,9 @@ class ServerConnection final : public InterceptedStream {
       uncommitted_.insert(call.inputs.begin(), call.inputs.end());
     }
 
+    if (call.has_taken_effect && !call.is_idle && call.kind->purpose == Purpose::write)
+      interceptor().shared.last_writes[call.server] = now();
+
     const Reached after = TRY(interceptor().reach(call.kind->after, server_.id, before.context));
     if (!call.is_idle) interceptor().note_transfer(*call.kind, statement_of(call));
     // Startup requests and empty polls are not worth targeting with a fault.
@@ -466,6 +472,7 @@ class ServerConnection final : public InterceptedStream {
     if (has_failed) call.error = shown(response);
     if (const FaultSpec* fault = is_http(*call.kind) ? take_error(call) : nullptr)
       respond_with_error(call, status_of(*fault));
+    if (call.error.empty() && response.failed_items.empty()) interceptor().note_success(*call.kind);
     return {};
   }
 

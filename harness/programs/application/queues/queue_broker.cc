@@ -92,6 +92,8 @@ class QueueClient final : public BrokerClient {
                               (log_->protocol != Protocol::amqp && !progress().is_acknowledged());
   }
 
+  bool is_after_faults() const { return use_.server.run.is_over() || use_.trace.is_catching_up; }
+
   /// Asks the server about input that does not move. A transient queue, a delivery limit or a lost
   /// response makes it disappear without an event on the wire. Suspends.
   Result<> look_for_gone_input() {
@@ -180,7 +182,7 @@ class QueueBroker final : public MessageBroker {
     while (true) {
       TRY(sleep_until(env.clock.now() + count_interval));
       for (QueueClient* client : clients_) {
-        if (server_.run.is_over() && can_serve()) TRY(client->look_for_gone_input());
+        if (client->is_after_faults() && can_serve()) TRY(client->look_for_gone_input());
       }
     }
   }

@@ -78,7 +78,9 @@ void QueueLog::note_setting(const QueueMove& move) {
   if (event.kind == Kind::declared) declarations.insert_or_assign(event.name, event);
   if (event.kind == Kind::cancelled && subscribers_.erase(move.connection) > 0) {
     has_lost_connection = true;
-    if (subscribers_.empty()) cancellation = move;
+    // A client of Redis asks anew for each message, on any connection of its pool.
+    const bool has_asked_last = protocol == Protocol::redis && last_subscriber_ == move.connection;
+    if (subscribers_.empty() || has_asked_last) cancellation = move;
   }
   if (event.kind == Kind::configured) {
     configurations.insert_or_assign(event.name, event);
@@ -98,7 +100,7 @@ void QueueLog::note_setting(const QueueMove& move) {
   const auto [known, is_new] = subscriptions.try_emplace(event.name, event);
   if (event.style != QueueStyle::script) known->second = event;
   if (event.timeout > Duration{}) blocking_reads.insert_or_assign(move.connection, move);
-  subscribers_.insert(move.connection);
+  subscribers_.insert(last_subscriber_ = move.connection);
   cancellation.reset();
 }
 

@@ -112,6 +112,7 @@ class QueueLog final : public BrokerLog {
   std::multimap<std::size_t, std::size_t> by_input_;
   std::map<std::string, std::size_t> by_hold_;
   std::set<std::size_t> subscribers_;  // Their connections.
+  std::size_t last_subscriber_ = 0;
   /// The hashes of Redis from which the program has removed a message that it had parked there.
   std::set<std::string> parking_keys_;
 };

@@ -46,6 +46,19 @@ bool takes_irregular_input(const Scenario& scenario) {
          std::ranges::all_of(all.front()->reads, is_topic);
 }
 
+bool takes_input_in_turns(const Scenario& scenario) {
+  const std::vector<const Program*> applications = applications_of(scenario);
+  if (applications.size() != 1) return false;
+
+  const Program& program = *applications.front();
+  const auto takes_messages = [&](const std::string& item) {
+    return is_topic(item) || is_queue(scenario, item);
+  };
+  return !program.reads.empty() && std::ranges::all_of(program.reads, takes_messages) &&
+         program.confirms.empty() && !program.input_time && !program.real_time &&
+         !program.input_transactions && !program.input_gaps;
+}
+
 bool is_queue(const Scenario& scenario, const std::string& channel) {
   const IoChannel parts(channel);
   const Program* server =

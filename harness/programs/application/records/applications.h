@@ -21,6 +21,9 @@ bool has_input(const Scenario& scenario, const Program& application);
 /// The input can contain transactions and gaps if there is a single application and it reads only
 /// topics.
 bool takes_irregular_input(const Scenario& scenario);
+/// The input can come in turns if there is a single application, and the harness chooses when to
+/// write plain records to its topics or queues.
+bool takes_input_in_turns(const Scenario& scenario);
 /// Returns whether the channel is a queue or an exchange of RabbitMQ, a subject of NATS, or a list
 /// or a stream of Redis. A statement for Redis has several words.
 bool is_queue(const Scenario& scenario, const std::string& channel);

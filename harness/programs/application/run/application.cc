@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include "harness/programs/application/check/coalescing.h"
 #include "harness/programs/application/io/requests.h"
 #include "harness/programs/application/run/feeder.h"
 
@@ -78,10 +79,14 @@ Result<> Application::await_reader(Env& env) const {
 }
 
 void Application::feed(Env& env) {
-  const FeederHooks hooks{
+  FeederHooks hooks{
       .on_prepared = [this] { is_input_prepared_ = true; },
       .await_begin = [&] { return input_.empty() ? Result<>() : hooks_.await_begin(env); },
-      .alter = std::bind_front(&InputFaults::apply, &input_faults_),
+      .alter =
+          [this](std::vector<InputRecord>& records, bool is_burst, InputWriter& writer) {
+            context_.on_own_request();
+            return input_faults_.apply(records, is_burst, writer);
+          },
       .on_fed =
           [this](const InputRecord& input, Receipt receipt) {
             input_faults_.on_fed(input, receipt);
@@ -93,6 +98,7 @@ void Application::feed(Env& env) {
             if (fed.is_request()) fed.value += input.text;
             hooks_.offer(input.record.topic, fed, this);
           }};
+  if (program_.input_turns) hooks.next_step = [this] { return turns_.next_step(); };
 
   const Result<> fed = feed_input(env, context_.run, program_, input_, inputs_, trace_, hooks);
   if (!fed && fed.error() != Errc::cancelled) trace_.failure = fed.error();
@@ -173,6 +179,17 @@ Duration Application::safe_part_of(Duration step) const {
   return step;
 }
 
+Duration Application::longest_rest(Time moved) const {
+  // A late response tests the program's own timeout, which may be a count of short sleeps.
+  if (instances_.delays_message()) return {};
+
+  Duration rest = timer_rest(trace_, expectation_, moved, now());
+  for (const std::unique_ptr<BrokerClient>& broker : brokers_) {
+    if (rest > Duration{}) rest = std::clamp(broker->room_for_skip(now()), Duration{}, rest);
+  }
+  return rest;
+}
+
 // --- the phases ---
 
 void Application::prepare() {
@@ -205,9 +222,12 @@ void Application::settle() {
 
   while (!hooks_.has_failed()) {
     if (is_fed_ && !trace_.input_ended) trace_.input_ended = now();
-    output_.poll_queries();
+    if (trace_.input_ended) {
+      update_trace();
+      output_.poll_queries(has_consumed_input(trace_, expectation_));
+    }
     // The rows may have changed since the last query, so the decision is made again after one.
-    if (is_over() && (!output_.run_queries() || is_over())) break;
+    if (is_over() && (!output_.refresh() || is_over())) break;
     context_.run.world.run_for(pending_interval);
   }
 

@@ -6,6 +6,7 @@
 #include "harness/programs/application/check/progress.h"
 #include "harness/programs/application/run/input_faults.h"
 #include "harness/programs/application/run/output_reader.h"
+#include "harness/programs/application/run/turn_driver.h"
 
 namespace faultline::harness {
 
@@ -17,6 +18,7 @@ struct ApplicationHooks {
   std::function<bool()> has_all_output;
   /// Returns true if some program cannot be run, so the run has no verdict.
   std::function<bool()> has_failed;
+  std::function<bool()> has_recovered;  // See TurnHooks.
   /// Returns when the input may begin. Suspends.
   std::function<Result<>(Env& env)> await_begin;
   /// Offers a record to all applications. `fed` is the application that the harness was feeding, or
@@ -42,6 +44,8 @@ class Application {
 
   // The phases, in order. All except heal() may advance the simulation.
   void prepare();
+  /// Requires: the program has `input_turns`.
+  void take_turns() { turns_.drive(); }
   void heal();
   void settle();
   /// `advanced` has the columns whose sequences were advanced before the input.
@@ -61,6 +65,8 @@ class Application {
   bool waits_for_time() const;
   /// Returns the part of `step` by which no request, session or transaction can expire now.
   Duration safe_part_of(Duration step) const;
+  /// Returns for how long its timers may rest from now on. See timer_rest().
+  Duration longest_rest(Time moved) const;
 
  private:
   Time now() const { return context_.run.world.now(); }
@@ -84,6 +90,10 @@ class Application {
   std::vector<Input*> inputs_;  // The brokers, and then the requests.
   ProgressMonitor progress_;
   InputFaults input_faults_{context_.run.scenario, trace_, context_.interception.disturbance};
+  TurnDriver turns_{
+      context_, expectation_,
+      trace_,   instances_,
+      output_,  {[this] { update_trace(); }, hooks_.has_failed, hooks_.has_recovered}};
 
   bool is_input_prepared_ = false;  // All input that must precede the program's start is written.
   bool is_fed_ = false;

@@ -15,6 +15,8 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
   std::set<std::string>& missing = interceptor_.seen.missing_addresses;
   const bool is_missing = !stream && stream.error() != Errc::cancelled && (!target || server);
   if (is_missing && missing.size() < missing_addresses_max) missing.insert(to_string(peer));
+  if (stream || stream.error() != Errc::cancelled)
+    interceptor_.note_connection(server.has_value(), !stream);
   if (!stream || !target) return stream;
 
   for (const std::unique_ptr<BrokerProxy>& proxy : proxies_) {

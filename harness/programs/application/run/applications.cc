@@ -30,12 +30,22 @@ Applications::Applications(Run& run, RunSetting setting, const MakeBrokers& make
   for (std::size_t index = 0; index < setting_.expectations.size(); ++index)
     applications_.emplace_back(context_, brokers_, setting_.expectations[index],
                                setting_.input.of_application[index], index == 0, hooks_for(index));
+
+  const auto coalesces = [](const Expectation& one) { return one.program.coalesce_timers; };
+  if (std::ranges::all_of(setting_.expectations, coalesces)) {
+    coalescer_.emplace(run.world, std::bind_front(&Applications::longest_rest, this),
+                       std::bind_front(&Applications::hold_timers, this));
+    context_.interception.on_movement = [this] { coalescer_->note_movement(); };
+    context_.on_own_request =
+        context_.interception.on_failed_lookup = [this] { coalescer_->wake(); };
+  }
   if (setting_.on_deployed) setting_.on_deployed(run, *this);
 }
 
 ApplicationHooks Applications::hooks_for(std::size_t index) {
   return {.has_all_output = [this, index] { return has_all_output(index); },
           .has_failed = [this] { return failure().has_value(); },
+          .has_recovered = [this] { return has_recovered(); },
           .await_begin = [this](Env& env) { return await_begin(env); },
           .offer =
               [this](const std::string& channel, const FedRecord& record, const Application* fed) {
@@ -78,6 +88,16 @@ std::vector<TracedApp> Applications::traces() const {
   return all;
 }
 
+std::optional<Pending> Applications::awaited() {
+  std::size_t index = 0;
+  for (const Application& one : applications_) {
+    const bool is_complete = has_all_output(index++);
+    if (one.trace().ended != Time{}) continue;
+    return pending(one.trace(), one.expectation(), is_complete, run_.world.now());
+  }
+  return std::nullopt;
+}
+
 /// The comparison is repeated only when an output has changed or a request has succeeded.
 bool Applications::has_all_output(std::size_t index) {
   const std::vector<TracedApp> all = traces();
@@ -104,6 +124,17 @@ void Applications::start_workload() {
     application.trace().began = application.trace().last_progress = run_.world.now();
 }
 
+bool Applications::drive_workload() {
+  Application& only = applications_.front();
+  if (only.expectation().program.input_turns) only.take_turns();
+  return only.expectation().program.input_turns;
+}
+
+bool Applications::has_recovered() const {
+  return dependencies_.are_ready() &&
+         std::ranges::all_of(brokers_, [](const auto& broker) { return broker->has_recovered(); });
+}
+
 void Applications::stop_workload() {
   for (Application& application : applications_) application.heal();
 }
@@ -123,6 +154,7 @@ void Applications::settle() {
 
 void Applications::audit() {
   run_.events.add_phase(audit_phase, "the program is removed, and its output is read to the end");
+  if (coalescer_) coalescer_->wake();
   const bool keeps_files = !setting_.kept.paths.empty() && !failure();
   for (Application& application : applications_) {
     application.prepare_removal(advanced_.value_or(std::set<SequenceColumn>()));
@@ -173,6 +205,7 @@ void Applications::on_tick() {
 
   for (Application& application : applications_) application.tick(can_serve);
   skip_time(can_serve);
+  if (coalescer_) coalesce_timers(faults.size());
   if (setting_.dumper != nullptr) dump_threads(*setting_.dumper);
 
   // Such time does not count against the program, so without this limit the run would not end.
@@ -183,6 +216,52 @@ void Applications::on_tick() {
     dependency_failure_ =
         Error(Errc::timed_out,
               "a broker or a server kept failing for 30 minutes after the faults had ended");
+}
+
+// The requests of the programs report their movement themselves.
+void Applications::coalesce_timers(std::size_t faults_in_force) {
+  const auto is_ready = [](const ProgramNode& server) { return server.is_ready(); };
+  std::vector<std::size_t> counts{
+      run_.faults_begun(), faults_in_force,
+      static_cast<std::size_t>(std::ranges::count_if(dependencies_.servers(), is_ready))};
+  for (const Application& one : applications_) {
+    const AppTrace& trace = one.trace();
+    counts.insert(counts.end(), {trace.output.size(), trace.starts.size(), trace.healed.has_value(),
+                                 trace.is_catching_up});
+  }
+
+  if (std::exchange(counts_at_movement_, counts) != counts) coalescer_->note_movement();
+  coalescer_->tick();
+}
+
+Duration Applications::longest_rest(Time moved) const {
+  // Until its fault, a run is that of the baseline, from which the fault has its time.
+  const bool is_after_fault = run_.faults_begun() > context_.faults_overcome;
+  if (!is_after_fault || context_.interception.is_skipping || failure() ||
+      applications_.back().trace().ended != Time{})
+    return {};
+
+  Duration rest = Duration::max();
+  for (const Application& one : applications_) rest = std::min(rest, one.longest_rest(moved));
+  return rest;
+}
+
+void Applications::hold_timers(bool is_on) {
+  bool is_server_awaited = false;
+  for (Application& application : applications_) {
+    application.instances().hold_timers(is_on);
+    if (is_on) {
+      application.trace().rests.push_back(run_.world.now());
+      application.trace().retries.note_rest();
+    }
+    is_server_awaited = is_server_awaited || application.instances().awaits_server();
+  }
+  // A server may need a timer for its response, and for its start.
+  for (const ProgramNode& server : dependencies_.servers())
+    server.machine()->hold_timers(is_on && !is_server_awaited && server.is_ready());
+
+  context_.interception.is_resting = is_on;
+  if (!is_on) context_.interception.skipped.notify_all();
 }
 
 void Applications::dump_threads(ThreadDumper& dumper) {
@@ -198,6 +277,13 @@ void Applications::cancel() {
     application.trace().failure = Error(Errc::cancelled, "the run was cancelled");
     application.instances().remove();
   }
+}
+
+const Reached* Applications::last_reached(std::string_view probe) const {
+  for (const auto& [known, reached] : context_.interception.last_reached) {
+    if (known->name == probe) return &reached;
+  }
+  return nullptr;
 }
 
 const ProgramNode* Applications::instance(const std::string& name) const {

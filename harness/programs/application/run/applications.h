@@ -6,10 +6,14 @@
 
 #include "harness/programs/application/check/difference.h"
 #include "harness/programs/application/run/application.h"
+#include "harness/programs/application/run/timer_coalescer.h"
 
 namespace faultline::harness {
 
 class Applications;
+
+/// Receives what a run is waiting for, once in each simulated second. It may be empty.
+using OnStatus = std::function<void(const std::string& status)>;
 
 /// What a run starts from.
 struct RunSetting {
@@ -22,6 +26,7 @@ struct RunSetting {
   KeptFiles kept{};
   ThreadDumper* dumper = nullptr;  // With a dumper, the run ends early and has no verdict.
   std::function<void(Run& run, Applications& applications)> on_deployed{};
+  OnStatus on_status{};
 };
 
 /// Why a run has no traces.
@@ -47,6 +52,7 @@ class Applications {
   // These are the functions of a Deployment.
   bool set_up();
   void start_workload();
+  bool drive_workload();
   void stop_workload();
   void settle();
   void audit();
@@ -60,9 +66,13 @@ class Applications {
 
   /// Returns nullptr if no application has that instance.
   const ProgramNode* instance(const std::string& name) const;
+  /// Returns nullptr if no application has reached the probe with this name.
+  const Reached* last_reached(std::string_view probe) const;
   Dependencies& dependencies() { return dependencies_; }
   std::optional<RunFailure> failure() const;
   std::vector<TracedApp> traces() const;
+  /// Returns why the first application that is not done keeps the run from ending.
+  std::optional<Pending> awaited();
 
  private:
   /// The result of has_all_output(), and the sizes of the traces for which it was computed.
@@ -77,6 +87,10 @@ class Applications {
   bool has_all_output(std::size_t index);
   void remove_and_keep_files();
   void skip_time(bool can_serve);
+  bool has_recovered() const;
+  void coalesce_timers(std::size_t faults_in_force);
+  Duration longest_rest(Time moved) const;
+  void hold_timers(bool is_on);
   void dump_threads(ThreadDumper& dumper);
 
   Run& run_;
@@ -91,6 +105,8 @@ class Applications {
   std::optional<Error> dependency_failure_;
   std::optional<std::set<SequenceColumn>> advanced_;
   std::vector<Compared> compared_;
+  std::optional<TimerCoalescer> coalescer_;
+  std::vector<std::size_t> counts_at_movement_;
 };
 
 }  // namespace faultline::harness

@@ -48,6 +48,7 @@ class Feeder {
     TRY(hooks_.await_begin());
 
     began_ = run_.world.now();
+    while (hooks_.next_step && written_ < records_.size()) TRY(write(TRY(hooks_.next_step())));
     for (const InputStep& step : schedule()) {
       TRY(await(step));
       const bool is_after_first_part =
@@ -63,6 +64,7 @@ class Feeder {
 
  private:
   std::vector<InputStep> schedule() const {
+    if (hooks_.next_step) return {};
     if (program_.input_time) return schedule_over(records_.size(), *program_.input_time);
     return default_schedule(
         records_.size(), trace_.timing,
@@ -93,9 +95,10 @@ class Feeder {
     const auto writer_at = [this](std::size_t index) {
       return writer_of_.at(records_[index].record.topic);
     };
-    while (written_ < step.end) {
+    const std::size_t last = std::min(step.end, records_.size());
+    while (written_ < last) {
       std::size_t end = written_ + 1;
-      while (end < step.end && writer_at(end) == writer_at(written_)) ++end;
+      while (end < last && writer_at(end) == writer_at(written_)) ++end;
       const std::span<const InputRecord> next = std::span(records_).first(end).subspan(written_);
       std::vector<InputRecord> records(next.begin(), next.end());
       TRY(hooks_.alter(records, step.is_burst || records_.size() < records_for_bursts,

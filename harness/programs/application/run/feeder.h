@@ -18,6 +18,8 @@ struct FeederHooks {
   std::function<Result<>(std::vector<InputRecord>& records, bool is_burst, InputWriter& writer)>
       alter;
   OnFed on_fed;
+  /// If set, it replaces the schedule, and returns each step when that is due. Suspends.
+  std::function<Result<InputStep>()> next_step{};
 };
 
 /// Writes the records according to `trace.timing`. Each goes to the first of `inputs` that carries

@@ -41,6 +41,7 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
 
   options->start_seed = context_.varies_start ? 2 : 1;
   options->may_be_preempted = true;
+  options->shares_restarts = program_.share_restarts;
   if (context_.dumper != nullptr) ThreadDumper::prepare(*options);
 
   const auto take_line = [this](const ProgramNode& node, sim::process::Output output,
@@ -190,6 +191,7 @@ void Instances::remove() {
     node.remove();
     take_assertions(node);
     trace_.was_preempted = trace_.was_preempted || node.notes().was_preempted;
+    trace_.start_calls = std::max(trace_.start_calls, node.notes().start_calls);
     trace_.missing_addresses.merge(node.notes().unknown_hosts);
   }
 }
@@ -231,6 +233,18 @@ bool Instances::take_abandoned_request() {
   for (Interceptor* interceptor : interceptors())
     has_any = std::exchange(interceptor->has_abandoned_request, false) || has_any;
   return has_any;
+}
+
+bool Instances::awaits_server() const {
+  return std::ranges::any_of(interceptors(), &Interceptor::awaits_server);
+}
+
+void Instances::hold_timers(bool is_on) {
+  for (const ProgramNode& node : nodes_) node.machine()->hold_timers(is_on);
+}
+
+void Instances::forget_faults() {
+  for (Interceptor* interceptor : interceptors()) interceptor->forget_faults();
 }
 
 void Instances::skip_time(Duration step) {

@@ -14,6 +14,10 @@ struct ApplicationContext {
   Interception interception;
   ThreadDumper* dumper = nullptr;
   bool varies_start = false;  // See RunSetting.
+  /// Called before the harness itself writes input or reads output.
+  std::function<void()> on_own_request = [] {};
+  /// The number of faults that the program has caught up with, while a batch waits for its next.
+  std::uint64_t faults_overcome = 0;
 };
 
 class Instances {
@@ -51,6 +55,10 @@ class Instances {
   /// Returns whether a process has given up a request during a skip, since the last call.
   bool take_abandoned_request();
   void skip_time(Duration step);
+  bool awaits_server() const;
+  void hold_timers(bool is_on);
+  /// See Interceptor::forget_faults().
+  void forget_faults();
 
  private:
   Time now() const { return context_.run.world.now(); }

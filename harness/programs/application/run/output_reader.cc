@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/programs/application/io/queries.h"
+#include "harness/programs/application/records/applications.h"
 #include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {
@@ -10,6 +11,7 @@ namespace {
 
 constexpr Duration query_interval_min = 1s;
 constexpr Duration query_interval_max = 30s;
+constexpr Duration unseen_change_time = 4s;
 constexpr Duration skipped_between_queries_max = 15min;
 constexpr Duration longest_transaction = 61min;  // The value exceeds transaction.max.timeout.ms.
 
@@ -50,6 +52,12 @@ OutputReader::OutputReader(ApplicationContext& context, const Program& program, 
   for (const std::string& output : left)
     queries_.emplace_back(output, query_for(output, context.run.scenario, context.dependencies,
                                             instances.nodes().front()));
+  for (const auto& [output, query] : queries_) {
+    const Program* server = program_named(context.run.scenario, IoChannel(output).prefix);
+    has_command_ = has_command_ || server == nullptr;
+    if (server != nullptr)
+      std::ranges::copy(server->nodes(), std::inserter(queried_servers_, queried_servers_.end()));
+  }
   query_node_ = context.run.add_node("query" + suffix, [this](Env& env) {
     if (const auto work = std::exchange(query_work_, nullptr)) work(env);
   });
@@ -69,6 +77,7 @@ void OutputReader::run_on_query_node(std::function<void(Env&)> work) {
   if (queries_.empty()) return;
 
   Run& run = context_.run;
+  context_.on_own_request();
   query_work_ = std::move(work);
   run.world.restart(query_node_, Duration{});
   run.wait_until([&] { return !query_work_ && !run.world.is_running(query_node_); }, no_deadline);
@@ -93,22 +102,47 @@ bool OutputReader::read_rows(Env& env) {
 bool OutputReader::run_queries() {
   bool has_changed = false;
   run_on_query_node([&](Env& env) { has_changed = read_rows(env); });
+  answered_at_ = now();
+  unchanged_queries_ = has_changed ? 0 : unchanged_queries_ + 1;
   return has_changed;
 }
 
-void OutputReader::poll_queries() {
-  const auto has_written_since = [this](const ServerCall& call) {
-    return call.has_taken_effect && !call.is_idle && call.responded > queried_at_;
-  };
-  const Duration interval = !trace_.calls.empty() && has_written_since(trace_.calls.back())
-                                ? query_interval_min
-                                : query_interval_;
-  const bool is_due = now() >= queried_at_ + interval ||
-                      trace_.skipped.between(queried_at_, now()) >= skipped_between_queries_max;
-  if (!trace_.input_ended || !is_due) return;
+Time OutputReader::last_of(const std::map<std::string, Time>& by_server) const {
+  Time last{};
+  for (const auto& [server, time] : by_server) {
+    if (queried_servers_.contains(server)) last = std::max(last, time);
+  }
+  return last;
+}
 
-  query_interval_ = std::clamp(run_queries() ? query_interval_ / 2 : query_interval_ * 2,
-                               query_interval_min, query_interval_max);
+void OutputReader::poll_queries(bool has_consumed) {
+  if (queries_.empty()) return;
+  const bool has_just_consumed =
+      has_consumed && std::exchange(consumed_at_query_, trace_.input.size()) != trace_.input.size();
+
+  // The program may also write to other tables of the server, and then the interval grows.
+  const auto doublings = static_cast<int>(std::min<std::size_t>(unchanged_queries_, 12));
+  const Duration elapsed = trace_.skipped.between(queried_at_, now());
+  const Time written = last_of(context_.interception.last_writes);
+  const bool has_written =
+      has_command_ ||
+      (written >= queried_at_ && (has_consumed || now() - written >= query_interval_min));
+  const bool is_due_after_write =
+      now() - queried_at_ >= std::min(query_interval_min * (1 << doublings), query_interval_max) ||
+      elapsed - (now() - queried_at_) >= skipped_between_queries_max;
+
+  // A trigger, a stored function or an index refresh changes rows without a write that we can see.
+  const bool is_due_anyway = elapsed >= unseen_change_time * (std::int64_t{1} << (2 * doublings));
+  if (has_just_consumed || (has_written && is_due_after_write) || is_due_anyway) run_queries();
+}
+
+bool OutputReader::refresh() {
+  const bool is_current = has_command_
+                              ? now() == answered_at_
+                              : trace_.skipped.between(answered_at_, now()) < 100ms &&
+                                    last_of(context_.interception.last_requests) < queried_at_ &&
+                                    last_of(context_.interception.last_writes) < queried_at_;
+  return !is_current && run_queries();
 }
 
 void OutputReader::find_generated_columns(const std::set<SequenceColumn>& advanced) {

@@ -27,9 +27,11 @@ class OutputReader {
 
   /// Runs each query once. Returns whether the rows have changed.
   bool run_queries();
-  /// Runs the queries if they are due. Each starts a process, so the interval grows while the rows
-  /// stay the same.
-  void poll_queries();
+  /// Runs the queries if their rows may have become complete or wrong. Each costs a process, or a
+  /// round trip for each record.
+  void poll_queries(bool has_consumed);
+  /// Runs the queries before a decision, unless they have just run. Returns as run_queries().
+  bool refresh();
   /// Fills in AppTrace::generated. The sequences of `advanced` began at other values than usual.
   void find_generated_columns(const std::set<SequenceColumn>& advanced);
   /// Waits until the streams have been read to their ends, so that the check sees every record that
@@ -40,16 +42,21 @@ class OutputReader {
   Time now() const { return context_.run.world.now(); }
   void run_on_query_node(std::function<void(Env&)> work);
   bool read_rows(Env& env);
+  Time last_of(const std::map<std::string, Time>& by_server) const;
 
   ApplicationContext& context_;
   AppTrace& trace_;
   std::vector<std::pair<sim::NodeId, std::unique_ptr<OutputStream>>> streams_;
   std::vector<std::pair<std::string, std::unique_ptr<OutputQuery>>> queries_;
   sim::NodeId query_node_ = sim::no_node;
+  std::set<std::string> queried_servers_;
+  bool has_command_ = false;  // No request shows when the output of a command changes.
 
   std::function<void(Env&)> query_work_;  // Empty unless the query node has work.
   Time queried_at_{};
-  Duration query_interval_{};
+  Time answered_at_{};
+  std::size_t consumed_at_query_ = 0;  // The size of the input when it was last found consumed.
+  std::size_t unchanged_queries_ = 0;  // In a row.
 };
 
 }  // namespace faultline::harness

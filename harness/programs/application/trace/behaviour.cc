@@ -4,12 +4,14 @@
 
 namespace faultline::harness {
 
-std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& application) {
+std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& application,
+                                     Period period) {
   std::vector<Behaviour> all;
   for (const auto& [moment, times] : trace.moments) {
     const auto& [probe, server] = moment;
     std::set<std::string> seen;
     for (const Reached& reached : times) {
+      if (!period.contains(reached.at)) continue;
       const RequestContext& context = reached.context;
       const RequestKind* failed = context.last_failed;
       const bool is_unusual = context.is_restarted || context.is_terminating || failed != nullptr;

@@ -19,6 +19,7 @@ struct Behaviour {
   bool is_recovery = false;
 };
 
-std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& application);
+std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& application,
+                                     Period period = {});
 
 }  // namespace faultline::harness

@@ -14,6 +14,9 @@ struct WaitLimits {
   Duration commit;      // For the commit of the last input.
   Duration standstill;  // A longer time without progress causes a warning.
   Duration stall;       // For a program that is busy, but makes no progress.
+  /// The program may work for so long without a sign of it: on a record, and after its start.
+  Duration silent_work{};
+  Duration silent_start{};
 };
 
 struct Expectation {
@@ -54,6 +57,11 @@ struct Expectation {
   bool lacks_output = false;
   /// The output shows where its input is stored, so a fault could change it.
   bool depends_on_positions = false;
+
+  /// These two are set if the input comes in turns, and the index is the turn. A baseline has no
+  /// `turn_records`, which are all records up to the end of that turn.
+  std::vector<TurnInput> turns{};
+  std::vector<std::vector<checkers::OutputRecord>> turn_records{};
 
   bool is_baseline() const { return knowledge != Knowledge::records; }
   bool acknowledges_all() const {

@@ -19,7 +19,9 @@
 #include "harness/programs/application/trace/assertions.h"
 #include "harness/programs/application/trace/input_schedule.h"
 #include "harness/programs/application/trace/request_kind.h"
+#include "harness/programs/application/trace/retries.h"
 #include "harness/programs/application/trace/skipped_time.h"
+#include "harness/programs/application/trace/turn.h"
 #include "harness/programs/service_manager.h"
 
 namespace faultline::harness {
@@ -106,8 +108,8 @@ struct ClientFacts {
 
   // These members are set at the end of the run.
   std::vector<std::string> unread_queues;  // They have input, and the program never asked for it.
-  std::size_t abandoned_sends = 0;
-  bool has_rewound = false;
+  std::vector<Time> abandoned_sends;       // When each was last tried.
+  std::vector<Time> rewinds;
   bool reads_aborted = false;  // It asks for the records of aborted transactions too.
   bool begins_at_end = false;  // It skipped input that was there before its start.
   /// A known bug of the client library, which no program can avoid, has stopped the consumer.
@@ -176,6 +178,7 @@ struct Reached {
   Time previous{};
   std::uint64_t occurrence = 0;  // How often the applications had reached this probe before.
   RequestContext context{};
+  std::int32_t server_id = 0;
 };
 
 /// The faults that may rightly change a program's output, or block it. check/disturbance.h says
@@ -240,13 +243,17 @@ struct AppTrace {
   Standstill longest_standstill;
   Duration longest_delay{};         // The longest standstill that has ended.
   Duration longest_backlog_time{};  // The longest time for which some input was always waiting.
+  std::vector<TurnTrace> turns;     // The index is the turn. Only a batch has them.
+  bool is_catching_up = false;      // The fault of a turn is over, and the next has not begun.
+  std::vector<Time> rests;          // When its timers began to be held back (check/coalescing.h).
 
   // --- processes ---
   std::deque<ProgramStart> starts;
   /// The time of each SIGTERM after which some server could not serve.
   std::set<Time> disrupted_stops;
   bool has_finished = false;   // Every instance has exited by itself with status 0.
-  bool was_preempted = false;  // See MachineNotes.
+  bool was_preempted = false;  // See MachineNotes for this member and the next.
+  std::uint64_t start_calls = 0;
   Assertions assertions;
   std::optional<Error> failure;  // This error is set if the program could not be run.
 
@@ -283,6 +290,7 @@ struct AppTrace {
   std::optional<Time> last_restore;  // See restore_probe.
   std::deque<ServerCall> calls;
   std::string last_server_error;
+  Retries retries;
   /// Each HOST or HOST:PORT that the program tried and failed to reach.
   std::set<std::string> missing_addresses;
   /// The periods in which a broker or a server was down or out of reach.

@@ -92,6 +92,16 @@ TEST_CASE("queues: RabbitMQ takes back what a closed connection has not acknowle
   CHECK(with.log.cancellation.has_value());
 }
 
+TEST_CASE("queues: a client of Redis stops reading with the connection of its last request") {
+  QueueConversation with(Protocol::redis);
+  const QueueEvent asks{QueueEvent::Kind::subscribed, "in", "BLMOVE"};
+  for (const std::size_t connection : {0u, 1u, 2u}) with.log.take(asks, {.connection = connection});
+  with.log.end_connection({.connection = 1});
+  CHECK(!with.log.cancellation);
+  with.log.end_connection({.connection = 2});
+  CHECK(with.log.cancellation.has_value());
+}
+
 TEST_CASE("queues: a delivery with auto-ack is acknowledged at once") {
   QueueConversation with(Protocol::amqp);
   with.send(amqp_consume(true));
