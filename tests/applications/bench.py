@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 
+import cost
 import runtimes
 from generated import runner as generated
 from mistakes import MISTAKES, app, test_copier
@@ -77,13 +78,13 @@ def measure_minute(program, folder, runtime):
 
 def main():
     # These parts have options of their own. `./dev` puts --program and its value before the part.
-    for name, runner in (("generated", generated), ("published", published)):
+    for name, runner in (("cost", cost), ("generated", generated), ("published", published)):
         if sys.argv[3:4] == [name]:
             sys.exit(runner.main(sys.argv[1:3] + sys.argv[4:]))
     parser = argparse.ArgumentParser(
         prog="./dev bench app",
         description=__doc__,
-        epilog="See also: ./dev bench app generated -h, and ./dev bench app published -h",
+        epilog="See also: ./dev bench app cost -h, and the same for generated and published",
     )
     parser.add_argument("part", nargs="?", choices=("mistakes", "runtimes"), help="default: both")
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)

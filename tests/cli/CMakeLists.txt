@@ -67,6 +67,12 @@ slow_test(app_evidence applications/app_program.py Evidence)
 # In real time, this test takes port 9092.
 set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
 
+program_test(shortcuts_sample applications/shortcuts_program.py
+  -k number_of_jobs -k hide_a_stall -k two_faults -k killed_after -k only_a_program)
+slow_test(app_shortcuts applications/shortcuts_program.py)
+program_test(generated_sample applications/generated_program.py kafka:4 nats:2)
+set_tests_properties(generated_sample PROPERTIES SKIP_RETURN_CODE 77)
+
 program_test(services_sample applications/services_program.py
   -k doubles_a_write -k dead_letter -k assertions -k half_close)
 program_test(queues_program applications/queues_program.py)

@@ -21,6 +21,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 BUILT = HERE.parents[2] / "build/generated"
 FLAWS = {"kafka": of_kafka.FLAWS} | dict.fromkeys(of_queues.SYSTEMS, of_queues.FLAWS)
 SCORES = ("right", "false alarm", "wrong held", "inconclusive")
+NO_SHORTCUTS = ("--no-batching", "--no-coalescing")
 CAUSES = ("right cause", "false cause", "no cause")
 
 
@@ -36,30 +37,40 @@ def build(broker):
     return built / built.name
 
 
-def test(program, choices, folder):
-    """Returns the JSON of `app` after the required runs of its default search."""
-
-    def app(*options):
-        command = [program, "app", "--json", "--jobs", "1", *options]
-        command += ["--out", folder / "report", *choices.arguments()]
-        done = subprocess.run(command, cwd=folder.parents[2], capture_output=True, text=True)
-        (folder / "text").write_text(done.stderr)
-        return json.loads(done.stdout or "{}") | {"status": done.returncode}
-
-    # The first call tells how many runs are required.
-    result = app("--runs", "1")
-    if result.get("violated") or not result.get("required_runs_left"):
-        return result
-    return app("--runs", str(result["required_runs"]))
+def test(program, choices, folder, options):
+    """Returns the JSON of `app` after its default search."""
+    command = [program, "app", "--json", "--jobs", "1", *options]
+    command += ["--out", folder / "report", *choices.arguments()]
+    done = subprocess.run(command, cwd=folder.parents[2], capture_output=True, text=True)
+    (folder / "text").write_text(done.stderr)
+    return json.loads(done.stdout or "{}") | {"status": done.returncode}
 
 
-def result_of(program, choices, results):
-    folder = results / re.sub(r"[^\w.]+", "-", choices.name())
+def result_of(program, choices, results, options=()):
+    folder = results / re.sub(r"[^\w.]+", "-", " ".join((choices.name(), *options)))
     stored = folder / "result.json"
     if not stored.exists():
         folder.mkdir(parents=True, exist_ok=True)
-        stored.write_text(json.dumps(test(program, choices, folder)))
+        stored.write_text(json.dumps(test(program, choices, folder, options)))
     return json.loads(stored.read_text())
+
+
+def compare_without_shortcuts(program, programs, results, pool):
+    """Returns the number of programs whose verdict depends on batching and coalescing."""
+    slow = pool.map(lambda choices: result_of(program, choices, results, NO_SHORTCUTS), programs)
+    differing, seconds = 0, [0, 0]
+    for choices, without in zip(programs, slow):
+        usual = result_of(program, choices, results)
+        for index, result in enumerate((usual, without)):
+            seconds[index] += result.get("wall_seconds", 0)
+        if usual.get("verdict") != without.get("verdict"):
+            differing += 1
+            print(f"{usual.get('verdict')}, but {without.get('verdict')}: {choices.name()}")
+    print(
+        f"With {' '.join(NO_SHORTCUTS)}, {differing} of {len(programs)} programs have another "
+        f"verdict. They take {seconds[1]:.0f} s instead of {seconds[0]:.0f} s."
+    )
+    return differing
 
 
 def score_of(choices, result):
@@ -88,6 +99,12 @@ def main(arguments):
     parser.add_argument("--count", type=int, default=40, help="programs; default: 40")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="programs at a time")
     parser.add_argument("--faulty", action="store_true", help="skip the slow, correct programs")
+    parser.add_argument(
+        "--compare", action="store_true", help="test each program again without any shortcut"
+    )
+    parser.add_argument(
+        "--strict", action="store_true", help="fail unless each verdict and cause is right"
+    )
     options = parser.parse_args(arguments)
 
     built = build(options.broker)
@@ -115,6 +132,7 @@ def main(arguments):
             print(
                 f"{score:<13}{cause:<12}{seconds:4.0f} s  {truth:<26}{choices.name()}", flush=True
             )
+        differing = options.compare and compare_without_shortcuts(program, programs, results, pool)
 
     print(f"\n{'':<10}" + "".join(f"{score:>14}" for score in SCORES))
     for truth in ("correct", "faulty"):
@@ -123,4 +141,6 @@ def main(arguments):
     if runs_to_failure:
         print(f"The median failure came in run {statistics.median(runs_to_failure):g}.")
     print(f"Each program's output is in {results}.")
-    return 1 if counts["correct", "false alarm"] or counts["false cause"] else 0
+    right = counts["correct", "right"] + counts["faulty", "right"]
+    is_wrong = counts["correct", "false alarm"] or counts["false cause"] or differing
+    return 1 if is_wrong or (options.strict and right < len(programs)) else 0

@@ -1,0 +1,135 @@
+"""./dev bench app cost: the processor time that correct programs need for their baselines and
+required runs, with all child processes. With --against, another build of Faultline has its turn
+after each measurement. The examples are built in build/cost."""
+
+import argparse
+import ctypes
+import json
+import os
+import pathlib
+import platform
+import shutil
+import struct
+import subprocess
+import sys
+import time
+
+from queues import QUEUE_EXAMPLES
+from services import SERVICES, copy_to
+
+HERE = pathlib.Path(__file__).resolve().parent
+BUILT = HERE.parents[1] / "build/cost"
+README_EXAMPLE = HERE.parents[1] / "examples/applications/python/app.py"
+FAILURE = "first-failure"
+
+
+def python(folder):
+    shutil.copy(HERE / "labels.py", folder)
+    return "--reads", "orders", "--writes", "labels", "--", sys.executable, "labels.py"
+
+
+def python_postgres(folder):
+    shutil.copy(HERE / "labels.py", folder)
+    (folder / "labels.sql").write_text("create table labels (name text primary key);\n")
+    return (
+        *("--with", "postgres", "--setup", "labels.sql", "--reads", "orders"),
+        *("--writes", "postgres:select * from labels", "--", sys.executable, "labels.py", "table"),
+    )
+
+
+def queue_example(name):
+    def build(folder):
+        if not any(folder.iterdir()):
+            QUEUE_EXAMPLES[name].build_in(folder)
+        return QUEUE_EXAMPLES[name].fixed
+
+    return build
+
+
+def spring(folder):
+    service = copy_to(folder, "spring-postgres")
+    if not (folder / service.command[-1]).exists():
+        subprocess.run(["mvn", "--batch-mode", "--quiet", "package"], cwd=folder, check=True)
+    return *SERVICES["spring-postgres"].options, "--", *service.command
+
+
+def faulty_example(_):
+    return "--reads", "orders", "--writes", "invoices", "--", sys.executable, README_EXAMPLE
+
+
+PROGRAMS = {
+    "python": python,
+    "python-postgres": python_postgres,
+    "jetstream": queue_example("jetstream"),
+    "spring": spring,
+    "celery-rabbitmq": queue_example("celery-rabbitmq"),
+    FAILURE: faulty_example,
+}
+
+
+class TaskClock:
+    """Counts the processor time of this process and of all its later descendants. The resource
+    usage of a child would miss the supervised programs, because their container reaps them."""
+
+    def __init__(self):
+        software, task_clock, inherit, exclude_kernel, close_on_exec = 1, 1, 1 << 1, 1 << 5, 8
+        event = struct.pack("IIQQQQQ", software, 128, task_clock, 0, 0, 0, inherit | exclude_kernel)
+        perf_event_open = {"x86_64": 298, "aarch64": 241}[platform.machine()]
+        self.file = ctypes.CDLL(None).syscall(
+            perf_event_open, event.ljust(128, b"\0"), 0, -1, -1, close_on_exec
+        )
+        if self.file < 0:
+            sys.exit("perf_event_open is refused: run this as root")
+
+    def seconds(self):
+        return struct.unpack("Q", os.read(self.file, 8))[0] / 1e9
+
+
+def search(program, folder, arguments, clock):
+    """Returns the processor and the wall seconds until the verdict is printed, and the verdict."""
+    used, began = clock.seconds(), time.monotonic()
+    command = [program, "app", *map(str, arguments)]
+    with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as app:
+        verdict = app.stdout.readline().strip()
+        used, wall = clock.seconds() - used, time.monotonic() - began
+        (folder / "result.txt").write_text(verdict + "\n" + app.stdout.read())
+    return used, wall, verdict
+
+
+def required_runs(program, folder, arguments):
+    command = [program, "app", "--json", "--runs", "1", *map(str, arguments)]
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
+    result = json.loads(done.stdout or "{}")
+    if "required_runs" not in result:
+        sys.exit(done.stderr)
+    return result["required_runs"]
+
+
+def main(arguments):
+    parser = argparse.ArgumentParser(prog="./dev bench app cost", description=__doc__)
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"of {', '.join(PROGRAMS)}")
+    parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--against", type=pathlib.Path, help="another build of faultline")
+    parser.add_argument("--jobs", type=int, default=1, help="workers of a search; default: 1")
+    options = parser.parse_args(arguments)
+    if unknown := set(options.names) - set(PROGRAMS):
+        parser.error(f"there is no program '{unknown.pop()}'")
+
+    clock, program = TaskClock(), options.program.resolve()
+    builds = [program, *([options.against.resolve()] if options.against else [])]
+    print(f"{'program':<17}{'processor s':>12}{'wall s':>8}  verdict")
+    for name in options.names or PROGRAMS:
+        folder = BUILT / name
+        folder.mkdir(parents=True, exist_ok=True)
+        test = ("--jobs", options.jobs, *PROGRAMS[name](folder))
+        if name != FAILURE:
+            test = ("--runs", required_runs(program, folder, test), *test)
+
+        costs = []
+        for label, build in zip((name, "  the other build"), builds):
+            used, wall, verdict = search(build, folder, test, clock)
+            costs.append(used)
+            print(f"{label:<17}{used:12.1f}{wall:8.1f}  {verdict}", flush=True)
+        if options.against:
+            print(f"{'  ratio':<17}{costs[0] / costs[1]:12.2f}", flush=True)
+    return 0
