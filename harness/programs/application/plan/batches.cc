@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/check.h"
 #include "harness/faults/topology.h"
@@ -32,6 +33,21 @@ std::size_t largest_commit_in(const AppTrace& baseline) {
     committed = commit.records;
   }
   return largest;
+}
+
+/// The most common bad record comes first in the plan, and so it does among the batches. Such a
+/// fault waits for no request, so it fits the last turn of any of them.
+void keep_order_of_input_faults(std::span<Batch> batches, const FaultPlan& plan) {
+  const auto ends_with_one = [&](const Batch& batch) {
+    return !plan.runs[batch.runs.back().number].target;
+  };
+  std::set<std::uint64_t> numbers;
+  for (const Batch& batch : batches) {
+    if (ends_with_one(batch)) numbers.insert(batch.runs.back().number);
+  }
+  for (Batch& batch : batches) {
+    if (ends_with_one(batch)) batch.runs.back().number = numbers.extract(numbers.begin()).value();
+  }
 }
 
 class BatchPlanner {
@@ -154,6 +170,7 @@ std::vector<Batch> plan_batches(const FaultPlan& plan, std::span<const std::uint
   std::ranges::sort(batches, {}, [](const Batch& batch) {
     return std::ranges::min(batch.runs, {}, &BatchedRun::number).number;
   });
+  keep_order_of_input_faults(batches, plan);
   return batches;
 }
 

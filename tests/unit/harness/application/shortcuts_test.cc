@@ -270,6 +270,19 @@ TEST_CASE(
   }));
 }
 
+TEST_CASE("batches: bad records come in the order of the plan") {
+  InTurns example;
+  for (const Duration length : {1s, 1s, 1s, 300s, 1s, 1s})
+    example.add().faults[0].delay = {{length, length}};
+  for (int count = 0; count < 3; ++count) example.add(FaultKind::bad_record).target.reset();
+
+  const std::vector<std::uint64_t> numbers{0, 1, 2, 3, 4, 5, 6, 7, 8};
+  std::vector<std::uint64_t> last;
+  for (const Batch& batch : plan_batches(example.plan, numbers, example.baseline))
+    last.push_back(batch.runs.back().number);
+  CHECK(last == std::vector<std::uint64_t>{6, 7, 8});
+}
+
 TEST_CASE("batches: a request is counted only on its own path, and only if it is never idle") {
   InTurns example;
   AppTrace& baseline = example.baseline;
