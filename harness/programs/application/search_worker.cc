@@ -108,8 +108,8 @@ class SearchWorker {
       return run_once(scenario, planned.seed, number, planned.checks_repetition);
 
     // The single kills show a program that depends on the time of its own start.
-    const AppRunResult quick = run_once(
-        with_shortcuts(scenario, planned.category != FaultCategory::kill), planned.seed, number);
+    AppRunResult quick = run_once(with_shortcuts(scenario, planned.category != FaultCategory::kill),
+                                  planned.seed, number);
     const bool needs_exact = quick.has_failed() || quick.needs_option ||
                              has_timed_sequel(planned, quick) ||
                              may_blame_shared_restart(planned, quick);
@@ -255,9 +255,11 @@ class SearchWorker {
     if (turn.end == TurnEnd::disturbed && run.whole.has_failed()) because = "its batch failed";
     if (turn.end == TurnEnd::behind) because = "the program did not catch up in its batch";
 
-    if (because.empty()) finish(one.number, std::move(result));
-    if (!because.empty())
+    if (because.empty()) {
+      finish(one.number, std::move(result));
+    } else {
       make_alone(one.number, because, has_finding || has_timed_sequel(planned, result));
+    }
     return true;
   }
 
