@@ -16,6 +16,6 @@ status = 0
 for part in sys.argv[2:]:
     broker, count = part.split(":")
     status |= runner.main(
-        ["--program", sys.argv[1], "--broker", broker, "--count", count, "--strict"]
+        ["--program", sys.argv[1], "--broker", broker, "--count", count, "--misses", "0"]
     )
 sys.exit(status)

@@ -103,7 +103,7 @@ def main(arguments):
         "--compare", action="store_true", help="test each program again without any shortcut"
     )
     parser.add_argument(
-        "--strict", action="store_true", help="fail unless each verdict and cause is right"
+        "--misses", type=int, metavar="N", help="fail if more than N verdicts are not right"
     )
     options = parser.parse_args(arguments)
 
@@ -143,4 +143,5 @@ def main(arguments):
     print(f"Each program's output is in {results}.")
     right = counts["correct", "right"] + counts["faulty", "right"]
     is_wrong = counts["correct", "false alarm"] or counts["false cause"] or differing
-    return 1 if is_wrong or (options.strict and right < len(programs)) else 0
+    has_new_miss = options.misses is not None and len(programs) - right > options.misses
+    return 1 if is_wrong or has_new_miss else 0
