@@ -3,7 +3,7 @@
 
 #include "cli/commands.h"
 #include "cli/testing/options.h"
-#include "harness/programs/application/system.h"
+#include "harness/app/system.h"
 #include "harness/programs/history/system.h"
 #include "harness/programs/mongodb/client.h"
 #include "harness/programs/queue_client/queue_client.h"

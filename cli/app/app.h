@@ -1,5 +1,5 @@
 // `faultline app` tests an unmodified Kafka application under faults. The implementation is in
-// harness/programs/application.
+// harness/app.
 #pragma once
 
 #include <cstdint>

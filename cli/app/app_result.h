@@ -10,8 +10,8 @@
 
 #include "cli/app/app.h"
 #include "cli/app/test_identity.h"
-#include "harness/programs/application/prepare.h"
-#include "harness/programs/application/search.h"
+#include "harness/app/prepare.h"
+#include "harness/app/search.h"
 #include "harness/why/investigate.h"
 
 namespace faultline::cli {

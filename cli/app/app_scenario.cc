@@ -9,10 +9,10 @@
 
 #include "base/text.h"
 #include "broker/metadata/topic_name.h"
+#include "harness/app/records/channel.h"
+#include "harness/app/system.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/secret_mask.h"
-#include "harness/programs/application/records/channel.h"
-#include "harness/programs/application/system.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/programs/presets.h"
 #include "harness/programs/url.h"

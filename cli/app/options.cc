@@ -10,9 +10,9 @@
 #include "cli/app/shards.h"
 #include "cli/commands.h"
 #include "cli/common/shared_options.h"
-#include "harness/programs/application/explain/rules.h"
-#include "harness/programs/application/plan/fault_kinds.h"
-#include "harness/programs/application/search.h"
+#include "harness/app/explain/rules.h"
+#include "harness/app/plan/fault_kinds.h"
+#include "harness/app/search.h"
 
 namespace faultline::cli {
 

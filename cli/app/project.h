@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "cli/app/app.h"
-#include "harness/programs/project/project_file.h"
+#include "harness/app/project/project_file.h"
 
 namespace faultline::cli {
 

@@ -11,7 +11,7 @@
 
 #include "base/shell_quote.h"
 #include "base/text.h"
-#include "harness/programs/project/project_file.h"
+#include "harness/app/project/project_file.h"
 
 namespace faultline::cli {
 namespace {

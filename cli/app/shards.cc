@@ -9,8 +9,8 @@
 #include "base/text.h"
 #include "cli/app/test_identity.h"
 #include "cli/common/colour.h"
+#include "harness/app/records/json.h"
 #include "harness/campaign/files.h"
-#include "harness/programs/application/records/json.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/app/app.h"
-#include "harness/programs/application/plan/fault_plan.h"
+#include "harness/app/plan/fault_plan.h"
 
 namespace faultline::cli {
 

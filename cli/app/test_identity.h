@@ -10,7 +10,7 @@
 #include <string>
 
 #include "cli/app/app.h"
-#include "harness/programs/application/plan/fault_plan.h"
+#include "harness/app/plan/fault_plan.h"
 
 namespace faultline::cli {
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "harness/app/dependencies/addresses.h"
+#include "harness/app/records/channel.h"
 #include "harness/faults/words.h"
-#include "harness/programs/application/dependencies/addresses.h"
-#include "harness/programs/application/records/channel.h"
 
 namespace faultline::cli {
 namespace {

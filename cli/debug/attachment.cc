@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/programs/application/debugger_agent.h"
+#include "harness/app/debugger_agent.h"
 #include "sim/process/inspector.h"
 
 namespace faultline::cli {

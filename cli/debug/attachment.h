@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "cli/debug/debugger_link.h"
-#include "harness/programs/application/replay.h"
+#include "harness/app/replay.h"
 
 namespace faultline::cli {
 

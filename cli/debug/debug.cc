@@ -5,10 +5,10 @@
 #include "cli/debug/session.h"
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/why.h"
-#include "harness/programs/application/debugger_agent.h"
-#include "harness/programs/application/plan/fault_plan.h"
-#include "harness/programs/application/records/applications.h"
-#include "harness/programs/application/system.h"
+#include "harness/app/debugger_agent.h"
+#include "harness/app/plan/fault_plan.h"
+#include "harness/app/records/applications.h"
+#include "harness/app/system.h"
 
 namespace faultline::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "cli/testing/failure_input.h"
-#include "harness/programs/application/protocols/debugger_wire.h"
+#include "harness/app/protocols/debugger_wire.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {

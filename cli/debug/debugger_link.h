@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/programs/application/protocols/debugger_wire.h"
+#include "harness/app/protocols/debugger_wire.h"
 #include "sim/process/descriptor.h"
 
 namespace faultline::cli {

@@ -9,8 +9,8 @@
 
 #include "base/text.h"
 #include "cli/debug/shell.h"
-#include "harness/programs/application/explain/rules.h"
-#include "harness/programs/application/records/applications.h"
+#include "harness/app/explain/rules.h"
+#include "harness/app/records/applications.h"
 
 namespace faultline::cli {
 namespace {

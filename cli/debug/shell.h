@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/programs/application/replay.h"
+#include "harness/app/replay.h"
 
 namespace faultline::cli {
 

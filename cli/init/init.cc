@@ -11,11 +11,11 @@
 #include "base/text.h"
 #include "cli/app/project.h"
 #include "cli/init/watcher.h"
+#include "harness/app/project/compose_draft.h"
+#include "harness/app/project/repository.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
-#include "harness/programs/project/compose_draft.h"
-#include "harness/programs/project/repository.h"
 
 namespace faultline::cli {
 namespace {

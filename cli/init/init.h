@@ -1,4 +1,4 @@
-// `faultline init` writes faultline.toml. Its parts are in harness/programs/project.
+// `faultline init` writes faultline.toml. Its parts are in harness/app/project.
 #pragma once
 
 #include <string>

@@ -8,15 +8,15 @@
 
 #include "cli/app/app_scenario.h"
 #include "cli/app/project.h"
+#include "harness/app/dependencies/addresses.h"
+#include "harness/app/prepare.h"
+#include "harness/app/project/observation.h"
+#include "harness/app/project/repository.h"
+#include "harness/app/project/samples.h"
+#include "harness/app/system.h"
 #include "harness/campaign/secret_mask.h"
-#include "harness/programs/application/dependencies/addresses.h"
-#include "harness/programs/application/prepare.h"
-#include "harness/programs/application/system.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/programs/presets.h"
-#include "harness/programs/project/observation.h"
-#include "harness/programs/project/repository.h"
-#include "harness/programs/project/samples.h"
 #include "harness/programs/url.h"
 
 namespace faultline::cli {

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "base/result.h"
-#include "harness/programs/project/draft.h"
+#include "harness/app/project/draft.h"
 
 namespace faultline::cli {
 

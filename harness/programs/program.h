@@ -95,7 +95,7 @@ struct ApplicationKeys {
   std::string tls_ca;  // The path at which the program finds the certificate of the TLS authority.
   bool login = false;  // The brokers accept the login in $FAULTLINE_LOGIN.
 
-  // The items of these three lists are channels (application/records/channel.h).
+  // The items of these three lists are channels (app/records/channel.h).
   std::vector<std::string> reads;
   std::vector<std::string> writes;
   std::vector<std::string> dead_letter;  // An input that arrives here is not expected in `writes`.
@@ -103,13 +103,13 @@ struct ApplicationKeys {
   checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
   bool ordered = false;
   std::vector<Warning> fail_on;
-  std::string id;                   // Identifies a record (application/records/identity.h).
+  std::string id;                   // Identifies a record (app/records/identity.h).
   std::vector<std::string> ignore;  // The columns or JSON members that are not compared.
   /// A record is expected only if the program confirms it by printing a line that matches this
   /// pattern.
   std::string confirms;
 
-  /// How long missing output is awaited on the program's own clock (application/check/pending.h).
+  /// How long missing output is awaited on the program's own clock (app/check/pending.h).
   std::optional<Duration> settle;
   bool settle_always = false;  // Extra output is awaited for that long too.
 
@@ -121,7 +121,7 @@ struct ApplicationKeys {
   std::optional<std::int64_t> records;
   /// The period over which the input arrives. With 0s, all input exists before the program starts.
   /// By default, the schedule depends on the program's timers and the faults
-  /// (application/trace/input_schedule.h).
+  /// (app/trace/input_schedule.h).
   std::optional<Duration> input_time;
   /// By default, the middle part of the input is spread over the scenario's duration. With this key
   /// it ends at another time, so that a longer run has the same beginning.
@@ -132,9 +132,9 @@ struct ApplicationKeys {
   /// The input also has transactions that stay open for a while, and are then aborted.
   bool input_transactions = false;
   bool input_gaps = false;  // Compaction has left gaps between the first input records.
-  /// The input comes in turns, each for the faults with that `turn` (application/trace/turn.h).
+  /// The input comes in turns, each for the faults with that `turn` (app/trace/turn.h).
   bool input_turns = false;
-  /// While nothing moves after a fault, timers fire late (application/check/coalescing.h).
+  /// While nothing moves after a fault, timers fire late (app/check/coalescing.h).
   bool coalesce_timers = false;
   bool share_restarts = false;  // See MachineOptions::shares_restarts.
 

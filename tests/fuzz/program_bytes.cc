@@ -2,15 +2,15 @@
 // as its requests in each protocol.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
+#include "harness/app/dependencies/schema_registry.h"
+#include "harness/app/explain/explanation.h"
+#include "harness/app/protocols/debugger_wire.h"
+#include "harness/app/protocols/wire_protocol.h"
+#include "harness/app/queues/queue_log.h"
+#include "harness/app/records/comparison.h"
+#include "harness/app/records/input_line.h"
+#include "harness/app/records/rows.h"
 #include "harness/campaign/secret_mask.h"
-#include "harness/programs/application/dependencies/schema_registry.h"
-#include "harness/programs/application/explain/explanation.h"
-#include "harness/programs/application/protocols/debugger_wire.h"
-#include "harness/programs/application/protocols/wire_protocol.h"
-#include "harness/programs/application/queues/queue_log.h"
-#include "harness/programs/application/records/comparison.h"
-#include "harness/programs/application/records/input_line.h"
-#include "harness/programs/application/records/rows.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;

@@ -1,7 +1,7 @@
 // Feeds the same bytes to the readers of Compose files, env files, faultline.toml and samples.
-#include "harness/programs/project/compose.h"
-#include "harness/programs/project/project_file.h"
-#include "harness/programs/project/samples.h"
+#include "harness/app/project/compose.h"
+#include "harness/app/project/project_file.h"
+#include "harness/app/project/samples.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline::harness;

@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
-#include "harness/programs/application/system.h"
+#include "harness/app/system.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
 

@@ -60,8 +60,8 @@ MUST_NOT_SEE = {
     "reports": ["runtime/asio", "sim", "quorum", *SERVICES, "harness", "cli", "tests"],
     "reports/capture": ["runtime/asio", "quorum", *SERVICES, "harness", "cli", "tests"],
     "harness": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "cli", "tests"],
-    "harness/programs/application": ["runtime/asio", "cli", "tests"],
-    "harness/programs/project": ["runtime/asio", "cli", "tests"],
+    "harness/app": ["runtime/asio", "cli", "tests"],
+    "harness/app/project": ["runtime/asio", "cli", "tests"],
     "harness/systems": ["runtime/asio", "cli", "tests"],
     "harness/systems/kafka": [
         "runtime/asio",

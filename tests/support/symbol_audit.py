@@ -28,7 +28,7 @@ EXEMPT = {
     "harness/property",
     "cli/common",
     # It reads the user's repository before a run begins.
-    "harness/programs/project",
+    "harness/app/project",
     # These clients run as supervised processes, whose system calls the supervisor simulates.
     "harness/programs/queue_client",
     "harness/programs/mongodb",

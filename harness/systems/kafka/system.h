@@ -48,7 +48,7 @@ class KafkaSystem : public System {
   const Explainer* explainer() const override;
 
  private:
-  /// Checks a scenario that has a [[program]]. Only the subclass in harness/programs/application
+  /// Checks a scenario that has a [[program]]. Only the subclass in harness/app
   /// can run one.
   virtual void check_programs(const Scenario& scenario, Problems& problems) const;
 };

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "catch2.h"
+#include "harness/app/system.h"
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
-#include "harness/programs/application/system.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 #include "scenarios.h"

@@ -1,0 +1,154 @@
+#include "harness/app/checked_run.h"
+
+#include <algorithm>
+
+#include "harness/app/check/holds.h"
+#include "harness/app/deployment.h"
+#include "harness/app/explain/rules.h"
+#include "harness/app/prepare.h"
+#include "sim/process/copies.h"
+
+namespace faultline::harness {
+namespace {
+
+/// Orders the findings as the concluded run does, which also has those about the brokers.
+std::vector<AppFinding> findings_of(const RunResult& run, const AppRunResult& own) {
+  std::vector<AppFinding> findings;
+  for (const checkers::Finding& finding : run.findings) {
+    const auto typed = std::ranges::find(own.findings, finding.anomaly, &AppFinding::rule);
+    if (typed != own.findings.end()) {
+      findings.push_back(*typed);
+    } else if (finding.anomaly != program_rules::not_run) {
+      findings.push_back({finding.anomaly, to_text(finding.sentence)});
+    }
+  }
+  return findings;
+}
+
+/// Adds what the search learns from one application, in the whole run or in one turn.
+void add_lessons(AppRunResult& result, const TracedApp& application,
+                 const TurnTrace* turn = nullptr) {
+  const auto& [trace, expectation] = application;
+  const std::string& name = expectation.program.name;
+  const Period period = turn != nullptr ? turn->period : Period();
+  std::ranges::move(behaviours_in(trace, name, period), std::back_inserter(result.behaviours));
+  if (const InputCommit* commit = premature_commit(trace, period)) {
+    const std::int64_t sent = (commit->sent - trace.began).count();
+    result.premature_commits.push_back(
+        {name + " premature commit", std::string(commit->kind->after.name), "", name, sent, sent});
+  }
+
+  result.longest_hold = std::max(result.longest_hold, longest_hold(trace, turn).count());
+  for (const ProgramStart& start : trace.starts) {
+    if (start.ended && period.contains(*start.ended))
+      result.first_exit = std::min(result.first_exit, (*start.ended - trace.began).count());
+  }
+  // A later restore says nothing about this period, so it has to count as well.
+  if (trace.last_restore && *trace.last_restore >= period.from)
+    result.last_restores[name] = (*trace.last_restore - trace.began).count();
+  result.was_preempted = result.was_preempted || trace.was_preempted;
+
+  const auto first_rest = std::ranges::lower_bound(trace.rests, period.from);
+  if (first_rest != trace.rests.end() && period.contains(*first_rest)) {
+    result.was_coalesced = true;
+    std::ranges::copy(warnings_during(trace, {period.from, *first_rest}),
+                      std::back_inserter(result.warnings_before_rest));
+  }
+
+  const bool has_shared_restart =
+      expectation.program.share_restarts && std::ssize(trace.starts) > expectation.program.count;
+  result.took_shortcut =
+      result.took_shortcut || !trace.rests.empty() || has_shared_restart || turn != nullptr;
+}
+
+std::vector<TurnResult> results_of_turns(const TracedApp& application, const AppRunResult& whole) {
+  const AppTrace& trace = application.trace;
+  std::vector<TurnResult> results;
+  RecordCounts before;
+  for (const TurnTrace& turn : trace.turns) {
+    AppRunResult result{.warnings = warnings_during(trace, turn.period),
+                        .assertions = whole.assertions,
+                        .was_batched = true};
+    add_lessons(result, application, &turn);
+
+    const bool is_checked = turn.end == TurnTrace::End::caught_up;
+    const RecordCounts until =
+        is_checked ? RecordCounts{.duplicated = turn.duplicated, .dead_letters = turn.dead_letters}
+                   : whole.counts;
+    for (const auto count : {&RecordCounts::duplicated, &RecordCounts::dead_letters}) {
+      result.counts.*count = until.*count - std::min(until.*count, before.*count);
+      if (is_checked) before.*count = until.*count;
+    }
+
+    const bool is_cut_off = std::ranges::any_of(trace.starts, [&](const ProgramStart& start) {
+      return start.ended && *start.ended >= turn.period.to;
+    });
+    results.push_back({turn.end, std::move(result), is_cut_off});
+  }
+  return results;
+}
+
+}  // namespace
+
+CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const KeptFiles& kept,
+                         const OnStatus& on_status) {
+  const SampledScenario sampled = sample(scenario, seed);
+  RunSetting setting = prepare_applications(sampled.scenario, on_status)->setting();
+  setting.kept = kept;
+  setting.on_status = on_status;
+  CheckedRun checked;
+  AppRunResult& result = checked.whole;
+  sim::process::take_start_counts();
+  std::map<std::string, Duration> injected;
+  std::map<std::int64_t, RequestPath> hits;  // The key is the turn.
+  const Applications* applications = nullptr;
+  setting.on_deployed = [&](Run&, Applications& deployed) { applications = &deployed; };
+  const sim::World* world = nullptr;
+  RunOptions options{.on_built = [&](sim::World& built, Deployment&) { world = &built; }};
+  options.on_injection = [&](const FaultSpec& fault, const std::string&) {
+    injected.emplace(fault.id, world->now() - Time{});
+    if (const Reached* request = applications->last_reached(fault.when))
+      hits.try_emplace(fault.turn, RequestPath{applications->server_with_id(request->server_id),
+                                               request->context.path});
+  };
+  const RunResult run =
+      run_applications(sampled, setting, options, [&](Run& ended, const RunEnd& end) {
+        result = report_run(ended, end);
+        for (const TracedApp& one : end.applications) {
+          add_lessons(result, one);
+          for (const std::string& id : one.trace.idle_faults) injected.erase(id);
+        }
+        if (!end.failure) checked.turns = results_of_turns(end.applications.front(), result);
+      });
+
+  // A dependency that does not start again is no finding about the application.
+  result.findings = findings_of(run, result);
+  if (!result.findings.empty()) result.severity = run.outcome;
+  result.hash = run.hash;
+  result.starts = sim::process::take_start_counts();
+  for (const FaultSpec& fault : sampled.scenario.faults) {
+    if (!injected.contains(fault.id)) continue;
+    const std::int64_t at = (injected.at(fault.id) - run.set_up_time).count();
+    result.injected[fault.id] = at;
+    if (!std::cmp_less(fault.turn, checked.turns.size())) continue;
+
+    TurnResult& turn = checked.turns[static_cast<std::size_t>(fault.turn)];
+    turn.result.injected[fault.id] = at;
+    if (hits.contains(fault.turn)) turn.hit = hits.at(fault.turn);
+  }
+  return checked;
+}
+
+void check_repetition(const Scenario& scenario, std::uint64_t seed, AppRunResult& result,
+                      const KeptFiles& kept, const OnStatus& on_status) {
+  const auto hash = [&] { return run_and_check(scenario, seed, kept, on_status).whole.hash; };
+  const bool had_copies = sim::process::use_copies(false);
+  const std::uint64_t cold = hash();
+  result.diverges = cold != result.hash;
+  result.diverges_from_copy = result.diverges && result.starts.copied > 0 && hash() == cold;
+  if (result.diverges && !result.diverges_from_copy && !result.was_preempted)
+    result.difference = first_difference_of(scenario, seed);
+  sim::process::use_copies(had_copies);
+}
+
+}  // namespace faultline::harness

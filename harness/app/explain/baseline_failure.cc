@@ -1,0 +1,364 @@
+#include "harness/app/explain/baseline_failure.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <set>
+
+#include "harness/app/check/baselines.h"
+#include "harness/app/dependencies/addresses.h"
+#include "harness/app/explain/hints.h"
+#include "harness/app/explain/queue_cause.h"
+#include "harness/app/records/channel.h"
+#include "harness/faults/words.h"
+
+namespace faultline::harness {
+namespace {
+
+using Kind = BaselineFailure::Kind;
+
+std::string last_words_of(const ProgramStart& start) {
+  const std::string refused =
+      start.refused_calls.empty() ? "" : " " + refused_calls_text(start.refused_calls) + ".";
+  if (start.last_lines.empty()) return refused + " It printed nothing.";
+  return fmt::format("{} The program's last lines:\n  {}", refused,
+                     fmt::join(start.last_lines, "\n  "));
+}
+
+/// Returns sentences on what Faultline itself has refused, defaulted or replaced. Each sentence
+/// starts with a space.
+std::string interference_in(const AppTrace& seen) {
+  const auto& [versions, responses, unreadable, variables] = seen.interference;
+  std::string text;
+  if (!versions.empty())
+    text += fmt::format(
+        " The brokers have refused {}, as Kafka 4 does. Upgrade the client, or let it negotiate "
+        "its "
+        "versions.",
+        listed({versions.begin(), versions.end()}));
+  if (!responses.empty())
+    text += fmt::format(
+        " The mock server has answered {} with its default, 200 and {{}}. Use --respond to change "
+        "that.",
+        listed({responses.begin(), responses.end()}));
+  if (!seen.missing_addresses.empty())
+    text += " " + missing_addresses_text(seen.missing_addresses) + ".";
+  if (!variables.empty() && !seen.calls.empty())
+    text += fmt::format(
+        " Faultline has set {}, which a framework prefers to the URL in its own settings. If that "
+        "URL has options, pass the whole URL to --with.",
+        listed({variables.begin(), variables.end()}));
+  return text;
+}
+
+/// Returns sentences that describe the program's unsuccessful requests. Each sentence starts with a
+/// space.
+std::string obstacles_in(const AppTrace& seen) {
+  std::string text;
+  if (!seen.requests.refused.empty())
+    text += " Use --input-template to change the body of the requests.";
+  if (!seen.last_server_error.empty()) text += " " + seen.last_server_error + ".";
+  if (RE2::PartialMatch(seen.last_server_error, R"((role|database) ".*" does not exist)"))
+    text += " Use --with postgres://USER@HOST/DATABASE to create it.";
+  if (RE2::PartialMatch(seen.last_server_error, "(relation|Table) .* exist"))
+    text += " Use --setup to create the tables.";
+  if (RE2::PartialMatch(seen.last_server_error, "NOT_FOUND - no (queue|exchange)"))
+    text +=
+        " Check the name, or create it with --setup 'rabbitmq:queue NAME' or 'rabbitmq:exchange "
+        "NAME TYPE'.";
+  if (RE2::PartialMatch(seen.last_server_error, "said: (stream|consumer) not found"))
+    text +=
+        " Check the name, or create it with --setup 'nats:stream NAME SUBJECT' or 'nats:consumer "
+        "STREAM NAME'.";
+  return text;
+}
+
+/// Returns a hint about why the program produced no output.
+std::string why_nothing(const Program& program, const AppTrace& seen) {
+  if (std::string hint = hint_from_brokers(program, seen); !hint.empty()) return hint;
+  if (seen.has_finished && !program.reads.empty() &&
+      seen.starts.back().ended < seen.input_ended.value_or(no_deadline))
+    return "It exited before its input arrived. Pass --input-time 0s to write the input before the "
+           "program starts.";
+  if (!program.id.empty() && std::ranges::count(program.writes, standard_output) > 0)
+    return "Check that --id matches its lines.";
+  if (!seen.written_before.empty()) return "The rows were the same before its start.";
+  if (!seen.written.empty() && program.confirms.empty())
+    return "It wrote only dead letters; use --input-template to change the format of its input.";
+  const auto stored = std::ranges::find_if(seen.calls, [](const ServerCall& call) {
+    return call.is_write() && call.has_taken_effect && !call.inputs.empty() &&
+           !is_commit(call.kind);
+  });
+  if (stored != seen.calls.end())
+    return fmt::format("It sent its input to {} in {}; check that --writes reads that.",
+                       stored->server, quoted_bytes(stored->text, 80));
+  if (seen.input.empty()) return "If it needs input, name the topic with --reads.";
+  return "If it needs a particular input format, use --input or --input-template. It must write "
+         "within the time of --settle.";
+}
+
+/// Returns whether the program still wrote in the second half of a long wait without progress.
+bool writes_without_end(const AppTrace& seen, const Expectation& expectation) {
+  const Duration waited = seen.skipped.between(seen.last_progress, seen.ended);
+  return waited >= expectation.limits.stall && !expectation.is_lasting_producer() &&
+         expectation.program.guarantee != checkers::Guarantee::last_value &&
+         seen.skipped.between(seen.last_progress, seen.last_output()) > waited / 2;
+}
+
+/// Describes the program's unfinished work. Returns an empty string if the program has finished.
+std::string work_left_in(const AppTrace& seen, const Expectation& expectation) {
+  if (seen.has_finished) return {};
+  if (writes_without_end(seen, expectation)) {
+    return expectation.program.reads.empty()
+               ? "does not stop writing. Let it end, or select the records that count with "
+                 "--confirms"
+               : "does not stop writing after its input has ended. Select its results with --id, "
+                 "or "
+                 "pass a --settle that ends before such records or long after them";
+  }
+  if (!seen.progress.is_delivered()) return "stops fetching before the end of its input";
+
+  // A program that filters records or commits rarely may also leave its last input uncommitted. But
+  // its counts of committed and written records then differ.
+  std::set<std::string_view> queues;
+  for (const FedRecord& record : seen.input) queues.insert(record.receipt.queue);
+  const InputProgress& progress = seen.progress;
+  if (progress.acknowledged != seen.output.size() ||
+      progress.queued - progress.acknowledged <= queues.size())
+    return {};
+  return fmt::format(
+      "has written and committed {} of {} records, and then does nothing more. If it waits for a "
+      "full batch, let it write after a time too, or choose --records that fill its batches",
+      progress.acknowledged, progress.queued);
+}
+
+bool has_written_nothing(const Program& program, const AppTrace& seen) {
+  if (program.writes.empty()) return false;
+  if (seen.output.empty() || (!program.confirms.empty() && seen.confirmed.empty())) return true;
+
+  const auto contents_of = [&](const std::vector<WrittenRecord>& records) {
+    std::multiset<std::pair<std::string_view, std::string_view>> contents;
+    for (const WrittenRecord& record : records) {
+      if (std::ranges::count(program.dead_letter, record.output) == 0)
+        contents.emplace(record.output, record.value);
+    }
+    return contents;
+  };
+  return contents_of(seen.written) == contents_of(seen.written_before);
+}
+
+/// Checks that output records can be traced to input requests. The harness needs this to excuse the
+/// missing records of a failed request.
+BaselineCheck check_traceable(const Program& program, const AppTrace& seen) {
+  const auto is_request = [](const FedRecord& input) { return input.is_request(); };
+  if (program.reads.empty() || std::ranges::count_if(seen.input, is_request) < 2) return {};
+
+  const auto has_id = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
+  if (seen.output.empty() || std::ranges::any_of(seen.output, has_id)) return {};
+  return BaselineFailure(Kind::cannot_test,
+                         "no record of the output has the id of its request, as " +
+                             quoted_bytes(seen.output.front().id) +
+                             " shows. Put {{id}}, {{uuid}} or {{number}} into a part of "
+                             "--input-template that the output keeps");
+}
+
+BaselineCheck check_confirmations(const AppTrace& seen) {
+  std::set<std::string_view> written;
+  for (const checkers::OutputRecord& record : seen.output) written.insert(record.id);
+  for (const auto& [start, id] : seen.confirmed) {
+    if (written.contains(id)) continue;
+    return BaselineFailure(
+        Kind::cannot_test,
+        fmt::format(
+            "in the fault-free baseline, the program confirms {}, and no record has that id: the "
+            "first one has {}. Let the group of --confirms and --id find the same text",
+            quoted_bytes(id), quoted_bytes(seen.output.front().id)));
+  }
+  return {};
+}
+
+std::string advice_on_difference(const Program& program) {
+  const auto is_command = [](const std::string& output) {
+    return IoChannel(output).kind == IoChannel::Kind::command;
+  };
+  if (program.count > 1 && std::ranges::any_of(program.writes, is_command))
+    return "A command sees only the files of the first instance";
+  if (!program.id.empty())
+    return "Check that --id finds a part that stays the same. Where it finds nothing, the whole "
+           "value counts";
+  return "Use --ignore to leave out a part that changes, or --id to select the part that "
+         "identifies a record: a pattern such as 'order (\\d+)', "
+         "a JSON pointer such as /order/id, key, or input";
+}
+
+// With last-value, a program may rightly write only the newest of several inputs.
+BaselineCheck check_same_inputs(const Program& program, const AppTrace& first,
+                                const AppTrace& second) {
+  if (program.guarantee == checkers::Guarantee::last_value) return {};
+
+  for (const auto& [with, without] : {std::pair(&second, &first), {&first, &second}}) {
+    std::vector<std::size_t> lost;
+    std::ranges::set_intersection(inputs_with_output(*with), inputs_without_output(*without),
+                                  std::back_inserter(lost));
+    if (lost.empty()) continue;
+    return BaselineFailure(
+        Kind::loses_records,
+        fmt::format(
+            "without any fault, the program loses records. One fault-free run has output for "
+            "{} that another has none for, such as {}. The two runs differ only in timing.{}",
+            counted(std::ssize(lost), "input"),
+            quoted_bytes(with->identity.input_ids().id_of(lost.front())),
+            last_words_of(without->starts.back())));
+  }
+  return {};
+}
+
+BaselineCheck check_same_output(const Program& program, const AppTrace& first,
+                                const AppTrace& second) {
+  const bool is_last_value = program.guarantee == checkers::Guarantee::last_value;
+  const checkers::Guarantee strictest =
+      is_last_value ? program.guarantee : checkers::Guarantee::exactly_once;
+  const checkers::OutputDifference difference =
+      compare_output({strictest, program.ordered, first.output, first.output}, second.output);
+  if (!difference.breaks(strictest)) return {};
+  for (const AppTrace* seen : {&first, &second}) {
+    if (const std::string crashes = crashes_in(*seen); !crashes.empty())
+      return BaselineFailure(Kind::crashed, crashes);
+  }
+
+  TRY(check_same_inputs(program, first, second));
+
+  std::string what =
+      "the records of one key come in different orders; leave out --ordered, or use --partitions 1";
+  const std::string advice = advice_on_difference(program);
+  if (!difference.wrong_last.empty()) {
+    what = fmt::format(
+        "the key {} ends with different values. If a value has a time or a random part, leave it "
+        "out with --ignore",
+        quoted_bytes(second.output[difference.wrong_last.front()].key));
+  } else if (!difference.lost.empty()) {
+    const std::string other =
+        difference.unexpected.empty()
+            ? ""
+            : ", and only the second " +
+                  quoted_bytes(second.output[difference.unexpected.front()].id);
+    what = fmt::format("only the first has {}{}. {}",
+                       quoted_bytes(first.output[difference.lost.front()].id), other, advice);
+  } else if (difference.reordered.empty()) {
+    const std::size_t extra = difference.unexpected.empty() ? difference.duplicated.front()
+                                                            : difference.unexpected.front();
+    what = fmt::format("the second has {} more often. {}", quoted_bytes(second.output[extra].id),
+                       advice);
+  }
+  return BaselineFailure(Kind::cannot_test, "two fault-free runs give different output: " + what);
+}
+
+}  // namespace
+
+void missing_value(const BaselineFailure& failure, const char* file, int line) {
+  faultline::missing_value(Error(Errc::invalid_argument, failure.text), file, line);
+}
+
+BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectation) {
+  const Program& program = expectation.program;
+  const bool is_empty = has_written_nothing(program, seen);
+  const bool fails_requests =
+      !seen.requests.last_failure.empty() &&
+      (seen.requests.is_waiting || seen.requests.refused.size() == seen.input.size());
+  const std::string work_left = work_left_in(seen, expectation);
+  const std::string interference = interference_in(seen);
+  const std::string obstacles = interference + obstacles_in(seen);
+
+  if (const std::set<std::string>& unreadable = seen.interference.unreadable; !unreadable.empty())
+    return BaselineFailure(
+        Kind::cannot_test,
+        fmt::format(
+            "the program talks to {}, which Faultline cannot read. It reads AMQP 0-9-1 and the "
+            "protocols of Redis and NATS, all without TLS",
+            listed({unreadable.begin(), unreadable.end()})));
+
+  const std::string crashes = crashes_in(seen);
+  const bool lacks_commits =
+      !seen.has_finished && !seen.progress.is_acknowledged() && !seen.commits.empty();
+  const bool is_incomplete = is_empty || fails_requests || lacks_commits || !work_left.empty();
+  if (!crashes.empty() && (is_incomplete || program.writes.empty())) {
+    const bool got_plain_input =
+        is_empty && program.input.empty() && program.input_template.empty() && !seen.input.empty();
+    if (!obstacles.empty())
+      return BaselineFailure(Kind::crashed, crashes + "\n" + obstacles.substr(1));
+    return BaselineFailure(
+        Kind::crashed,
+        crashes + (got_plain_input
+                       ? "\nIf it needs JSON or another format, use --input or --input-template."
+                       : ""));
+  }
+
+  const std::string details = obstacles + last_words_of(seen.starts.back());
+  if (fails_requests)
+    return BaselineFailure(Kind::cannot_test,
+                           fmt::format("in the fault-free baseline, the input {}.{}",
+                                       seen.requests.last_failure, details));
+  if (seen.unreadable_output)
+    return BaselineFailure(
+        Kind::cannot_test,
+        seen.unreadable_output->detail + (obstacles.empty() ? "" : "\n" + obstacles.substr(1)));
+  if (const std::string hint = is_empty ? hint_from_queues(program, seen) : ""; !hint.empty())
+    return BaselineFailure(
+        Kind::cannot_test,
+        fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",
+                    channels_text(program.writes), hint, details));
+  if (is_empty) {
+    return BaselineFailure(
+        Kind::tested_nothing,
+        fmt::format(
+            "in the fault-free baseline, the program wrote nothing to {}.{}{}{}{}",
+            channels_text(program.writes), interference,
+            seen.interference.refused_versions.empty() ? " " + why_nothing(program, seen) : "",
+            obstacles_in(seen), last_words_of(seen.starts.back())));
+  }
+  if (!seen.client.unread_queues.empty()) {
+    return BaselineFailure(
+        Kind::cannot_test,
+        fmt::format(
+            "in the fault-free baseline, the program never fetched from {}, so it loses the "
+            "input there. If that is intended, change --reads or --partitions.{}",
+            listed(seen.client.unread_queues), details));
+  }
+  if (work_left.empty()) return {};
+  return BaselineFailure(
+      Kind::cannot_test,
+      fmt::format("in the fault-free baseline, the program {}.{}", work_left, details));
+}
+
+BaselineCheck check_identities(const Program& program, const AppTrace& seen) {
+  const auto has_first_id = [&](const checkers::OutputRecord& record) {
+    return record.id == seen.output.front().id;
+  };
+  const bool counts_ids =
+      !program.id.empty() && program.guarantee != checkers::Guarantee::last_value;
+  if (counts_ids && seen.output.size() > 1 && std::ranges::all_of(seen.output, has_first_id)) {
+    return BaselineFailure(
+        Kind::cannot_test,
+        "--id gives all records the identity " + quoted_bytes(seen.output.front().id) +
+            ". A JSON pointer begins with /, and a pattern needs a group around what differs");
+  }
+  return check_confirmations(seen);
+}
+
+BaselineCheck check_agreement(const Program& program, const AppTrace& first,
+                              const AppTrace& second) {
+  TRY(check_same_output(program, first, second));
+  return check_traceable(program, second);
+}
+
+std::string crashes_in(const AppTrace& baseline) {
+  const auto first = std::ranges::find_if(baseline.starts, &ProgramStart::has_crashed);
+  if (first == baseline.starts.end()) return {};
+  const std::int64_t crashes = std::ranges::count_if(baseline.starts, &ProgramStart::has_crashed);
+  return fmt::format("in the fault-free baseline, the program crashed {}: it {}.{}",
+                     counted(crashes, "time"), how_it_ended(*first), last_words_of(*first));
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,370 @@
+#include "harness/app/explain/diagnosis.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "harness/app/explain/cause.h"
+#include "harness/app/explain/explanation.h"
+#include "harness/app/explain/mistakes.h"
+#include "harness/app/explain/output_files.h"
+#include "harness/app/explain/rules.h"
+#include "harness/app/explain/warnings.h"
+#include "harness/app/kafka/request_probes.h"
+#include "harness/app/records/applications.h"
+#include "harness/app/records/channel.h"
+#include "harness/faults/words.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::Guarantee;
+using checkers::OutputRecord;
+
+constexpr std::size_t missing_bytes_shown = 200;
+
+class VerdictReporter {
+ public:
+  VerdictReporter(Run& run, std::span<const TracedApp> all, std::size_t index, AppRunResult& result)
+      : run_(run),
+        result_(result),
+        is_one_of_several_(all.size() > 1),
+        expectation_(all[index].expectation),
+        program_(expectation_.program),
+        seen_(all[index].trace),
+        verdict_(check(all, index)),
+        required_(verdict_.difference.required),
+        difference_(verdict_.difference.records) {}
+
+  void add_operations() {
+    std::vector<reports::Operation>& operations = run_.result.operations;
+    const auto add = [&](const void* request, reports::Operation operation) {
+      operation.begin = run_.since_begin(operation.begin);
+      operation.end = run_.since_begin(operation.end);
+      operation_of_[request] = static_cast<std::uint32_t>(operations.size());
+      operations.push_back(std::move(operation));
+    };
+
+    for (const Exchange& exchange : wire_of(seen_).exchanges)
+      add(&exchange, operation_of(seen_, exchange));
+    for (const ServerCall& call : seen_.calls) {
+      if (!call.is_idle || !call.error.empty()) add(&call, operation_of(seen_, call));
+    }
+  }
+
+  /// Returns whether the application has failed. Requires: add_operations() was called.
+  bool report_verdict() {
+    // The operations include only the requests that explain the program's behaviour, so they do not
+    // show how long the program waited.
+    run_.result.service.emplace();
+    run_.count(program_rules::runs);
+    run_.count(program_rules::output, required_.size());
+    add_counts();
+
+    if (verdict_.is_stall) report_stall();
+    report_missing();
+    report_surplus();
+    report_disorder();
+    report_assertions();
+    report_warnings();
+
+    for (const Doubt& doubt : verdict_.difference.doubts) {
+      result_.doubts.push_back(where() + doubt_text(doubt));
+      result_.needs_option = result_.needs_option || doubt.needs_option();
+      run_.result.exemptions.push_back({"the whole output", result_.doubts.back()});
+    }
+    result_.has_settled = result_.has_settled || verdict_.has_settled;
+    result_.is_partial = result_.is_partial || verdict_.difference.is_partial;
+    if (result_.outcome != AppOutcome::broken && verdict_.outcome != AppOutcome::held)
+      result_.outcome = verdict_.outcome;
+    if (has_failed_ && run_.keeps_trace())
+      add_output_files(run_.result.program, seen_, expectation_, verdict_.difference);
+    return has_failed_;
+  }
+
+ private:
+  bool forbids_surplus() const { return program_.guarantee != Guarantee::at_least_once; }
+  bool is_last_value() const { return program_.guarantee == Guarantee::last_value; }
+  std::string where() const { return is_one_of_several_ ? "in " + program_.name + ", " : ""; }
+
+  void add_counts() {
+    const auto add = [this](std::uint64_t& sum, const Metric& metric, bool is_always_shown = true) {
+      sum += metric.count;
+      if (is_always_shown || metric.count > 0) count(metric);
+    };
+    RecordCounts& counts = result_.counts;
+    add(counts.expected, {"records_expected", "records expected", required_.size()});
+    add(counts.lost, {"records_lost", "lost", difference_.lost.size()});
+    add(counts.duplicated, {"records_duplicated", "duplicated", difference_.duplicated.size()});
+    add(counts.wrong,
+        {"records_wrong", "wrong",
+         difference_.wrong_last.size() + (forbids_surplus() ? difference_.unexpected.size() : 0)});
+    add(counts.reordered, {"records_reordered", "reordered", difference_.reordered.size()});
+    count({"program_starts", "starts of the program", seen_.starts.size()});
+    add(counts.dead_letters, {"dead_letters", "dead letters", verdict_.excuses.dead_letters},
+        false);
+    if (!program_.reads.empty())
+      add(counts.failed_requests,
+          {"requests_failed", "failed requests", verdict_.excuses.unconfirmed}, false);
+  }
+
+  bool is_broker_suspected() const { return program_.suspect == Suspect::broker; }
+
+  // Returns the given explanation, which blames the program. If the broker is the suspect, returns
+  // the brokers' responses for `record` instead.
+  Explanation explained(const OutputRecord& record,
+                        const Explanation& as_mistake_of_program) const {
+    return is_broker_suspected() ? responses_to(seen_, record) : as_mistake_of_program;
+  }
+
+  std::string share_of(std::size_t records) const {
+    if (is_last_value()) return counted(static_cast<std::int64_t>(records), "key");
+    return fmt::format("{} of {} {}records", records, required_.size(),
+                       program_.confirms.empty() ? "" : "confirmed ");
+  }
+
+  void report_disorder() {
+    if (difference_.reordered.empty()) return;
+    const OutputRecord& late = seen_.output[difference_.reordered.front()];
+    report(program_rules::reordered,
+           share_of(difference_.reordered.size()) + " came after later records of their keys",
+           explained(late, follower().explain_disorder(late)));
+  }
+
+  void report_stall() {
+    const Standstill& longest = seen_.longest_standstill;
+    result_.has_stalled_until_healing = !verdict_.is_stuck;
+    if (!verdict_.is_stuck)
+      return report(program_rules::stalled, standstill_text(longest.length),
+                    explain_standstill(seen_, longest));
+
+    std::string impact = standstill_text(seen_.skipped.between(seen_.last_progress, seen_.ended));
+    if (const std::size_t missing = verdict_.late + difference_.lost.size(); missing > 0)
+      impact += ", and has not written " + share_of(missing);
+    report(
+        program_rules::stalled, impact,
+        is_broker_suspected() ? last_responses(seen_) : explain_stall(seen_, seen_.last_progress));
+  }
+
+  /// Describes the unexpected record that may have replaced a missing one.
+  std::optional<std::string> other_form_of(const OutputRecord& missing) const {
+    std::optional<std::string> text;
+    for (const std::size_t index : difference_.unexpected) {
+      // Unexpected printed lines are often just log messages.
+      const OutputRecord& other = seen_.output[index];
+      if (other.topic != missing.topic || other.topic.empty()) continue;
+      if (!other.inputs.empty() && other.inputs == missing.inputs)
+        return fmt::format(
+            "the output has {} instead of {}. Only if that difference does not matter, leave it "
+            "out with --ignore, or select the relevant part with --id",
+            quoted_bytes(other.id, missing_bytes_shown),
+            quoted_bytes(missing.id, missing_bytes_shown));
+      if (!text && !is_last_value())
+        text = fmt::format(
+            "it wrote others instead, such as {}. If those are the same records, select their "
+            "identifying part with --id. If they are sums, use --guarantee last-value",
+            quoted_bytes(other.id));
+    }
+    return text;
+  }
+
+  /// The baseline differs from a run with this one fault in nothing else.
+  void blame_bad_record(Explanation& loss) const {
+    if (!seen_.disturbance.bad_input || run_.scenario.faults.size() != 1) return;
+    loss.text += fmt::format("{} only fault was {}", loss.text.empty() ? "the" : ". The",
+                             seen_.disturbance.bad_text);
+    const bool has_lived_on = loss.mistake.empty() || loss.mistake == mistakes::ignored_error.id ||
+                              loss.mistake == mistakes::ignored_failure.id;
+    if (has_lived_on) loss.mistake = mistakes::lost_with_bad_record.id;
+  }
+
+  void report_missing() {
+    if (!difference_.lost.empty()) {
+      const OutputRecord& first = required_[difference_.lost.front()];
+      Explanation explanation = follower().explain_loss(first);
+      // A record that looks lost may be there in another form, unless its history has a cause.
+      if (explanation.mistake.empty()) {
+        if (std::optional<std::string> other = other_form_of(first)) explanation.text = *other;
+      }
+
+      blame_bad_record(explanation);
+
+      const std::string outputs = program_.confirms.empty()
+                                      ? outputs_text(required_, difference_.lost)
+                                      : channels_text(program_.writes);
+      report(program_rules::lost,
+             fmt::format("{} never reached {}", share_of(difference_.lost.size()), outputs),
+             explained(first, explanation));
+    }
+
+    if (difference_.wrong_last.empty()) return;
+    const OutputRecord& wrong = seen_.output[difference_.wrong_last.front()];
+    const auto has_its_key = [&](const OutputRecord& one) {
+      return one.topic == wrong.topic && one.key == wrong.key;
+    };
+    const OutputRecord& right = *std::find_if(required_.rbegin(), required_.rend(), has_its_key);
+    report(program_rules::wrong_value,
+           fmt::format("{} ended with a wrong value, such as {} with {} instead of {}",
+                       share_of(difference_.wrong_last.size()), quoted_bytes(wrong.key),
+                       quoted_bytes(wrong.id), quoted_bytes(right.id)),
+           explained(wrong, follower().explain_wrong(wrong)));
+  }
+
+  void report_surplus() {
+    if (!forbids_surplus()) return;
+    if (!difference_.duplicated.empty()) {
+      const OutputRecord& copy = seen_.output[difference_.duplicated.front()];
+      report(program_rules::duplicated,
+             fmt::format("{} reached {} twice", share_of(difference_.duplicated.size()),
+                         outputs_text(seen_.output, difference_.duplicated)),
+             explained(copy, follower().explain_duplicate(copy)));
+    }
+
+    if (difference_.unexpected.empty()) return;
+    const OutputRecord& extra = seen_.output[difference_.unexpected.front()];
+    const bool is_row = std::ranges::any_of(seen_.written, [&](const WrittenRecord& one) {
+      return one.is_row && one.output == extra.topic;
+    });
+    std::string noun = is_last_value() ? "key" : "record";
+    if (is_row) noun = "row";
+    report(
+        program_rules::unexpected,
+        fmt::format("{} has {} that the baseline does not have, such as {}",
+                    channels_text({extra.topic}), counted(std::ssize(difference_.unexpected), noun),
+                    quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
+        explained(extra, follower().explain_wrong(extra)));
+  }
+
+  void report_warnings() {
+    for (const Warning warning : verdict_.warnings) {
+      const std::string name(name_of(warning));
+      count({"warning_" + name, "with the warning " + name, 1});
+      if (std::ranges::count(result_.warnings, warning) == 0) result_.warnings.push_back(warning);
+      if (!is_failure(program_, warning)) continue;
+
+      const auto [impact, cause] = explain_warning(warning, seen_, expectation_);
+      report(warning_infos()[static_cast<std::size_t>(warning)].rule, impact, cause);
+    }
+  }
+
+  void report_assertions() {
+    for (const auto& [message, assertion] : seen_.assertions) {
+      if (assertion.must_be_met) {
+        result_.assertions[message] = result_.assertions[message] || assertion.is_met;
+        count({(assertion.is_met ? "assertion_met:" : "assertion_unmet:") + message,
+               fmt::format("{} '{}'", assertion.is_met ? "met" : "did not meet", message), 1});
+      }
+      if (assertion.has_failed)
+        report(program_rules::assertion_failed,
+               fmt::format("the assertion '{}' failed at {}", message, assertion.location),
+               {assertion.details});
+    }
+  }
+
+  /// Adds `metric` to the run's result. Counts with the same id are summed across applications.
+  void count(const Metric& metric) {
+    const auto known = std::ranges::find(run_.result.metrics, metric.id, &Metric::id);
+    if (known == run_.result.metrics.end()) return run_.result.metrics.push_back(metric);
+    known->count += metric.count;
+  }
+
+  static std::string outputs_text(const std::vector<OutputRecord>& records,
+                                  const std::vector<std::size_t>& indices) {
+    std::set<std::string> outputs;
+    for (const std::size_t index : indices) outputs.insert(records[index].topic);
+    return channels_text({outputs.begin(), outputs.end()});
+  }
+
+  const RecordFollower& follower() {
+    ENSURE(expectation_.baseline != nullptr);
+    return follower_ ? *follower_ : follower_.emplace(seen_, *expectation_.baseline);
+  }
+
+  /// Returns the first error response that the baseline does not have, as an operation.
+  std::optional<std::uint32_t> first_error() const {
+    const AppTrace& baseline = *expectation_.baseline;
+    std::optional<std::pair<Time, std::uint32_t>> first;
+    const auto consider = [&](const auto& request, bool is_usual) {
+      if (is_usual || !operation_of_.contains(&request)) return;
+      if (!first || *request.responded < first->first)
+        first = {*request.responded, operation_of_.at(&request)};
+    };
+
+    std::set<std::pair<protocol::ApiKey, protocol::ErrorCode>> usual_codes;
+    for (const Exchange& one : wire_of(baseline).exchanges) usual_codes.emplace(one.api, one.error);
+    for (const Exchange& one : wire_of(seen_).exchanges) {
+      if (one.error != protocol::ErrorCode::none)
+        consider(one, usual_codes.contains({one.api, one.error}));
+    }
+    std::set<std::string_view> usual_errors;
+    for (const ServerCall& call : baseline.calls) usual_errors.insert(call.error);
+    for (const ServerCall& call : seen_.calls) {
+      if (call.kind != nullptr && !call.error.empty())
+        consider(call, usual_errors.contains(call.error));
+    }
+    return first ? std::optional(first->second) : std::nullopt;
+  }
+
+  std::optional<DecisiveRequest> decisive_request(const Explanation& explanation) const {
+    const auto [exchange, call] = explanation.decisive;
+    if (exchange != nullptr)
+      return DecisiveRequest{seen_.starts[exchange->start].node,
+                             std::string(probes_of(exchange->api)->before.name),
+                             exchange->occurrence, request_text(*exchange)};
+    if (call == nullptr || call->kind == nullptr) return std::nullopt;
+    return DecisiveRequest{seen_.starts[call->start].node, std::string(call->kind->before.name),
+                           call->occurrence, request_text(*call)};
+  }
+
+  void report(std::string_view rule, const std::string& impact, const Explanation& explanation) {
+    const AppFinding& found = result_.findings.emplace_back(
+        AppFinding{std::string(rule), where() + impact, explanation.text,
+                   std::string(explanation.mistake), program_.name});
+    checkers::Finding finding{
+        .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
+
+    std::set<std::uint32_t> witness;
+    for (const Exchange* exchange : explanation.witness) witness.insert(operation_of_.at(exchange));
+    for (const ServerCall* call : explanation.calls) {
+      if (operation_of_.contains(call)) witness.insert(operation_of_.at(call));
+    }
+    const FindingEvidence evidence{explanation.history, decisive_request(explanation),
+                                   first_error()};
+    if (evidence.first_error) witness.insert(*evidence.first_error);
+    run_.result.program.of_rule.try_emplace(found.rule, evidence);
+    finding.witness.assign(witness.begin(), witness.end());
+
+    if (std::ranges::count(run_.scenario.tolerate, rule) == 0) has_failed_ = true;
+    run_.report(std::move(finding));
+  }
+
+  Run& run_;
+  AppRunResult& result_;
+  const bool is_one_of_several_;
+  const Expectation& expectation_;
+  const Program& program_;
+  const AppTrace& seen_;
+  const AppVerdict verdict_;
+  const std::vector<OutputRecord>& required_;
+  const checkers::OutputDifference& difference_;
+  std::map<const void*, std::uint32_t> operation_of_;  // The key is an exchange or a call.
+  std::optional<RecordFollower> follower_;
+  bool has_failed_ = false;
+};
+
+}  // namespace
+
+AppRunResult report_verdicts(Run& run, std::span<const TracedApp> applications) {
+  AppRunResult result;
+  bool has_failed = false;
+  for (std::size_t index = 0; index < applications.size(); ++index) {
+    VerdictReporter reporter(run, applications, index, result);
+    reporter.add_operations();
+    if (!has_failed) has_failed = reporter.report_verdict();
+  }
+  return result;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,62 @@
+// The interfaces through which a run uses a message broker. kafka/ and queues/ implement them, and
+// the run, the trace and the verdict know nothing else of it. To add a broker, implement these
+// three, and register it in deployment.cc.
+#pragma once
+
+#include "harness/app/dependencies/gateway.h"
+#include "harness/app/io/input.h"
+#include "harness/app/io/output.h"
+#include "harness/app/protocols/interceptor.h"
+
+namespace faultline::harness {
+
+/// Reads the connections of one process to the broker, and injects faults into them.
+class BrokerProxy {
+ public:
+  virtual ~BrokerProxy() = default;
+
+  virtual bool serves(const Endpoint& target) const = 0;
+  /// Requires: serves(target).
+  virtual std::unique_ptr<Stream> intercept(const Endpoint& target,
+                                            std::unique_ptr<Stream> inner) = 0;
+  virtual ServeLogin login() const { return {}; }
+  /// Takes a fault that changes the broker's responses for some time, such as a missing topic.
+  virtual void inject(const FaultSpec& /*fault*/) {}
+};
+
+/// The broker as one application uses it. Its input is this object itself.
+class BrokerClient : public Input {
+ public:
+  /// A broker's output is either followed or queried, and the other function returns nullptr.
+  /// Requires: carries() is true for each channel.
+  virtual std::unique_ptr<OutputStream> output(const std::vector<std::string>& /*channels*/) {
+    return nullptr;
+  }
+  virtual std::unique_ptr<OutputQuery> query(const std::string& /*channel*/) { return nullptr; }
+  virtual std::unique_ptr<BrokerProxy> proxy(Interceptor& interceptor) = 0;
+
+  /// Returns how far the program's clock may jump now, before a session or a transaction expires.
+  virtual Duration room_for_skip(Time now) const = 0;
+  /// Brings AppTrace::client up to date. Its last group of members is set if `is_over`.
+  virtual void sum_up(bool is_over) = 0;
+};
+
+/// A broker or a cluster of them in one run.
+class MessageBroker {
+ public:
+  virtual ~MessageBroker() = default;
+
+  /// Returns the requests that a fault can target, in order of importance.
+  virtual RequestKinds request_kinds() const = 0;
+  /// Requires: both arguments outlive the result.
+  virtual std::unique_ptr<BrokerClient> client(const Program& program, AppTrace& trace) = 0;
+  /// Returns whether a program could read and write now, although some servers may be down. Called
+  /// ten times a second.
+  virtual bool can_serve() = 0;
+  /// Returns whether nothing is left of an earlier fault, such as a replica that is behind.
+  virtual bool has_recovered() { return can_serve(); }
+  /// The programs' clocks jump by `step`. A broker that redelivers on a timer must jump with them.
+  virtual void skip_time(Duration /*step*/) {}
+};
+
+}  // namespace faultline::harness

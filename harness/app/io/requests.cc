@@ -1,0 +1,246 @@
+#include "harness/app/io/requests.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include "base/text.h"
+#include "harness/app/protocols/wire_protocol.h"
+#include "harness/app/records/applications.h"
+#include "harness/app/records/channel.h"
+#include "harness/programs/url.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration http_input_timeout = 30s;
+constexpr Duration start_time_max = 60s;
+constexpr int starting_attempts = 12;
+constexpr Duration connect_interval = 100ms;
+constexpr Duration pause_after_failure_max = 60s;
+constexpr std::size_t input_bytes_shown = 200;
+constexpr Duration first_request_timeout = 60s;
+// The time that a program needs after its first request to snapshot the database that it follows.
+constexpr Duration follower_start_time = 10s;
+
+Result<HttpMessage> exchange_http(Stream& stream, const HttpMessage& request, Time deadline) {
+  TRY(write_all(stream, as_bytes(http_bytes(request)), deadline));
+
+  HttpReader reader(HttpReader::Direction::responses);
+  std::vector<std::uint8_t> buffer(16 << 10);
+  while (!reader.has_failed()) {
+    const std::size_t count = TRY(stream.read_some(buffer, deadline));
+    if (count == 0) break;
+
+    const std::vector<HttpMessage> responses = reader.add(as_text(Bytes(buffer).first(count)));
+    if (!responses.empty()) return responses.front();
+  }
+  return Error(Errc::truncated);
+}
+
+class RequestWriter : public InputWriter {
+ public:
+  RequestWriter(Env& env, const RequestTarget& target) : env_(env), target_(target) {}
+
+  Result<> feed(std::span<const InputRecord> records, bool, const OnFed& on_fed) final {
+    for (const InputRecord& input : records) {
+      TRY(send_and_record(input));
+      on_fed(input, {});
+    }
+    return {};
+  }
+
+ protected:
+  /// Returns why the request has failed, or an empty string.
+  virtual Result<std::string> send(const InputRecord& input, ServerCall& call) = 0;
+
+  Env& env() const { return env_; }
+  const RequestTarget& target() const { return target_; }
+  Time now() const { return target_.run.world.now(); }
+  Result<> pause(Duration time) const { return sleep_until(env_.clock.now() + time); }
+
+ private:
+  Result<> send_and_record(const InputRecord& input) {
+    AppTrace& trace = target_.trace;
+    RequestProgress& requests = trace.requests;
+    // The last request decides whether the program has recovered.
+    if (input.number == target_.last_input && pause_ > Duration{}) pause_ = pause_after_failure_max;
+    TRY(pause(pause_));
+    requests.is_waiting = true;
+
+    ServerCall call{.sent = now()};
+    call.inputs = trace.identity.input_ids().distinct_in(
+        fmt::format("{} {}", input.text, client::text_of(input.record.value)));
+    const std::string failure = TRY(send(input, call));
+
+    call.responded = now();
+    call.error = one_line(failure, input_bytes_shown);
+    call.has_taken_effect = failure.empty();
+    if (!trace.starts.empty()) trace.calls.push_back(call);
+    if (failure.empty()) requests.unconfirmed.erase(input.number);
+
+    // A program may permanently refuse some of its input, which does not indicate a stall.
+    const bool may_be_refused = target_.expectation.knowledge == Expectation::Knowledge::nothing ||
+                                target_.expectation.refused.contains(input.number);
+    const bool is_failing =
+        !failure.empty() && !(may_be_refused && requests.refused.contains(input.number));
+    requests.is_waiting = is_failing;
+    requests.failed_in_row = is_failing ? requests.failed_in_row + 1 : 0;
+    requests.last_failure = failure.empty() ? "" : fmt::format("'{}' {}", call.text, failure);
+    pause_ =
+        is_failing ? std::clamp<Duration>(2 * pause_, 500ms, pause_after_failure_max) : Duration{};
+    return {};
+  }
+
+  Env& env_;
+  const RequestTarget& target_;
+  Duration pause_{};
+};
+
+class HttpWriter final : public RequestWriter {
+ public:
+  using RequestWriter::RequestWriter;
+
+ private:
+  const std::string& node() const {
+    return target().instances[turn_ % target().instances.size()].name();
+  }
+
+  // Tries the instances in turn, like a load balancer, and skips instances that are not listening.
+  Result<std::unique_ptr<Stream>> connect(std::uint16_t port) {
+    while (true) {
+      ++turn_;
+      Result<std::unique_ptr<Stream>> stream =
+          env().network.connect({node(), port}, env().clock.now() + 1s);
+      if (stream) return stream;
+
+      target().trace.requests.last_failure =
+          fmt::format("could not be sent, because the program does not listen on port {}", port);
+      TRY(pause(connect_interval));
+    }
+  }
+
+  Result<std::string> send(const InputRecord& input, ServerCall& call) override {
+    AppTrace& trace = target().trace;
+    const Url url = *parse_url(input.text);
+    HttpMessage request{.method = IoChannel(input.record.topic).prefix,
+                        .target = url.target,
+                        .headers = {{"host", to_string(url.address)}, {"accept", "*/*"}},
+                        .keeps_alive = false};
+    if (!request.is_safe()) request.body = client::text_of(input.record.value);
+    for (const auto& [name, value] : input.record.headers)
+      request.headers[in_lower_case(name)] = client::text_of(value);
+
+    const std::unique_ptr<Stream> stream = TRY(connect(url.address.port));
+    call.text = request.method + " " + request.path();
+    call.sent = now();
+    for (std::size_t start = 0; start < trace.starts.size(); ++start) {
+      if (trace.starts[start].node == node()) call.start = start;
+    }
+
+    const Result<HttpMessage> response =
+        exchange_http(*stream, request, env().clock.now() + http_input_timeout);
+    if (!response && response.error() == Errc::cancelled) return response.error();
+    if (!response) return std::string("received no response");
+
+    const bool is_starting =
+        !has_served_ && response->status == 503 && target().run.faults_begun() == 0;
+    if (is_starting && now() < trace.began + start_time_max) {
+      TRY(pause(start_time_max / starting_attempts));
+      return send(input, call);
+    }
+    has_served_ = true;
+
+    // A successful form submission may redirect to its result page.
+    if (response->is_success() || response->status == 302 || response->status == 303)
+      return std::string();
+
+    if (response->status < 500) trace.requests.refused.insert(input.number);
+    return fmt::format("received the status {} ({})", response->status,
+                       one_line(response->body, input_bytes_shown));
+  }
+
+  std::size_t turn_ = 0;
+  /// Whether the program has sent any response other than a 503 during startup.
+  bool has_served_ = false;
+};
+
+class CommandWriter final : public RequestWriter {
+ public:
+  using RequestWriter::RequestWriter;
+
+ private:
+  Result<std::string> send(const InputRecord& input, ServerCall& call) override {
+    Dependencies& dependencies = target().dependencies;
+    const IoChannel channel(input.record.topic);
+    call.text = one_line(input.text, input_bytes_shown);
+    call.server = channel.prefix;
+
+    const ProgramNode& first = target().instances.front();
+    if (channel.kind == IoChannel::Kind::command)
+      return TRY(dependencies.run_command(env(), *first.machine(), first.name(), input.text))
+          .failure;
+
+    while (!dependencies.are_ready()) TRY(pause(connect_interval));
+    const Program& server = *program_named(target().run.scenario, channel.prefix);
+    const bool is_file = input.text.ends_with(".sql") && !server.script.empty();
+    return TRY(dependencies.run_client(env(), server, is_file ? server.script : server.query,
+                                       input.text))
+        .failure;
+  }
+};
+
+class HttpInput final : public Input {
+ public:
+  explicit HttpInput(const RequestTarget& target) : target_(target) {}
+
+  bool carries(const std::string& channel) const override {
+    return IoChannel(channel).kind == IoChannel::Kind::http;
+  }
+  // Each request waits until the program listens.
+  Result<> await_reader(Env&) const override { return {}; }
+  std::unique_ptr<InputWriter> open(Env& env) override {
+    return std::make_unique<HttpWriter>(env, target_);
+  }
+
+ private:
+  const RequestTarget target_;
+};
+
+class CommandInput final : public Input {
+ public:
+  explicit CommandInput(const RequestTarget& target) : target_(target) {}
+
+  bool carries(const std::string& channel) const override {
+    const IoChannel::Kind kind = IoChannel(channel).kind;
+    return kind == IoChannel::Kind::server || kind == IoChannel::Kind::command;
+  }
+
+  Result<> await_reader(Env& env) const override {
+    const std::vector<std::string>& reads = target_.expectation.program.reads;
+    if (reads.empty() || !carries(reads.front())) return {};
+
+    const Time deadline = env.clock.now() + first_request_timeout;
+    const AppTrace& trace = target_.trace;
+    while (trace.moments.empty() && trace.calls.empty() && env.clock.now() < deadline)
+      TRY(sleep_until(env.clock.now() + connect_interval / 2));
+    return sleep_until(env.clock.now() + follower_start_time);
+  }
+
+  std::unique_ptr<InputWriter> open(Env& env) override {
+    return std::make_unique<CommandWriter>(env, target_);
+  }
+
+ private:
+  const RequestTarget target_;
+};
+
+}  // namespace
+
+std::unique_ptr<Input> http_input(const RequestTarget& target) {
+  return std::make_unique<HttpInput>(target);
+}
+
+std::unique_ptr<Input> command_input(const RequestTarget& target) {
+  return std::make_unique<CommandInput>(target);
+}
+
+}  // namespace faultline::harness

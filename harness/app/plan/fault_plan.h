@@ -1,0 +1,52 @@
+// Plans the runs of `faultline app` that follow from the baseline, the run without faults.
+//
+// Most bugs appear only if a fault hits the few milliseconds between two requests, which a random
+// kill rarely does. So these runs inject a fault at a request that the baseline shows. The
+// *required* runs come first. They inject each kind of fault at each request that transfers records
+// or offsets, and a kill on the other paths to such a request. The *rare* runs follow, and then
+// those with other variants and moments. Each group alternates between the kinds of fault.
+// explorer.h and ../sequels.h add the runs that follow from other runs.
+#pragma once
+
+#include <span>
+
+#include "harness/app/plan/planned_run.h"
+
+namespace faultline::harness {
+
+/// One of the `count` parts of a search. `index` counts from 0.
+struct Shard {
+  std::uint64_t index = 0;
+  std::uint64_t count = 1;
+};
+
+struct FaultPlan {
+  std::vector<FaultSetting> settings;  // One for each application.
+  std::vector<FaultCategory> categories;
+  Scenario random;  // The scenario with random faults, usable with any seed.
+  std::vector<PlannedRun> runs{};
+  std::size_t required = 0;  // The number of required runs at the start of `runs`.
+  std::size_t rare = 0;      // The number of rare runs after those.
+  Shard shard{};
+
+  Scenario scenario(const PlannedRun& run) const;
+  bool has_kind(FaultCategory category) const;
+  /// Returns whether none of its kinds applies to the program.
+  bool is_empty() const { return runs.empty() && random.chaos.families.empty(); }
+  /// Makes the rare runs required.
+  void make_thorough() { required += std::exchange(rare, 0); }
+  /// Removes the runs of the other shards.
+  void keep_only(Shard own);
+};
+
+/// `irregular` is the baseline of with_irregular_input(), or nullptr if there is none.
+/// Requires: none of `categories` is a combination, and what the settings refer to outlives the
+/// plan.
+FaultPlan plan_faults(std::vector<FaultSetting> settings, const Baseline* irregular,
+                      std::vector<FaultCategory> categories);
+
+/// Returns false for a fault that is unsafe to combine with others. In combination it could make
+/// even a correct program lose records, leave a group without partitions, or never end.
+bool suits_combinations(const FaultSpec& fault);
+
+}  // namespace faultline::harness

@@ -1,0 +1,31 @@
+// The first step: set up the servers, make the input, and run the baselines. A baseline is a run
+// without faults, and defines what is expected of a program under faults.
+#pragma once
+
+#include <memory>
+
+#include "harness/app/explain/baseline_failure.h"
+#include "harness/app/run/applications.h"
+
+namespace faultline::harness {
+
+/// All that the runs with faults have in common.
+struct Prepared {
+  std::shared_ptr<const ServerData> servers;
+  std::shared_ptr<const ScenarioInput> input;
+  std::vector<Baseline> baselines{};  // One for each entry of applications_of().
+  std::size_t runs = 0;               // The number of runs that the baselines took.
+
+  RunSetting setting() const;
+};
+
+/// The result is cached in this process and its forks. It does not depend on the scenario's faults.
+/// Requires: the scenario was sampled, and has a program.
+const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled,
+                                                              const OnStatus& on_status = {});
+
+/// Makes one fault-free run of the first application, and checks nothing. Requires: the same.
+/// Errors: a server or the program cannot be started, or the input cannot be made.
+Result<AppTrace> watch_application(const Scenario& sampled);
+
+}  // namespace faultline::harness

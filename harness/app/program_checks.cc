@@ -1,0 +1,367 @@
+// Validates the [[program]] tables of a scenario with applications, beyond the format of each
+// single value.
+#include <fmt/format.h>
+#include <algorithm>
+#include <array>
+
+#include "base/text.h"
+#include "harness/app/dependencies/setup.h"
+#include "harness/app/kafka/error_codes.h"
+#include "harness/app/kafka/request_probes.h"
+#include "harness/app/protocols/sql_errors.h"
+#include "harness/app/records/bad_records.h"
+#include "harness/app/records/channel.h"
+#include "harness/app/records/identity.h"
+#include "harness/app/system.h"
+#include "harness/programs/presets.h"
+#include "harness/programs/template.h"
+#include "harness/programs/url.h"
+
+namespace faultline::harness {
+namespace {
+
+void check_sql_error(const std::string& path, const FaultParameters& fault, Problems& problems) {
+  if (!fault.when.starts_with("before"))
+    problems.add(path + ".when", "a database refuses a statement before it carries it out");
+  std::vector<std::string_view> known;
+  for (const SqlError& error : sql_errors::all) known.push_back(error.name);
+  if (sql_errors::named(fault.error) == nullptr)
+    problems.add(path + ".error", unknown_word("error of SQL", fault.error, known));
+}
+
+void check_error_code(const std::string& path, const FaultParameters& fault, Problems& problems) {
+  const RequestProbes* target = probes_named(fault.when);
+  if (const RequestKind* kind = kind_with_probe(with_server_requests({}), fault.when)) {
+    if (is_sql(*kind)) return check_sql_error(path, fault, problems);
+    if (fault.when == request_kinds::mongo_write.before.name) {
+      if (fault.error != mongo_not_primary && fault.error != mongo_time_limit)
+        problems.add(path + ".error", unknown_word("error of MongoDB", fault.error,
+                                                   {mongo_not_primary, mongo_time_limit}));
+      return;
+    }
+    const int status = fault.error.empty() ? 503 : integer_value<int>(fault.error).value_or(0);
+    if (!is_http(*kind))
+      problems.add(path + ".when",
+                   "only a request to a broker, in SQL or over HTTP can get an error response");
+    if (status < 400 || status > 599)
+      problems.add(path + ".error", "expected a status of HTTP from 400 to 599");
+    return;
+  }
+
+  std::vector<std::string_view> known;
+  for (const InjectedError& error : injected_errors()) {
+    const bool is_of_request = target == nullptr || target->api == error.api;
+    if (is_of_request && std::ranges::count(known, to_string(error.code)) == 0)
+      known.push_back(to_string(error.code));
+  }
+
+  if (!fault.error.empty() && std::ranges::count(known, fault.error) == 0)
+    problems.add(path + ".error",
+                 unknown_word(target == nullptr ? "error code" : "error code of this request",
+                              fault.error, known));
+}
+
+void check_topic(const std::string& path, const FaultParameters& fault, const Scenario& scenario,
+                 Problems& problems) {
+  std::vector<std::string_view> known;
+  for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
+  for (const std::string& item : applications_of(scenario).front()->reads) {
+    if (is_queue(scenario, item)) known.push_back(item);
+  }
+  if (!fault.topic.empty() && std::ranges::count(known, fault.topic) == 0)
+    problems.add(path + ".topic", unknown_word("topic", fault.topic, known));
+}
+
+void check_change(const std::string& path, const FaultParameters& fault, FaultKind kind,
+                  const Scenario& scenario, Problems& problems) {
+  const std::vector<const Program*> all = applications_of(scenario);
+  const bool has_form = !fault.form.empty();
+  if (has_form && kind == FaultKind::lasting_error && fault.form != one_record_form)
+    problems.add(path + ".form", "expected one-record");
+  if (has_form && kind == FaultKind::bad_record && !is_bad_form(fault.form))
+    problems.add(
+        path + ".form",
+        "expected malformed, tombstone, empty, unknown-schema, too-large, 'missing /MEMBER' "
+        "or 'mistyped /MEMBER'");
+  const auto can_change = [&](const std::string& item) {
+    return is_topic(item) || (is_queue(scenario, item) && kind != FaultKind::add_partition &&
+                              all.front()->enqueue.empty());
+  };
+  if (changes_input(kind) && std::ranges::none_of(all.front()->reads, can_change))
+    problems.add(path + ".kind", "the first application reads no topic");
+  if (kind == FaultKind::add_instance &&
+      std::ranges::none_of(all, [](const Program* one) { return one->spare > 0; }))
+    problems.add(path + ".kind", "no program has an instance to add; set spare = 1");
+  const bool hits_one_record =
+      kind == FaultKind::refuse_record || (has_form && kind == FaultKind::lasting_error);
+  const RequestKind* request = kind_with_probe(with_server_requests({}), fault.when);
+  if (hits_one_record &&
+      (request == nullptr || !can_refuse_record(*request) || fault.when != request->before.name))
+    problems.add(path + ".when",
+                 "expected 'before SQL write', 'before HTTP write' or 'before MongoDB write'");
+}
+
+void check_faults_of_program(const Scenario& scenario, Problems& problems) {
+  const auto check = [&](const std::string& path, const FaultParameters& fault,
+                         std::optional<FaultKind> kind) {
+    if (kind && gives_error(*kind)) check_error_code(path, fault, problems);
+    check_topic(path, fault, scenario, problems);
+    if (kind) check_change(path, fault, *kind, scenario, problems);
+    if (kind == FaultKind::unresolved_names && applications_of(scenario).front()->real_time)
+      problems.add(path + ".kind", "in real time the program has the machine's own resolver");
+  };
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
+    check(item_path("fault", i), scenario.faults[i], scenario.faults[i].kind);
+  for (const auto& [name, family] : scenario.chaos.families)
+    check(path_below("chaos", name), family, family_kind(name, family));
+}
+
+class ProgramChecker {
+ public:
+  ProgramChecker(const Scenario& scenario, std::size_t index, Problems& problems)
+      : scenario_(scenario),
+        all_(spec_of(scenario).programs),
+        program_(all_[index]),
+        path_(item_path("program", index)),
+        problems_(problems) {}
+
+  void check() {
+    require(program_.role() != Role::final, "role",
+            "role = \"final\" is not supported here. To read the final state, add sh:COMMAND to "
+            "`writes`");
+    check_addresses("addresses", program_.addresses);
+    check_addresses("broker_addresses", program_.broker_addresses);
+    for (const auto& [name, value] : program_.exports) check_template("exports", value.text);
+    if (program_.role() == Role::server) return check_server();
+
+    check_application();
+    check_identity();
+    for (const std::string& item : program_.reads) check_channel("reads", item);
+    for (const std::string& item : program_.writes) check_channel("writes", item);
+    for (const std::string& item : program_.dead_letter) check_channel("dead_letter", item);
+    for (const std::string& item : program_.setup) {
+      const Result<SetupStep> step = parse_setup_step(item, all_);
+      if (!step) require(false, "setup", step.error().detail);
+    }
+  }
+
+ private:
+  void require(bool holds, std::string_view key, const std::string& complaint) {
+    if (!holds) problems_.add(path_ + "." + std::string(key), complaint);
+  }
+
+  void check_addresses(std::string_view key, const std::vector<std::string>& addresses) {
+    for (const std::string& address : addresses) {
+      const Result<Endpoint> parsed = parse_endpoint(address);
+      require(parsed && parse_url("tcp://" + address), key,
+              "expected HOST:PORT, got '" + address + "'");
+    }
+  }
+
+  void check_template(std::string_view key, const std::string& text) {
+    const Result<std::string> filled =
+        fill_template(text, program_, "node-0", template_names(all_, program_));
+    if (!filled) require(false, key, filled.error().detail);
+  }
+
+  void check_server() {
+    require(ApplicationKeys(program_) == ApplicationKeys(), "role",
+            "a program without `reads` or `writes` is a server; an application needs one of them, "
+            "or role = \"client\"");
+    check_template("query", program_.query);
+    check_template("script", program_.script);
+    require(program_.responses.empty() || program_.built_in == BuiltIn::http, "responses",
+            "only a mock server has responses");
+    for (const std::string& rule : program_.responses)
+      require(parse_response_rule(rule).has_value(), "responses",
+              "expected METHOD /PATH STATUS [BODY], got '" + rule + "'");
+    if (program_.built_in == BuiltIn::none)
+      return check_program(program_, true, template_names(all_, program_), path_, problems_);
+
+    ProgramSpec only_readiness;
+    only_readiness.ready = program_.ready;
+    require(ProgramSpec(program_) == only_readiness && program_.ready.port != 0, "built_in",
+            "such a server has a `ready.port`, and no command, files or variables");
+  }
+
+  void check_application() {
+    require(!program_.command.empty() && !program_.command.front().empty(), "command",
+            "expected a program and its arguments");
+    require(program_.init.empty() && program_.ready == Readiness() &&
+                program_.built_in == BuiltIn::none,
+            "role", "only a server has `init`, `ready` and `built_in`");
+    require(program_.setup.empty() || all_.size() > 1, "setup",
+            "this option prepares the servers of --with. Files for the program can be made before "
+            "the test");
+    require(program_.tls || program_.tls_ca.empty(), "tls_ca", "this setting needs tls = true");
+
+    require(program_.input.empty() || !program_.reads.empty(), "input",
+            "the program reads no topic that could receive this input");
+    require(program_.input_template.empty() || !program_.reads.empty(), "input_template",
+            "the program reads nothing that could receive this input");
+    require(program_.input.empty() || program_.input_template.empty(), "input_template",
+            "the input is either a file or generated");
+    require(program_.enqueue.empty() ||
+                (program_.reads.size() == 1 && is_queue(scenario_, program_.reads.front())),
+            "enqueue", "name the one queue that the command fills, such as --reads redis:celery");
+    require(!program_.input_transactions || takes_irregular_input(scenario_), "input_transactions",
+            "this setting needs one application, which reads only topics");
+    require(!program_.input_gaps || takes_irregular_input(scenario_), "input_gaps",
+            "this setting needs one application, which reads only topics");
+    require(!program_.input_turns || takes_input_in_turns(scenario_), "input_turns",
+            "this setting needs one simulated application, which reads only topics or queues, and "
+            "has none of confirms, input_time, input_transactions and input_gaps");
+
+    const bool is_alone =
+        all_.size() == 1 && !program_.tls && !program_.login && program_.broker_addresses.empty();
+    require(!program_.real_time || is_alone, "real_time",
+            "real time offers only the brokers, without TLS and at localhost:9092");
+    const bool has_other_promise =
+        program_.guarantee == checkers::Guarantee::last_value || !program_.confirms.empty();
+    require(program_.dead_letter.empty() || !has_other_promise, "dead_letter",
+            "this cannot be combined with last-value or confirmations");
+  }
+
+  void check_channel(std::string_view key, const std::string& item) {
+    const IoChannel channel(item);
+    const bool is_input = key == "reads";
+    if (channel.kind == IoChannel::Kind::printed)
+      return require(key == "writes" && !item.empty(), key, "expected a topic");
+    if (channel.kind == IoChannel::Kind::topic) return check_topic_channel(key, item);
+
+    require(!program_.real_time, key, "in real time there are only topics and printed lines");
+    require(program_.confirms.empty(), "confirms", "this works only with topics");
+    const auto has_last_values = [](const Program& one) {
+      return one.guarantee == checkers::Guarantee::last_value;
+    };
+    if (channel.kind == IoChannel::Kind::http) {
+      require(
+          is_input, key,
+          "name the calls of a mock server as NAME:METHOD /PATH, after --with http://NAME:PORT");
+      const std::optional<Url> url = parse_url(channel.text);
+      require(url && channel.text.starts_with("http:"), key, "expected http://HOST:PORT/PATH");
+      require(!url || (url->user.empty() && url->password.empty()), key,
+              "the requests are sent without a login, and a report would store it: take it out of "
+              "the URL");
+      require(program_.input_time != Duration{}, "input_time",
+              "no request can be sent before the program starts");
+      return require(std::ranges::none_of(all_, has_last_values), "guarantee",
+                     "a request may fail, so the last values are not known");
+    }
+
+    if (is_queue(scenario_, item)) return check_queue_channel(key, item);
+
+    const Program* server = program_named(scenario_, channel.prefix);
+    const bool is_mock_server = server != nullptr && server->built_in == BuiltIn::http && !is_input;
+    require(is_mock_server || !channel.text.empty() || (is_input && !program_.input.empty()), key,
+            "expected a statement after the colon");
+    if (channel.kind == IoChannel::Kind::command || is_mock_server) return;
+
+    std::vector<std::string_view> known{"sh"};
+    for (const Program& other : all_) {
+      if (other.role() == Role::server) known.push_back(other.name);
+    }
+    if (server == nullptr && preset_for(channel.prefix))
+      return require(false, key,
+                     fmt::format("the test has no server '{0}'; add --with {0}", channel.prefix));
+    if (server == nullptr)
+      return require(false, key,
+                     unknown_word("server", channel.prefix, known) + " (--with adds one)");
+    require(!server->query.empty(), key,
+            "'" + server->name +
+                "' has no `query`, and its `protocol` is not amqp, redis or nats; use sh:COMMAND");
+  }
+
+  void check_queue_channel(std::string_view key, const std::string& item) {
+    const std::string name = IoChannel(item).text;
+    require(!name.empty(), key, "expected the name of a queue after the colon");
+    if (key == "reads") {
+      require(program_.input_time != Duration{}, "input_time",
+              "a queue gets its input only after the program has subscribed");
+      require(name.find_first_of("*>") == std::string::npos, key,
+              "the input is sent to this name, so it cannot have a wildcard");
+    }
+
+    // The harness would take the messages away from their reader.
+    for (const Program* other : applications_of(scenario_)) {
+      const bool is_own_entry = other == &program_ && key == "reads";
+      require(is_own_entry || std::ranges::count(other->reads, item) == 0, key,
+              "'" + item + "' is also read by " + other->name +
+                  ". Leave a queue between two applications out of both `reads` and `writes`");
+    }
+  }
+
+  void check_topic_channel(std::string_view key, const std::string& topic) {
+    std::vector<std::string_view> topics;
+    for (const Topic& known : spec_of(scenario_).topics) topics.push_back(known.name);
+    require(std::ranges::count(topics, topic) > 0, key, unknown_word("topic", topic, topics));
+    if (key == "reads") return;
+
+    require(std::ranges::count(program_.reads, topic) == 0, key,
+            "'" + topic + "' is also read, so its records prove nothing");
+    for (const Program* earlier : applications_of(scenario_)) {
+      if (earlier == &program_) break;
+      require(std::ranges::count(earlier->reads, topic) == 0, key,
+              "'" + topic + "' closes a cycle; leave it out here and in " + earlier->name);
+      require(std::ranges::count(earlier->writes, topic) == 0, key,
+              earlier->name + " writes '" + topic + "' too; name it only in the later one");
+    }
+  }
+
+  void check_identity() {
+    const bool is_last_value = program_.guarantee == checkers::Guarantee::last_value;
+    const bool prints = std::ranges::count(program_.writes, standard_output) > 0;
+    require(!program_.ordered || !is_last_value, "ordered",
+            "last-value checks only the last record of each key");
+    require(!is_last_value || !prints || !program_.id.empty(), "id",
+            "last-value of printed lines needs a pattern that finds the key");
+    require(program_.confirms.empty() || !(is_last_value || prints), "confirms",
+            "this works only with at-least-once or exactly-once of topics");
+    require(program_.id != "key" || !(is_last_value || prints || program_.ordered), "id",
+            "'key' cannot tell the records of one key apart, and a printed line has none; name a "
+            "part of the value");
+    require(!program_.real_time || program_.count + program_.spare == 1, "count",
+            "in real time the connections of instances cannot be told apart");
+
+    require(program_.ignore.empty() || program_.id.empty(), "ignore",
+            "`id` already selects the only part that is compared");
+
+    // Each key is added in turn, so that an error names the right one.
+    Program partial;
+    const auto check_key = [&](std::string_view key, auto member) {
+      partial.*member = program_.*member;
+      const Result<Identity> identity = Identity::of(partial);
+      require(identity.has_value(), key, identity.error().detail);
+      return identity.has_value();
+    };
+    if (check_key("id", &Program::id) && check_key("ignore", &Program::ignore))
+      check_key("confirms", &Program::confirms);
+  }
+
+  const Scenario& scenario_;
+  const std::vector<Program>& all_;
+  const Program& program_;
+  const std::string path_;
+  Problems& problems_;
+};
+
+}  // namespace
+
+void ApplicationSystem::check_programs(const Scenario& scenario, Problems& problems) const {
+  const KafkaSpec& spec = spec_of(scenario);
+  if (applications_of(scenario).empty())
+    return problems.add("program", "expected an application, which has `reads` or `writes`");
+  const bool has_other_clients = !spec.producers.empty() || !spec.consumers.empty() ||
+                                 !spec.admins.empty() || !spec.groups.empty() ||
+                                 !spec.pipelines.empty();
+  if (has_other_clients || !spec.properties.empty())
+    problems.add("program",
+                 "a scenario with applications has no other clients, and no [[property]]");
+
+  check_names(spec.programs, problems);
+  for (std::size_t index = 0; index < spec.programs.size(); ++index)
+    ProgramChecker(scenario, index, problems).check();
+  check_faults_of_program(scenario, problems);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,169 @@
+#include "harness/app/protocols/interceptor.h"
+
+#include <algorithm>
+#include "runtime/sync.h"
+
+namespace faultline::harness {
+
+Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run)
+    : env(its_env), run(its_run), seen(trace), shared(of_run), start(seen.starts.size() - 1) {
+  situation_.is_restarted =
+      std::ranges::count(seen.starts, seen.starts[start].node, &ProgramStart::node) > 1;
+  seen.retries.end_attempts();
+}
+
+RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& target) const {
+  // The steps of one piece of work follow each other more closely than this.
+  constexpr Duration pause_min = 200ms;
+  RequestContext context = situation_;
+  context.is_terminating = seen.starts[start].terminated.has_value();
+  context.path = target + " | " + situation_.path +
+                 (run.world.now() - last_transfer_ >= pause_min ? " | pause" : "");
+  if (kind.purpose != Purpose::write && kind.purpose != Purpose::lookup) context.path.clear();
+  return context;
+}
+
+void Interceptor::note_transfer(const RequestKind& kind, const std::string& target) {
+  situation_.path = std::string(kind.after.name) + " " + target;
+  last_transfer_ = run.world.now();
+  shared.on_movement();
+}
+
+void Interceptor::note_failure(const RequestKind& kind, bool was_refused) {
+  situation_.last_failed = &kind;
+  situation_.was_refused = was_refused;
+  // A request without a response has waited for its timeout, and not in a loop of retries.
+  note_retry(&kind, kind.purpose != Purpose::other && was_refused);
+}
+
+// A client also keeps trying a broker that it does not need.
+void Interceptor::note_connection(bool is_to_server, bool has_failed) {
+  if (has_failed) note_retry(nullptr, is_to_server);
+  if (!has_failed && is_to_server && retried_ == nullptr) seen.retries.end_attempts();
+}
+
+void Interceptor::note_retry(const RequestKind* kind, bool moves_data) {
+  if (moves_data) {
+    retried_ = kind;
+    seen.retries.add_attempt(run.world.now());
+    shared.on_movement();
+  } else if (seen.retries.add_lookup(run.world.now())) {
+    shared.on_failed_lookup();
+  }
+}
+
+void Interceptor::note_success(const RequestKind& kind) {
+  if (retried_ == &kind) seen.retries.end_attempts();
+}
+
+Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
+                                   RequestContext context) {
+  if (shared.is_over) {
+    TRY(sleep_until(env.clock.now() + 1s));
+    return Error(Errc::connection_reset);
+  }
+
+  const Time now = run.world.now();
+  const std::uint64_t occurrence = next_occurrence(probe);
+  Reached& last = shared.last_reached[&probe];
+  Reached reached{now, std::max(seen.began, last.at), occurrence, std::move(context), server_id};
+  last = reached;
+
+  if (const std::optional<Time> until = shared.hold_until
+                                            ? shared.hold_until(probe, reached, seen.starts[start])
+                                            : std::nullopt) {
+    TRY(delay(*until - now));
+    return reached;
+  }
+  reachable(probe, server_id);
+  TRY(sleep_until(env.clock.now() + time_at_probe));
+  return reached;
+}
+
+std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
+  const auto last = shared.last_reached.find(&probe);
+  return last == shared.last_reached.end() ? 0 : last->second.occurrence + 1;
+}
+
+void Interceptor::inject(const FaultSpec& fault) {
+  // Not each request to a database can be made to fail.
+  const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
+  const bool is_sql_error = gives_error(fault.kind) && target != nullptr && is_sql(*target);
+  if (fault.kind == FaultKind::refuse_record || fault.form == one_record_form || is_sql_error)
+    seen.idle_faults.insert(fault.id);
+  if (!fault.lasts) return waiting_faults_.push_back(&fault);
+  shared.lasting_errors.emplace_back(&fault, after(run.world.now(), fault.lasts->low));
+}
+
+const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpec&)>& fits) {
+  const auto found =
+      std::ranges::find_if(waiting_faults_, [&](const FaultSpec* fault) { return fits(*fault); });
+  if (found == waiting_faults_.end()) {
+    for (const auto& [fault, until] : shared.lasting_errors) {
+      if (run.world.now() < until && !run.is_over() && fits(*fault)) return fault;
+    }
+    return nullptr;
+  }
+
+  const FaultSpec* fault = *found;
+  waiting_faults_.erase(found);
+  return fault;
+}
+
+Result<> Interceptor::delay(Duration latency) {
+  ++delayed_;
+  Result<> waited = sleep_until(after(env.clock.now(), latency));
+  --delayed_;
+  return waited;
+}
+
+// The interval grows, so that an hour of such retries has fewer than ten thousand.
+Result<> Interceptor::slow_down_retry() {
+  constexpr Duration first_interval = 50ms;
+  constexpr Duration burst = 300 * first_interval;
+  const Duration interval = std::min<Duration>(first_interval * (1 + retries_++ / 500), 1s);
+
+  const Time now = run.world.now();
+  retries_drained_at_ = std::clamp(retries_drained_at_, now, now + burst) + interval;
+  const Duration excess = retries_drained_at_ - (now + burst);
+  if (excess <= Duration{}) return {};
+  return sleep_until(env.clock.now() + excess);
+}
+
+bool Interceptor::targets_request(const FaultSpec& fault, const RequestKind& kind) const {
+  const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
+  return target == nullptr || target == &kind;
+}
+
+bool Interceptor::has_request_in_flight(Duration unknown_for) const {
+  return connecting > 0 || std::ranges::any_of(streams_, [&](const InterceptedStream* stream) {
+           return stream->has_request_in_flight(unknown_for);
+         });
+}
+
+bool Interceptor::awaits_server() const {
+  return std::ranges::any_of(streams_, &InterceptedStream::awaits_server);
+}
+
+InterceptedStream::InterceptedStream(Interceptor& interceptor, std::unique_ptr<Stream> inner)
+    : ForwardingStream(std::move(inner)), interceptor_(interceptor) {
+  interceptor_.streams_.insert(this);
+}
+
+InterceptedStream::~InterceptedStream() {
+  note_close();
+  interceptor_.streams_.erase(this);
+}
+
+Result<> InterceptedStream::shutdown_write() {
+  note_close();
+  return ForwardingStream::shutdown_write();
+}
+
+void InterceptedStream::note_close() {
+  if (!std::exchange(awaits_response_, false)) return;
+  if (interceptor_.shared.is_skipping) interceptor_.has_abandoned_request = true;
+  if (last_request_ != nullptr) interceptor_.note_failure(*last_request_, false);
+}
+
+}  // namespace faultline::harness

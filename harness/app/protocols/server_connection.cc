@@ -1,0 +1,528 @@
+#include "harness/app/protocols/server_connection.h"
+
+#include <algorithm>
+#include <cstring>
+#include "base/text.h"
+#include "harness/app/protocols/http_reader.h"
+#include "harness/app/protocols/wire_protocol.h"
+#include "harness/app/records/applications.h"
+#include "harness/app/trace/statement.h"
+
+namespace faultline::harness {
+namespace {
+
+class ServerConnection final : public InterceptedStream {
+ public:
+  ServerConnection(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner,
+                   std::unique_ptr<QueueWatcher> watcher)
+      : InterceptedStream(interceptor, std::move(inner)),
+        seen_(interceptor.seen),
+        server_(server),
+        server_starts_(server.node.starts()),
+        watcher_(std::move(watcher)),
+        protocol_(watcher_ != nullptr && server.protocol == Protocol::redis
+                      ? make_redis_protocol(/*has_queues=*/true)
+                      : make_wire_protocol(server.protocol)) {}
+
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
+    std::string bytes;
+    for (const Bytes piece : pieces) bytes += as_text(piece);
+
+    const std::size_t taken = bytes.size();
+    const std::vector<WireRequest> requests = protocol_->read_requests(bytes);
+    if (const std::string foreign = protocol_->foreign_protocol();
+        !foreign.empty() && watcher_ != nullptr)
+      seen_.interference.unreadable.insert(server_.node.name() + " in " + foreign);
+    bytes.insert(0, std::exchange(held_, {}));
+    if (requests.empty() && protocol_->has_partial_request() && !protocol_->awaits_continue()) {
+      held_ = std::move(bytes);
+      return taken;
+    }
+    const bool was_split = std::exchange(is_split_, protocol_->has_partial_request());
+    const bool is_alone = requests.size() == 1 && awaited_.empty() && !was_split && !is_split_;
+    for (Awaited& earlier : awaited_) {
+      if (earlier.key.empty()) earlier.since = now();
+    }
+
+    std::vector<Awaited> sent;
+    for (const WireRequest& request : requests) {
+      ServerCall* call = sent.emplace_back(TRY(hold_request(request))).call;
+      const bool has_items = !request.items.empty();
+      if (call != nullptr && (has_items || call->kind == &request_kinds::mongo_write)) {
+        if (is_alone) refuse_in_store(*call, sent.back(), bytes);
+      } else if (call != nullptr && is_http(*call->kind)) {
+        refuse_http(*call);
+      }
+      if (call != nullptr && is_sql(*call->kind)) refuse_sql(*call, request, bytes);
+      if (call != nullptr && is_lost_on_its_way(*call)) TRY(break_connection());
+    }
+    set_awaits_response(awaits_response() && !injected_ && server_.protocol != Protocol::tcp);
+    if (injected_) return taken;
+
+    for (std::size_t index = 0; index < sent.size(); ++index) {
+      if (sent[index].call != nullptr) sent[index].call->has_left = true;
+      watch(requests[index].events, sent[index]);
+    }
+    TRY(write_all(inner(), as_bytes(bytes), no_deadline));
+    TRY(finish_one_way(sent));
+    return taken;
+  }
+
+  Result<std::size_t> read_some(MutableBytes buffer, Time) override {
+    Result<std::size_t> count = injected_ ? std::size_t{0} : read_from_server(buffer);
+    has_ended_ = !count || *count == 0;
+    if (has_ended_ && watcher_ != nullptr) watcher_->on_end();
+    if (!injected_) return count;
+    if (!std::exchange(is_injecting_, true)) TRY(interceptor().slow_down_retry());
+    return take_from(*injected_, buffer);
+  }
+
+  bool has_request_in_flight(Duration unknown_for) const override {
+    const Duration age_max = server_.protocol == Protocol::tcp ? unknown_for : blocked_after;
+    return !injected_ && !has_ended_ && std::ranges::any_of(awaited_, [&](const Awaited& one) {
+      return !one.blocks && now() - one.since < age_max;
+    });
+  }
+
+  bool awaits_server() const override { return !has_ended_ && !awaited_.empty(); }
+
+ private:
+  static constexpr Duration keep_alive_interval = 10s;
+  // A request that has waited this long without a timeout blocks on purpose, as BRPOP does.
+  static constexpr Duration blocked_after = 2min;
+  static constexpr std::size_t text_bytes_max = 120;
+  // The first calls of a run are kept in full, up to this size.
+  static constexpr std::size_t whole_calls_max = 20'000;
+  static constexpr std::size_t whole_call_bytes_max = 4096;
+
+  // A program that polls more often than this does not sleep between its polls.
+  static constexpr Duration poll_interval_min = 2ms;
+
+  /// See WireRequest::Item.
+  struct Item {
+    std::vector<std::size_t> inputs;
+    std::string target;
+
+    bool has(std::size_t input) const { return std::ranges::count(inputs, input) > 0; }
+  };
+
+  struct Awaited {
+    ServerCall* call = nullptr;  // This is null if faults cannot target the request.
+    std::size_t index = 0;       // Of the call in AppTrace::calls.
+    Reached before{};
+    std::string key{};  // This member and the next are those of WireRequest.
+    bool blocks = false;
+    Time since{};
+    std::vector<Item> items{};
+    bool names_transaction = false;
+  };
+
+  /// A response, and the call that it answers or that it is.
+  struct Arrival {
+    const WireResponse& response;
+    std::optional<Awaited> awaited;
+    bool is_repetition = false;  // See QueueWatcher::take().
+  };
+
+  bool awaits_response() const { return !std::ranges::all_of(awaited_, &Awaited::blocks); }
+
+  bool watch(std::span<const QueueEvent> events, const Awaited& awaited) {
+    bool has_repetition = false;
+    const auto call = awaited.call != nullptr ? std::optional(awaited.index) : std::nullopt;
+    for (const QueueEvent& event : events)
+      has_repetition = (watcher_ != nullptr && watcher_->take(event, call)) || has_repetition;
+    return has_repetition;
+  }
+
+  /// The program cannot tell such a loss from that of the response, and may not wait for one.
+  bool is_lost_on_its_way(const ServerCall& call) {
+    return is_of_queue(*call.kind) && interceptor().take_fault([&](const FaultSpec& fault) {
+      return fault.kind == FaultKind::lost_response && fault.when == call.kind->before.name;
+    }) != nullptr;
+  }
+
+  const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
+    return interceptor().take_fault([&](const FaultSpec& fault) {
+      return fault.kind == kind && interceptor().targets_request(fault, *call.kind) &&
+             (fault.form != one_record_form || has_held_input(fault, call));
+    });
+  }
+
+  /// The first call that names an input decides which one the fault holds up.
+  bool has_held_input(const FaultSpec& fault, const ServerCall& call) {
+    if (call.inputs.empty() || call.responded) return false;
+    const auto held = interceptor().shared.held_inputs.try_emplace(fault.id, call.inputs.front());
+    return std::ranges::count(call.inputs, held.first->second) > 0;
+  }
+
+  const FaultSpec* take_error(const ServerCall& call) {
+    const FaultSpec* once = take_fault(FaultKind::error_response, call);
+    const FaultSpec* fault = once != nullptr ? once : take_fault(FaultKind::lasting_error, call);
+    if (fault != nullptr) seen_.idle_faults.erase(fault->id);
+    return fault;
+  }
+
+  /// Returns whether the call writes the input that this server refuses.
+  bool has_refused_input(const ServerCall& call) {
+    Interception& shared = interceptor().shared;
+    if (call.inputs.empty() || call.kind->purpose != Purpose::write || is_commit(call.kind))
+      return false;
+
+    if (const FaultSpec* fault =
+            shared.disturbance.bad_input ? nullptr : take_fault(FaultKind::refuse_record, call)) {
+      seen_.idle_faults.erase(fault->id);
+      shared.refused = {statement_of(call), call.inputs.front()};
+      shared.disturbance.bad_input = call.inputs.front();
+      shared.disturbance.bad_text = seen_.identity.input_ids().id_of(call.inputs.front()) +
+                                    ", which " + call.server + " refuses";
+      shared.disturbance.affects_key = true;
+    }
+    return shared.refused && shared.refused->statement == statement_of(call) &&
+           std::ranges::count(call.inputs, shared.refused->input) > 0;
+  }
+
+  void refuse_http(ServerCall& call) {
+    constexpr unsigned unprocessable_content = 422;
+    constexpr unsigned bad_request = 400;
+    if (has_refused_input(call))
+      return respond_with_error(
+          call, server_.protocol == Protocol::http ? unprocessable_content : bad_request);
+    if (const FaultSpec* fault = take_error(call)) respond_with_error(call, status_of(*fault));
+  }
+
+  /// A fault for one record hits only its items. `bytes` is the request, and is replaced.
+  void refuse_in_store(ServerCall& call, const Awaited& awaited, std::string& bytes) {
+    const bool is_refused = has_refused_input(call);
+    const FaultSpec* fault = is_refused ? nullptr : take_error(call);
+    if (!is_refused && fault == nullptr) return;
+
+    std::set<std::size_t> items;
+    if (is_refused || fault->form == one_record_form) {
+      Interception& shared = interceptor().shared;
+      const std::size_t input =
+          is_refused ? shared.refused->input : shared.held_inputs.at(fault->id);
+      for (std::size_t index = 0; index < awaited.items.size(); ++index) {
+        const Item& item = awaited.items[index];
+        if (item.has(input) && is_refused && !shared.refused->target)
+          shared.refused->target = item.target;
+        if (item.has(input) && (!is_refused || item.target == shared.refused->target))
+          items.insert(index);
+      }
+      // Another index takes the record, for example as a dead letter.
+      if (items.empty() && !awaited.items.empty()) return;
+    }
+
+    std::string replaced = protocol_->refusing_request(items, is_refused ? "" : fault->error);
+    is_replaced_ = !replaced.empty();
+    if (is_replaced_) bytes = std::move(replaced);
+    if (!is_replaced_ && fault != nullptr && is_http(*call.kind))
+      respond_with_error(call, status_of(*fault));
+  }
+
+  /// Changes `bytes`, which the server has not got yet, so that the request fails.
+  void refuse_sql(const ServerCall& call, const WireRequest& request, std::string& bytes) {
+    const std::size_t from_end = request.executing_bytes + request.bytes_after;
+    const auto may_fail_first = [&](const Awaited& one) {
+      return one.call != nullptr && one.call != &call;
+    };
+    if (request.executing_bytes == 0 || from_end > bytes.size() ||
+        std::ranges::any_of(awaited_, may_fail_first))
+      return;
+
+    const SqlError* error = has_refused_input(call) ? &sql_errors::check_violation : nullptr;
+    if (const FaultSpec* fault = error == nullptr ? take_error(call) : nullptr)
+      error = sql_errors::named(fault->error);
+    if (error == nullptr) return;
+    bytes.replace(bytes.size() - from_end, request.executing_bytes,
+                  protocol_->failing_request(*error, call.kind == &request_kinds::sql_commit));
+  }
+
+  static unsigned status_of(const FaultSpec& fault) {
+    return integer_value<unsigned>(fault.error).value_or(503);
+  }
+
+  Awaited record(const RequestKind* kind, const std::string& text, const std::string& data) {
+    if (kind == nullptr || seen_.calls.size() >= output_records_max) return {};
+
+    const auto kept = [this](const std::string& whole) {
+      return one_line(whole,
+                      seen_.calls.size() < whole_calls_max ? whole_call_bytes_max : text_bytes_max);
+    };
+    if (!transaction_) transaction_ = seen_.calls.size();
+    ServerCall& call = seen_.calls.emplace_back(
+        ServerCall{.start = interceptor().start,
+                   .server = server_.node.name(),
+                   .kind = kind,
+                   .text = kept(text),
+                   .data = kept(data),
+                   .inputs = seen_.identity.input_ids().distinct_in(text + " " + data),
+                   .transaction = *transaction_,
+                   .occurrence = interceptor().next_occurrence(kind->before),
+                   .sent = now(),
+                   .protocol = server_.protocol});
+    if (is_http(*kind)) call.request_line = text.substr(0, whole_call_bytes_max);
+    if (call.kind == &request_kinds::sql_commit)
+      call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
+    return {&call, seen_.calls.size() - 1};
+  }
+
+  void join_transaction(Awaited& awaited, const std::string& name) {
+    ServerCall& call = *awaited.call;
+    auto& open = interceptor().shared.transactions.try_emplace(name, awaited.index).first->second;
+    open.inputs.insert(call.inputs.begin(), call.inputs.end());
+    call.transaction = open.first_call;
+    if (is_commit(call.kind)) call.inputs = {open.inputs.begin(), open.inputs.end()};
+    awaited.names_transaction = true;
+  }
+
+  // Records the request and pauses it at its "before" probe.
+  Result<Awaited> hold_request(const WireRequest& request) {
+    for (const QueueEvent& event : request.events) {
+      if (watcher_ != nullptr) TRY(watcher_->prepare(event));
+    }
+
+    Awaited awaited = record(request.kind, request.text, request.data);
+    awaited.key = request.key;
+    awaited.blocks = request.blocks;
+    awaited.since = now();
+    if (ServerCall* call = awaited.call) {
+      if (!request.transaction.empty()) join_transaction(awaited, request.transaction);
+      for (const auto& [text, target] : request.items)
+        awaited.items.push_back({seen_.identity.input_ids().distinct_in(text), target});
+      call->is_one_way = request.is_one_way;
+      call->is_idle = call->kind == &request_kinds::delivery;  // Until it has a message.
+      set_last_request(*call->kind);
+      if (!call->is_idle) interceptor().shared.last_requests[call->server] = now();
+      awaited.before =
+          TRY(interceptor().reach(call->kind->before, server_.id,
+                                  interceptor().context_of(*call->kind, statement_of(*call))));
+    }
+    if (!request.is_one_way) awaited_.push_back(awaited);
+    return awaited;
+  }
+
+  // All of them have left, even if a fault hits at the first one.
+  Result<> finish_one_way(std::span<const Awaited> sent) {
+    const auto is_one_way = [](const Awaited& one) {
+      return one.call != nullptr && one.call->is_one_way;
+    };
+    for (const Awaited& one : sent) {
+      if (!is_one_way(one)) continue;
+      one.call->responded = now();
+      one.call->has_taken_effect = one.call->has_changed_data = true;
+    }
+    for (const Awaited& one : sent) {
+      if (!is_one_way(one)) continue;
+      TRY(hold_response(*one.call, one.before, {.has_changed_data = true}));
+      end_transaction();
+    }
+    return {};
+  }
+
+  // A server that has lost power sends nothing. The supervisor has no TCP keep-alive to detect the
+  // dead connection, so this function detects it.
+  Result<std::size_t> await_bytes(MutableBytes buffer) {
+    Result<std::size_t> count = Error(Errc::timed_out);
+    while (!count && count.error() == Errc::timed_out) {
+      if (server_.node.starts() != server_starts_) TRY(break_connection());
+      count = inner().read_some(buffer, interceptor().env.clock.now() + keep_alive_interval);
+    }
+    return count;
+  }
+
+  /// Reads the server's bytes, or what the response to a replaced request has become.
+  Result<std::size_t> await_response(MutableBytes buffer) {
+    while (rewritten_.empty()) {
+      const std::size_t count = TRY(await_bytes(buffer));
+      if (count == 0 || !is_replaced_) return count;
+      rewritten_ = protocol_->refusing_response(as_text(buffer.first(count))).value_or("");
+    }
+    is_replaced_ = false;
+    return take_from(rewritten_, buffer);
+  }
+
+  static std::size_t take_from(std::string& bytes, MutableBytes buffer) {
+    const std::size_t length = std::min(buffer.size(), bytes.size());
+    std::memcpy(buffer.data(), bytes.data(), length);
+    bytes.erase(0, length);
+    return length;
+  }
+
+  Result<std::size_t> read_from_server(MutableBytes buffer) {
+    Result<std::size_t> count = await_response(buffer);
+    if (!count || *count == 0) return count;
+
+    if (watcher_ != nullptr) TRY(watcher_->await_input());
+    if (ServerCall* call =
+            awaited_.empty() || !awaited_.front().key.empty() ? nullptr : awaited_.front().call)
+      std::ranges::copy(seen_.identity.input_ids().distinct_in(as_text(buffer.first(*count))),
+                        std::back_inserter(call->returned));
+
+    // The server has sent all of them, even if a fault hits at the first one.
+    const std::vector<WireResponse> responses =
+        protocol_->read_responses(as_text(buffer.first(*count)));
+    std::vector<Arrival> arrivals;
+    for (const WireResponse& response : responses) {
+      Arrival& arrival = arrivals.emplace_back(response, call_for(response));
+      arrival.is_repetition = watch(response.events, arrival.awaited.value_or(Awaited()));
+    }
+    if (!arrivals.empty() && !awaits_response()) set_awaits_response(false);
+
+    for (const Arrival& arrival : arrivals) TRY(pass(arrival, &arrival == &arrivals.back()));
+    return count;
+  }
+
+  /// Removes the request that `response` answers, or records a pushed message as a call.
+  std::optional<Awaited> call_for(const WireResponse& response) {
+    if (response.is_pushed) {
+      if (!response.data) return std::nullopt;
+      Awaited pushed = record(&request_kinds::delivery, response.text, *response.data);
+      if (pushed.call != nullptr) pushed.call->has_left = true;
+      return pushed;
+    }
+
+    const auto found = std::ranges::find(awaited_, response.key, &Awaited::key);
+    if (found == awaited_.end()) return std::nullopt;
+    Awaited awaited = std::move(*found);
+    awaited_.erase(found);
+    return awaited;
+  }
+
+  Result<> pass(const Arrival& arrival, bool is_last) {
+    const WireResponse& response = arrival.response;
+    ServerCall* call = arrival.awaited ? arrival.awaited->call : nullptr;
+    if (response.is_error) note_error(response, call);
+    if (!arrival.awaited) return {};
+
+    const bool is_empty_poll = call != nullptr && call->kind == &request_kinds::delivery &&
+                               response.events.empty() && !response.is_error;
+    if (is_empty_poll) {
+      const bool is_hasty = call->sent - last_empty_poll_ < poll_interval_min;
+      if (is_hasty && !arrival.awaited->blocks) TRY(interceptor().slow_down_retry());
+      call->responded = last_empty_poll_ = now();
+    } else if (call != nullptr) {
+      note_failed_items(*arrival.awaited, response);
+      if (arrival.is_repetition || !response.failed_items.empty())
+        TRY(interceptor().slow_down_retry());
+      TRY(hold_response(*call, arrival.awaited->before, response, is_last && awaited_.empty()));
+    }
+    if (!response.is_in_transaction || arrival.awaited->names_transaction) end_transaction();
+    return {};
+  }
+
+  void note_failed_items(const Awaited& awaited, const WireResponse& response) {
+    ServerCall& call = *awaited.call;
+    for (const std::size_t index : response.failed_items) {
+      if (index < awaited.items.size())
+        std::ranges::copy(awaited.items[index].inputs, std::back_inserter(call.failed_inputs));
+    }
+    if (response.failed_items.empty()) return;
+    call.item_error = shown(response);
+    seen_.last_server_error = server_.node.name() + " refused an item with " + call.item_error;
+    interceptor().note_failure(*call.kind, true);
+  }
+
+  // An HTTP status means little without its request.
+  void note_error(const WireResponse& response, const ServerCall* call) {
+    seen_.last_server_error = server_.node.name() + " said: " + shown(response);
+    if (call != nullptr && is_http(*call->kind))
+      seen_.last_server_error += " for " + one_line(call->text, text_bytes_max);
+  }
+
+  static std::string shown(const WireResponse& response) {
+    return one_line(response.text, text_bytes_max);
+  }
+
+  // Records the call's outcome, pauses at its "after" probe, and applies any pending response
+  // fault.
+  Result<> hold_response(ServerCall& call, const Reached& before, const WireResponse& response,
+                         bool is_last = true) {
+    // PostgreSQL responds with ROLLBACK to the commit of a failed transaction.
+    const bool is_commit = call.kind == &request_kinds::sql_commit;
+    const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
+    call.has_taken_effect = !has_failed && !response.is_in_transaction;
+    call.has_changed_data = response.has_changed_data;
+    call.is_idle =
+        call.inputs.empty() && !response.has_changed_data && !(is_commit && has_uncommitted_work_);
+    if (!call.is_idle && response.is_in_transaction) {
+      has_uncommitted_work_ = true;
+      uncommitted_.insert(call.inputs.begin(), call.inputs.end());
+    }
+
+    if (call.has_taken_effect && !call.is_idle && call.kind->purpose == Purpose::write)
+      interceptor().shared.last_writes[call.server] = now();
+
+    const Reached after = TRY(interceptor().reach(call.kind->after, server_.id, before.context));
+    if (!call.is_idle) interceptor().note_transfer(*call.kind, statement_of(call));
+    // Startup requests and empty polls are not worth targeting with a fault.
+    const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
+    if ((is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) ||
+        call.kind == &request_kinds::subscribe) {
+      if (!response.is_pushed) seen_.add_moment(call.kind->before, call.server, before);
+      seen_.add_moment(call.kind->after, call.server, after);
+    }
+
+    const bool is_lost = take_fault(FaultKind::lost_response, call) != nullptr;
+    if (is_lost || has_failed) interceptor().note_failure(*call.kind, !is_lost);
+    if (is_lost) return break_connection();
+    if (const FaultSpec* fault = take_fault(FaultKind::late_response, call))
+      TRY(interceptor().delay(fault->latency->low));
+    if (has_failed && is_last) TRY(interceptor().slow_down_retry());
+    if (!call.is_one_way) call.responded = now();
+    if (has_failed) call.error = shown(response);
+    if (const FaultSpec* fault = is_http(*call.kind) ? take_error(call) : nullptr)
+      respond_with_error(call, status_of(*fault));
+    if (call.error.empty() && response.failed_items.empty()) interceptor().note_success(*call.kind);
+    return {};
+  }
+
+  void end_transaction() {
+    has_uncommitted_work_ = false;
+    uncommitted_.clear();
+    transaction_.reset();
+  }
+
+  // Responds with an error and closes the connection, as a load balancer would.
+  void respond_with_error(ServerCall& call, unsigned status) {
+    set_awaits_response(false);
+    interceptor().note_failure(*call.kind, true);
+    injected_ =
+        http_bytes({.status = status, .body = protocol_->error_body(status), .keeps_alive = false});
+    call.responded = now();
+    call.error = "status " + std::to_string(status);
+    reset();
+  }
+
+  // These members never change.
+  AppTrace& seen_;
+  const ServerEnd server_;
+  const std::uint64_t server_starts_;
+  const std::unique_ptr<QueueWatcher> watcher_;  // Null if the server has no queues.
+  const std::unique_ptr<WireProtocol> protocol_;
+
+  // These members change, and exist only in memory.
+  std::deque<Awaited> awaited_;
+  Time last_empty_poll_{};
+  bool has_ended_ = false;             // No further response can arrive.
+  std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
+  bool has_uncommitted_work_ = false;
+  std::optional<std::size_t> transaction_;  // See ServerCall::transaction.
+  // If this is set, the program reads only these bytes and then the end of the stream.
+  std::optional<std::string> injected_;
+  bool is_injecting_ = false;
+  std::string held_;       // See WireProtocol::has_partial_request().
+  bool is_split_ = false;  // The server has got the beginning of a request.
+  bool is_replaced_ = false;
+  std::string rewritten_;  // The program has yet to read this response to a replaced request.
+};
+
+}  // namespace
+
+std::unique_ptr<Stream> intercept_calls(Interceptor& interceptor, const ServerEnd& server,
+                                        std::unique_ptr<Stream> inner,
+                                        std::unique_ptr<QueueWatcher> watcher) {
+  return std::make_unique<ServerConnection>(interceptor, server, std::move(inner),
+                                            std::move(watcher));
+}
+
+}  // namespace faultline::harness

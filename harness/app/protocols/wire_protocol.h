@@ -1,0 +1,142 @@
+// WireProtocol: finds the requests and the responses in the bytes of one connection to a server.
+// Pure.
+//
+// It only observes. Bytes that it cannot parse, such as TLS, yield no requests. It is used to place
+// faults and to write explanations, and to see which input of a queue is still to be processed.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+#include "harness/app/protocols/queue_event.h"
+#include "harness/app/protocols/sql_errors.h"
+#include "harness/app/records/text.h"
+#include "harness/app/trace/request_kind.h"
+#include "harness/programs/program.h"
+
+namespace faultline::harness {
+
+/// A reader gives up on a connection if an unfinished message exceeds this size.
+inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
+
+struct WireRequest {
+  const RequestKind* kind = nullptr;  // Null if faults cannot target the request, as for a login.
+  std::string text{};  // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
+  std::string data{};  // The request's body, or its parameters as text.
+  // For SQL: the request's last `executing_bytes` make the server execute it, and `bytes_after` of
+  // the bytes that were just read follow it.
+  std::size_t executing_bytes = 0;
+  std::size_t bytes_after = 0;
+
+  std::string key{};  // Its response has the same key. Responses without one arrive in order.
+  bool is_one_way = false;
+  bool blocks = false;  // The server responds only when it has a message, or after a timeout.
+  std::vector<QueueEvent> events{};
+  /// What a client needs to repeat a write to a queue. Redis: its words. AMQP: the exchange, the
+  /// routing key, the encoded properties and the body. NATS: the subject, the headers and the body.
+  std::vector<std::string> parts{};
+
+  /// Names a transaction that can span connections, such as a multipart upload.
+  std::string transaction{};
+  struct Item {
+    std::string text;
+    std::string target{};  // Its index, if the items can have different ones.
+  };
+  std::vector<Item> items{};  // The parts of a bulk request that can fail one by one.
+};
+
+struct WireResponse {
+  std::string text{};  // For example "INSERT 0 1", or the error.
+  bool is_error = false;
+  bool has_changed_data = false;
+  bool is_in_transaction = false;  // The request's changes still need a commit.
+
+  std::string key{};
+  bool is_pushed = false;  // No request has asked for it. With `data`, it delivers a message.
+  std::optional<std::string> data{};
+  std::vector<QueueEvent> events{};
+  std::vector<std::size_t> failed_items{};  // Then `text` is the error of the first one.
+};
+
+/// Each function parses the next bytes in its direction, and returns the messages that they
+/// complete.
+class WireProtocol {
+ public:
+  virtual ~WireProtocol() = default;
+  virtual std::vector<WireRequest> read_requests(std::string_view bytes) = 0;
+  virtual std::vector<WireResponse> read_responses(std::string_view bytes) = 0;
+  /// Returns what to send in place of a request's executing bytes, so that it fails with `error`.
+  virtual std::string failing_request(const SqlError& /*error*/, bool /*is_commit*/) const {
+    return {};
+  }
+
+  /// The bytes of such a request are held back, so that refusing_request() can replace them.
+  virtual bool has_partial_request() const { return false; }
+  /// That is not possible if the client sends the rest only after the status 100.
+  virtual bool awaits_continue() const { return false; }
+  /// Returns what to send in place of the last request, so that these items fail and the server
+  /// carries out the others. Without items, all of it fails. `error` is that of a fault, or empty
+  /// for a refusal for good. Returns an empty string if the request cannot be replaced.
+  virtual std::string refusing_request(const std::set<std::size_t>& /*items*/,
+                                       std::string_view /*error*/) {
+    return {};
+  }
+  /// Takes the server's bytes after such a request. Returns the response for the program, as soon
+  /// as it is complete.
+  virtual std::optional<std::string> refusing_response(std::string_view /*bytes*/) { return {}; }
+  /// Returns the body of an injected error over HTTP.
+  virtual std::string error_body(unsigned /*status*/) const {
+    return R"({"error": "injected by Faultline"})";
+  }
+
+  /// Names what the client speaks, such as "TLS", if that is known to be another protocol.
+  virtual std::string foreign_protocol() const { return {}; }
+};
+
+std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol);
+std::unique_ptr<WireProtocol> make_postgres_protocol();
+std::unique_ptr<WireProtocol> make_mysql_protocol();
+/// With `has_queues`, the commands of lists and streams are deliveries, acks and publishes.
+std::unique_ptr<WireProtocol> make_redis_protocol(bool has_queues = false);
+std::unique_ptr<WireProtocol> make_amqp_protocol();
+std::unique_ptr<WireProtocol> make_nats_protocol();
+std::unique_ptr<WireProtocol> make_s3_protocol();
+std::unique_ptr<WireProtocol> make_opensearch_protocol();
+std::unique_ptr<WireProtocol> make_mongodb_protocol();
+
+/// Returns whether the encoded properties of a message have the delivery mode 2.
+bool is_persistent_in_amqp(std::string_view properties);
+/// Returns whether a connection that begins with these bytes is one of TLS.
+inline bool begins_tls(std::string_view bytes) { return bytes.starts_with("\x16\x03"); }
+
+/// Classifies SQL text. If it has several statements, a commit outranks a write, and a write
+/// outranks a read. Returns nullptr for BEGIN, SET and similar statements.
+const RequestKind* kind_of_sql(std::string_view statements);
+
+/// Returns the values of a Bind message of PostgreSQL, separated by commas. `rest` begins with the
+/// number of format codes. `types` has the OIDs that Parse has stated, if any.
+std::string postgres_parameters(std::string_view rest, std::span<const std::uint32_t> types);
+/// The same for COM_STMT_EXECUTE of MySQL. `rest` begins with the bitmap of nulls. A client sends
+/// the types only when they change, so `types` keeps them for the next call.
+std::string mysql_parameters(std::string_view rest, std::size_t count, std::string& types);
+
+/// Buffers the bytes of one direction until they form a whole message.
+class MessageBuffer {
+ public:
+  void add(std::string_view bytes);
+  std::string_view unread() const { return std::string_view(bytes_).substr(read_); }
+  /// The result is valid until the next add(). Requires: at least `count` bytes are unread.
+  std::string_view take(std::size_t count);
+  /// Drops all bytes, now and later.
+  void give_up();
+
+ private:
+  std::string bytes_;
+  std::size_t read_ = 0;
+  bool has_given_up_ = false;
+};
+
+}  // namespace faultline::harness
