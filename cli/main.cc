@@ -3,10 +3,9 @@
 
 #include "cli/commands.h"
 #include "cli/testing/options.h"
+#include "harness/app/model/queue_client.h"
 #include "harness/app/system.h"
 #include "harness/programs/history/system.h"
-#include "harness/programs/mongodb/client.h"
-#include "harness/programs/queue_client/queue_client.h"
 #include "harness/systems/operations/system.h"
 #include "harness/systems/zookeeper/system.h"
 
@@ -72,11 +71,11 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
 }  // namespace faultline::cli
 
 int main(int argc, char** argv) {
-  // A run starts these two commands itself, so they do without the cost of parsing options.
-  if ((argc == 3 || argc == 4) &&
-      std::string_view(argv[1]) == faultline::harness::queue_client_command)
-    return faultline::harness::run_queue_client(argv[2], argc == 4 ? argv[3] : "");
-  if (argc == 4 && std::string_view(argv[1]) == faultline::harness::mongodb_client_command)
-    return faultline::harness::run_mongodb_client(argv[2], argv[3]);
+  // A run starts the clients of servers itself, so they do without the cost of parsing options.
+  if ((argc == 3 || argc == 4) && std::string_view(argv[1]).ends_with("-client")) {
+    if (const auto status =
+            faultline::harness::run_client_command(argv[1], argv[2], argc == 4 ? argv[3] : ""))
+      return *status;
+  }
   return faultline::cli::run_program(argc, argv, faultline::cli::add_all_commands);
 }

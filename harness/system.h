@@ -80,6 +80,9 @@ class Deployment {
   /// out names and counters, or else every run looks new.
   /// Default: the hash of the texts of status().
   virtual std::vector<std::uint64_t> abstract_states() const;
+
+  /// A deployment that adds programs to that of another system returns the other one.
+  virtual Deployment& of_servers() { return *this; }
 };
 
 /// A scenario that is part of the program, so that it runs in any directory.

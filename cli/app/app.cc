@@ -18,9 +18,8 @@
 #include "cli/common/progress.h"
 #include "cli/testing/why.h"
 #include "harness/app/explain/rules.h"
-#include "harness/app/kafka/broker_faults.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/plan/retarget.h"
-#include "harness/app/records/applications.h"
 #include "harness/app/system.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
@@ -101,7 +100,7 @@ Result<> prepare_kept_folder(const AppOptions& options, const std::filesystem::p
 /// A program without servers, brokers, queues or topics to read needs no row that says so.
 void drop_kinds_without_subject(harness::FaultPlan& plan) {
   using enum harness::FaultCategory;
-  const harness::Scenario& scenario = plan.settings.front().fault_free;
+  const harness::Scenario& scenario = plan.fault_free();
   const auto optional = {server_down, refusal, bad_record, change, lost_request, silence};
   for (const harness::FaultCategory kind : std::vector(plan.categories)) {
     const bool is_expected = kind == repeat || (kind == server_down && has_servers(scenario)) ||
@@ -238,8 +237,8 @@ class AppTest {
                               const std::vector<harness::FaultCategory>& categories) const {
     std::vector<harness::FaultSetting> settings;
     for (const auto& [trace, expectation] : result_.prepared->baselines)
-      settings.push_back({fault_free, expectation.program, trace, expectation,
-                          harness::kafka_faults(), options_.fatal_faults});
+      settings.push_back(
+          {fault_free, expectation.program, trace, expectation, options_.fatal_faults});
     harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
     if (options_.thorough) plan.make_thorough();
     if (options_.faults.empty()) drop_kinds_without_subject(plan);
@@ -262,6 +261,7 @@ class AppTest {
         .coalesces_timers = !options_.no_coalescing,
         .kept = {options_.keep_from == "all" ? options_.keep : std::vector<std::string>(),
                  kept_folder()},
+        .runner = harness::real_runner(),
         .seconds = [this] { return seconds(); },
         .is_interrupted = [this] { return interruption_->requested(); },
         .on_progress =
@@ -363,7 +363,7 @@ class AppTest {
     };
     // A failure with a single fault cannot be shrunk further.
     const bool is_targeted = failed.scenario.chaos.families.empty();
-    if (result_.search.interrupted || (is_targeted && found.scenario.faults.size() <= 1))
+    if (result_.search.is_interrupted() || (is_targeted && found.scenario.faults.size() <= 1))
       how.shrinking = none;
 
     Result<harness::Failure> known = investigate_in_terminal(found, how);

@@ -1,4 +1,4 @@
-// `faultline app` tests an unmodified Kafka application under faults. The implementation is in
+// `faultline app` tests an unmodified application under faults. The implementation is in
 // harness/app.
 #pragma once
 
@@ -17,6 +17,10 @@ namespace faultline::cli {
 struct AppOptions {
   std::string program;  // The name by which Faultline itself was invoked.
   harness::Program tested;
+  // Each of these arguments is one channel, or several with commas.
+  std::vector<std::string> reads;
+  std::vector<std::string> writes;
+  std::vector<std::string> dead_letter;
   std::string guarantee = "at-least-once";
   std::string like = "kafka-4";
   std::vector<std::string> fail_on;

@@ -11,9 +11,7 @@
 #include "cli/app/unchecked.h"
 #include "cli/common/colour.h"
 #include "cli/testing/consent.h"
-#include "harness/app/explain/mistakes.h"
 #include "harness/app/explain/rules.h"
-#include "harness/app/records/channel.h"
 #include "harness/faults/words.h"
 #include "harness/scenario/text_values.h"
 #include "reports/explanation_text.h"
@@ -41,37 +39,6 @@ std::string count_text(std::uint64_t count, std::string_view noun) {
   return harness::counted(static_cast<std::int64_t>(count), noun);
 }
 
-std::string fix_of(const AppFinding& finding) {
-  return std::string(harness::mistakes::fix_of(finding.mistake));
-}
-
-std::uint64_t sum_of(const AppSearch& search, std::uint64_t KindResult::* count) {
-  std::uint64_t sum = 0;
-  for (const KindResult& kind : search.kinds) sum += kind.*count;
-  return sum;
-}
-
-std::vector<std::string> untried_kinds(const AppSearch& search) {
-  std::vector<std::string> names;
-  for (const KindResult& kind : search.kinds) {
-    if (kind.lacks_verdict() && kind.runs == 0) names.push_back(kind.name);
-  }
-  return names;
-}
-
-bool is_inconclusive(const AppSearch& search) {
-  return search.needs_option || std::ranges::any_of(search.kinds, [](const KindResult& kind) {
-           return kind.lacks_verdict() && kind.runs > 0;
-         });
-}
-
-/// Returns the warning that `rule` reports, or nullptr if there is none.
-const harness::WarningInfo* warning_of_rule(std::string_view rule) {
-  const std::span<const harness::WarningInfo> infos = harness::warning_infos();
-  const auto found = std::ranges::find(infos, rule, &harness::WarningInfo::rule);
-  return found == infos.end() ? nullptr : &*found;
-}
-
 /// Returns the application that has failed, or else the application from the command line.
 const harness::Program& subject_of(const AppResult& result) {
   for (const harness::Baseline& baseline : result.prepared->baselines) {
@@ -81,39 +48,7 @@ const harness::Program& subject_of(const AppResult& result) {
   return result.program;
 }
 
-/// Returns a text such as "exactly-once" or "at-least-once in pricing and exactly-once in ledger".
-std::string promises_of(const AppResult& result) {
-  std::vector<std::string> promises;
-  for (const harness::Baseline& baseline : result.prepared->baselines) {
-    const harness::Program& application = baseline.expectation.program;
-    const std::string where =
-        result.prepared->baselines.size() > 1 ? " in " + application.name : "";
-    if (!application.writes.empty())
-      promises.push_back(std::string(harness::name_of(application.guarantee)) + where);
-  }
-  return promises.empty() ? "the assertions" : harness::listed(promises);
-}
-
-std::string verdict_of(const AppResult& result) {
-  const std::string guarantee(harness::name_of(subject_of(result).guarantee));
-  if (!result.search.worst) {
-    if (result.exit_code() == ExitCode::ok) return promises_of(result) + " held";
-    if (result.search.interrupted) return result.search.is_cut_short ? "incomplete" : "interrupted";
-    if (result.exit_code() != ExitCode::no_verdict) return "tested nothing";
-    return is_inconclusive(result.search) ? "inconclusive" : "incomplete";
-  }
-
-  if (result.exit_code() == ExitCode::internal) return "no verdict";
-  if (result.search.worst->result.severity == harness::RunResult::Outcome::vacuous)
-    return "tested nothing";
-  if (result.finding.rule == harness::program_rules::stalled) return "stalled";
-  if (result.finding.rule == harness::program_rules::assertion_failed) return "failed";
-  const harness::WarningInfo* warning = warning_of_rule(result.finding.rule);
-  const bool breaks_guarantee =
-      warning == nullptr || (warning->warning == harness::Warning::aborted_input &&
-                             subject_of(result).guarantee != checkers::Guarantee::at_least_once);
-  return breaks_guarantee ? guarantee + " is broken" : "failed";
-}
+std::string verdict_of(const AppResult& result) { return result.verdict().words; }
 
 std::string summary_of(const AppResult& result) {
   const AppSearch& search = result.search;
@@ -129,7 +64,7 @@ std::string summary_of(const AppResult& result) {
   if (!result.options.shard.empty()) text += ", in shard " + result.options.shard;
   if (result.exit_code() == ExitCode::ok) return text;
 
-  if (search.interrupted && search.is_cut_short) text += ", then interrupted";
+  if (search.is_interrupted() && search.is_cut_short) text += ", then interrupted";
   const std::size_t untried = untried_kinds(search).size();
   return "no failure in " + text +
          (untried == 0 ? "" : fmt::format("; {} of fault not tried", count_text(untried, "kind")));
@@ -146,7 +81,7 @@ std::string failure_text(const KindResult& kind) {
   }
 
   const std::string& rule = run.findings.front().rule;
-  if (const harness::WarningInfo* warning = warning_of_rule(rule))
+  if (const harness::WarningInfo* warning = harness::warning_of_rule(rule))
     impact = {std::string(name_of(warning->warning))};
   if (rule == harness::program_rules::stalled) impact = {"stalls"};
   if (rule == harness::program_rules::assertion_failed) impact = {"an assertion"};
@@ -292,9 +227,9 @@ std::string exploration_text(const AppSearch& search) {
 std::vector<reports::Row> conditions_of(const AppResult& result) {
   std::vector<reports::Row> items{{"waited", settle_text(result)}};
   for (const harness::Baseline& baseline : result.prepared->baselines) {
-    for (const std::string& output : baseline.expectation.program.dead_letter)
+    for (const harness::IoChannel& output : baseline.expectation.program.dead_letter)
       items.push_back(
-          {"dead letters", "an input that reaches '" + output + "' is expected nowhere else"});
+          {"dead letters", "an input that reaches '" + output.item + "' is expected nowhere else"});
   }
   const AppSearch& search = result.search;
   if (search.has_outlasting_retries)
@@ -363,8 +298,8 @@ void print_warnings(std::FILE* to, const AppResult& result) {
                name_of(all.front().warning));
   for (const harness::WarningInfo& info : all) {
     fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
-    if (info.warning == harness::Warning::aborted_input &&
-        result.prepared->baselines.front().trace.client.reads_aborted)
+    if (info.warning == harness::Warning::aborted_input && result.irregular != nullptr &&
+        result.irregular->trace.client.reads_aborted)
       fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
     const std::set<std::string>& blocking = result.search.blocking_records;
     if (info.warning == harness::Warning::blocked && !blocking.empty())
@@ -446,12 +381,8 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
   if (kind.example) {
     const AppFinding& finding = kind.example->findings.front();
     const bool is_error = exit_code_of(*kind.example) == ExitCode::internal;
-    return {kind.name,
-            "",
-            is_error ? Status::error : Status::failure,
-            finding.rule,
-            finding.text(),
-            fix_of(finding)};
+    return {kind.name,      "",         is_error ? Status::error : Status::failure, finding.rule,
+            finding.text(), finding.fix};
   }
 
   const AppSearch& search = result.search;
@@ -471,20 +402,11 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
 
 }  // namespace
 
-ExitCode exit_code_of(const harness::AppRunResult& run) {
-  using enum harness::RunResult::Outcome;
-  if (run.severity == valid) return ExitCode::ok;
-  if (run.severity == internal) return ExitCode::internal;
-  return run.severity == liveness ? ExitCode::liveness_violated : ExitCode::safety_violated;
-}
-
-ExitCode AppResult::exit_code() const {
-  if (search.worst) return exit_code_of(search.worst->result);
-  if (search.interrupted) return ExitCode::interrupted;
-  if (search.is_cut_short || is_inconclusive(search) || !untried_kinds(search).empty())
-    return ExitCode::no_verdict;
-  return sum_of(search, &KindResult::runs) > 0 || !options.shard.empty() ? ExitCode::ok
-                                                                         : ExitCode::vacuous;
+harness::SearchVerdict AppResult::verdict() const {
+  std::vector<harness::Program> applications;
+  for (const harness::Baseline& baseline : prepared->baselines)
+    applications.push_back(baseline.expectation.program);
+  return verdict_on(search, finding, applications, !options.shard.empty());
 }
 
 void print_verdict(std::FILE* to, const AppResult& result) {
@@ -524,8 +446,8 @@ void print_ending(std::FILE* to, const AppResult& result) {
     fmt::print(
         to, "\nReport: {}\nTo replay it{} (`debug` in place of `run` stops it at a step):\n{}\n",
         report_path(result), condition, coloured(to, Colour::plain, prefix + command_of(result)));
-  } else if (!fix_of(result.finding).empty() && !result.has_printed_fix) {
-    fmt::print(to, "\n{}", reports::fix_text(fix_of(result.finding)));
+  } else if (!result.finding.fix.empty() && !result.has_printed_fix) {
+    fmt::print(to, "\n{}", reports::fix_text(result.finding.fix));
   }
 }
 
@@ -545,9 +467,9 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"unchecked", unchecked_sentences(result)},
       {"guarantee", result.options.guarantee},
       {"like", result.options.like},
-      {"baseline",
-       {{"input", result.prepared->baselines.front().trace.input.size()}, {"output", records}}},
+      {"baseline", {{"input", result.prepared->input_size()}, {"output", records}}},
       {"runs", search.runs},
+      {"stopped_by", harness::name_of(search.stop)},
       {"inconclusive_runs", sum_of(search, &KindResult::inconclusive)},
       {"settled_runs", search.settled_runs},
       {"required_runs", search.required},
@@ -585,7 +507,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                      {"impact", finding.impact},
                      {"cause", finding.cause},
                      {"mistake", finding.mistake},
-                     {"fix", fix_of(finding)},
+                     {"fix", finding.fix},
                      {"application", subject_of(result).name},
                      {"first_in_run", search.first_failed_run}};
   if (!result.failure) return json;

@@ -10,8 +10,10 @@
 
 #include "cli/app/app.h"
 #include "cli/app/test_identity.h"
+#include "harness/app/checked_run.h"
 #include "harness/app/prepare.h"
-#include "harness/app/search.h"
+#include "harness/app/search/search.h"
+#include "harness/app/search/verdict.h"
 #include "harness/why/investigate.h"
 
 namespace faultline::cli {
@@ -35,10 +37,9 @@ struct AppResult {
   std::size_t kept_files = 0;
   double seconds = 0;
 
-  ExitCode exit_code() const;
+  harness::SearchVerdict verdict() const;
+  ExitCode exit_code() const { return verdict().code; }
 };
-
-ExitCode exit_code_of(const harness::AppRunResult& run);
 
 /// Prints all that the search itself has shown. The explanation of a failure follows.
 void print_verdict(std::FILE* to, const AppResult& result);

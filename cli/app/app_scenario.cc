@@ -9,7 +9,6 @@
 
 #include "base/text.h"
 #include "broker/metadata/topic_name.h"
-#include "harness/app/records/channel.h"
 #include "harness/app/system.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/secret_mask.h"
@@ -18,6 +17,7 @@
 #include "harness/programs/url.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::cli {
 namespace {
@@ -70,12 +70,12 @@ Result<> check_real_time(const AppOptions& options, const std::string& option,
 
 /// Splits each argument at its commas. An item with a colon, such as "postgres:select a, b",
 /// extends to the end of the argument, because its commas belong to the statement.
-std::vector<std::string> channels_in(const std::vector<std::string>& arguments) {
-  std::vector<std::string> channels;
+harness::Channels channels_in(const std::vector<std::string>& arguments) {
+  harness::Channels channels;
   for (std::string_view rest : arguments) {
     while (!rest.empty()) {
       const std::size_t end = rest.find(',') < rest.find(':') ? rest.find(',') : rest.size();
-      if (end > 0) channels.emplace_back(rest.substr(0, end));
+      if (end > 0) channels.emplace_back(std::string(rest.substr(0, end)));
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
   }
@@ -85,8 +85,9 @@ std::vector<std::string> channels_in(const std::vector<std::string>& arguments) 
 Result<harness::Program> tested_program(const AppOptions& options) {
   harness::Program program = options.tested;
   TRY(check_real_time(options, "--real-time", program));
-  for (std::vector<std::string>* channels : {&program.reads, &program.writes, &program.dead_letter})
-    *channels = channels_in(*channels);
+  program.reads = channels_in(options.reads);
+  program.writes = channels_in(options.writes);
+  program.dead_letter = channels_in(options.dead_letter);
   if (program.role() != harness::Role::client) program.stated_role = harness::Role::client;
   program.directory = std::filesystem::current_path().string();
   program.guarantee = *harness::named<checkers::Guarantee>(options.guarantee);
@@ -166,7 +167,7 @@ Result<std::vector<harness::Program>> programs_named(const std::string& argument
 
   programs = TRY(harness::read_programs(TRY(harness::read_whole_input(argument)), argument));
   for (harness::Program& program : programs) {
-    if (program.built_in == harness::BuiltIn::none)
+    if (program.built_in.empty())
       program.directory = std::filesystem::current_path() / program.directory;
   }
   return programs;
@@ -182,7 +183,7 @@ Result<> add_or_merge(const harness::Program& program, const std::string& argume
     return {};
   }
 
-  const Result<harness::Program> usual = harness::preset_for(name_of(program.protocol));
+  const Result<harness::Program> usual = harness::preset_for(program.protocol);
   if (usual && program.parameters != usual->parameters && program.parameters != earlier->parameters)
     return Error(Errc::invalid_argument,
                  fmt::format("--with: two URLs of '{}' have different logins or databases. For a "
@@ -206,7 +207,7 @@ Result<> add_other_programs(const AppOptions& options, std::vector<harness::Prog
 
   bool has_mock_server = false;
   for (harness::Program& program : programs) {
-    if (program.built_in != harness::BuiltIn::http) continue;
+    if (!program.is_mock_server()) continue;
     has_mock_server = true;
     program.responses.insert(program.responses.begin(), options.responses.begin(),
                              options.responses.end());
@@ -219,8 +220,11 @@ Result<> add_other_programs(const AppOptions& options, std::vector<harness::Prog
 Result<> add_topics(const AppOptions& options, harness::KafkaSpec& spec) {
   std::vector<std::string> names;
   for (const harness::Program& program : spec.programs) {
-    std::ranges::copy_if(program.reads, std::back_inserter(names), harness::is_topic);
-    std::ranges::copy_if(outputs_of(program), std::back_inserter(names), harness::is_topic);
+    for (const harness::Channels& channels : {program.reads, program.outputs()}) {
+      for (const harness::IoChannel& channel : channels) {
+        if (channel.is_topic()) names.push_back(channel.item);
+      }
+    }
   }
   names.insert(names.end(), options.topics.begin(), options.topics.end());
 
@@ -239,11 +243,11 @@ void fit_to_queues(harness::Scenario& scenario) {
   harness::KafkaSpec& spec = spec_of(scenario);
   bool has_any_queue = false;
   for (harness::Program& server : spec.programs) {
-    const bool is_used = has_queues(scenario, server);
-    has_any_queue = has_any_queue || is_used || server.protocol == harness::Protocol::amqp ||
-                    server.protocol == harness::Protocol::nats;
-    // Redis ends a blocking read only at its next tick.
-    if (is_used && server.parameters.contains("hz")) server.parameters["hz"] = {"10"};
+    if (!has_queues(scenario, server)) continue;
+    has_any_queue = true;
+    const auto [name, value] = kind_of(server).queue_parameter;
+    if (server.parameters.contains(std::string(name)))
+      server.parameters[std::string(name)] = {std::string(value)};
   }
 
   const auto wants_brokers = [](const harness::Program& one) {

@@ -12,7 +12,7 @@
 #include "cli/common/shared_options.h"
 #include "harness/app/explain/rules.h"
 #include "harness/app/plan/fault_kinds.h"
-#include "harness/app/search.h"
+#include "harness/app/search/search.h"
 
 namespace faultline::cli {
 
@@ -34,15 +34,15 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
   sub->add_option("COMMAND", tested.command, "The command that starts your application, after --")
       ->type_name("");
   add_repeated(
-      "--reads", tested.reads, "INPUT",
+      "--reads", options.reads, "INPUT",
       "The topics that the application reads, separated by commas (omit for a producer).\n"
       "Queues: rabbitmq:QUEUE, rabbitmq:EXCHANGE/KEY, redis:KEY, nats:SUBJECT\n"
       "Other inputs: http://localhost:8080/orders, \"postgres:insert ... '{{id}}'\", 'sh:COMMAND'");
-  add_repeated("--writes", tested.writes, "OUTPUT",
+  add_repeated("--writes", options.writes, "OUTPUT",
                "The topics that it writes, or - for its stdout. Can be repeated. Other outputs:\n"
                "a queue, 'postgres:select ...', s3:BUCKET/PREFIX, opensearch:INDEX,\n"
                "mongodb:DATABASE.COLLECTION, 'HOST:POST /charges', 'sh:cat FILE'");
-  add_repeated("--dead-letter", tested.dead_letter, "OUTPUT",
+  add_repeated("--dead-letter", options.dead_letter, "OUTPUT",
                "A dead-letter output. Records that end up here are not expected in --writes");
 
   sub->add_option("--guarantee", options.guarantee,

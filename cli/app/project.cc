@@ -126,7 +126,7 @@ ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& n
 
   if (choice.executes) return execute_with_variables(typed_in, options);
 
-  if (options.tested.writes.empty())
+  if (options.writes.empty())
     options.places.try_emplace("--writes", fmt::format("{}: `writes`", harness::project_file_name));
   if (changes_folder) options.out = fs::absolute(options.out);
   if (file.test_names().size() > 1) keep_outputs_apart(name, choice, options);

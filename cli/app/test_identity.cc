@@ -153,9 +153,10 @@ std::string report_key_of(const AppOptions& options, const harness::Scenario& fa
     text += hash_of_variables(options, fault_free, checkout);
     for (const harness::Program& program : spec_of(fault_free).programs)
       text += checkout.portable(
-          fmt::format("{} {} {} {} {} {} {} {} {} {}", program.name, program.command, program.reads,
-                      program.writes, program.input, program.input_template, program.enqueue,
-                      program.setup, program.dead_letter, harness::name_of(program.guarantee)));
+          fmt::format("{} {} {} {} {} {} {} {} {} {}", program.name, program.command,
+                      channels_text(program.reads), channels_text(program.writes), program.input,
+                      program.input_template, program.enqueue, program.setup,
+                      channels_text(program.dead_letter), harness::name_of(program.guarantee)));
     for (const std::string& rule : options.responses) text += checkout.portable(rule);
     for (const auto& [name, value] : options.tested.environment)
       text += checkout.portable(fmt::format(" {}={}", name, value.text));

@@ -14,21 +14,8 @@
 
 namespace faultline::cli {
 
-/// Maps each of `identity_parts` to a hash, or for the version to a text.
+/// Maps each of `identity_parts` (app/search/merge.h) to a hash, or for the version to a text.
 using TestIdentity = std::map<std::string, std::string>;
-
-struct IdentityPart {
-  const char* name;
-  const char* difference;  // What differs between two tests if this part does.
-};
-
-/// The plan is last, because it follows from the other parts and from the baselines.
-inline constexpr IdentityPart identity_parts[] = {
-    {"version", "the version of Faultline"},
-    {"options", "the command, inputs, outputs, servers or options"},
-    {"variables", "the value of a variable or a password"},
-    {"files", "the content of a file that the test names"},
-    {"plan", "what the program does without faults"}};
 
 /// Returns all parts but the plan.
 TestIdentity identity_of(const AppOptions& options, const harness::Scenario& fault_free,

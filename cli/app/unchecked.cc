@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "harness/app/dependencies/addresses.h"
-#include "harness/app/records/channel.h"
 #include "harness/faults/words.h"
 
 namespace faultline::cli {
@@ -24,14 +22,14 @@ void add_of_baseline(const harness::Baseline& baseline, std::vector<reports::Row
     const std::string how = comparison_text(comparison);
     if (!how.empty())
       rows.push_back(
-          {"compared", "the records of " + harness::channels_text({output}) + " " + how});
+          {"compared", "the records of " + program.output(output).in_words() + " " + how});
   }
   std::set<std::string> with_headers;
   for (const harness::WrittenRecord& record : trace.written) {
     if (record.has_headers) with_headers.insert(record.output);
   }
   for (const std::string& output : with_headers)
-    rows.push_back({"compared", "the records of " + harness::channels_text({output}) +
+    rows.push_back({"compared", "the records of " + program.output(output).in_words() +
                                     " without their headers"});
   if (!program.ignore.empty())
     rows.push_back({"compared", "the records without " + harness::listed(program.ignore) +
@@ -39,7 +37,7 @@ void add_of_baseline(const harness::Baseline& baseline, std::vector<reports::Row
 
   for (const std::string& output : expectation.empty_outputs)
     rows.push_back(
-        {"not tested", harness::channels_text({output}) +
+        {"not tested", program.output(output).in_words() +
                            " stays empty in the baseline, so a loss cannot be detected there"});
   if (!expectation.filtered.empty()) {
     const std::string& example =
@@ -83,7 +81,7 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
                      runs_text(missed, "required run"), harness::listed(kinds))});
 
   if (search.required_left == 0) return;
-  const bool is_limited = !search.worst && !search.interrupted;
+  const bool is_limited = !search.worst && !search.is_interrupted();
   rows.push_back(
       {"not run", fmt::format("the search ended before {} of its {}{}", search.required_left,
                               runs_text(search.required, "required run"),
@@ -109,7 +107,7 @@ std::vector<reports::Row> unchecked_in(const AppResult& result) {
     rows.push_back({"not tested",
                     "input with transactions or gaps, because the program crashes on it. Pass "
                     "--fail-on crash to see its error"});
-  const std::size_t records = result.prepared->baselines.front().trace.input.size();
+  const std::size_t records = result.prepared->input_size();
   const auto bad_records =
       std::ranges::find(result.search.kinds, "bad-record", &harness::KindResult::name);
   if (records < records_for_batches && bad_records != result.search.kinds.end() &&

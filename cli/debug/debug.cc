@@ -6,8 +6,8 @@
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/why.h"
 #include "harness/app/debugger_agent.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/plan/fault_plan.h"
-#include "harness/app/records/applications.h"
 #include "harness/app/system.h"
 
 namespace faultline::cli {

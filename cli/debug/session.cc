@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "cli/debug/shell.h"
 #include "harness/app/explain/rules.h"
-#include "harness/app/records/applications.h"
+#include "harness/app/model/applications.h"
 
 namespace faultline::cli {
 namespace {

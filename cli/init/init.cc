@@ -9,10 +9,11 @@
 
 #include "base/shell_quote.h"
 #include "base/text.h"
+#include "cli/app/app_scenario.h"
 #include "cli/app/project.h"
-#include "cli/init/watcher.h"
 #include "harness/app/project/compose_draft.h"
 #include "harness/app/project/repository.h"
+#include "harness/app/project/watcher.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
@@ -115,7 +116,10 @@ Result<harness::Draft> make_draft(const InitOptions& options) {
     draft.environment.push_back({name, {equals == std::string::npos ? "${" + name + "}" : value}});
   }
 
-  if (!options.no_watch) TRY(watch_program(options.sample, draft));
+  const auto scenario_of = [](const harness::Draft& watched) -> Result<harness::Scenario> {
+    return fault_free_scenario(TRY(options_in_draft(draft_text(watched))));
+  };
+  if (!options.no_watch) TRY(watch_program(options.sample, scenario_of, draft));
   if (draft.lists["reads"].empty() && draft.active("writes").empty())
     draft.add("reads", {"TOPIC",
                         "Fill in what the program reads: a topic, a queue such as rabbitmq:orders, "

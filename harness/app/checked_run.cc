@@ -5,6 +5,7 @@
 #include "harness/app/check/holds.h"
 #include "harness/app/deployment.h"
 #include "harness/app/explain/rules.h"
+#include "harness/app/plan/planned_run.h"
 #include "harness/app/prepare.h"
 #include "sim/process/copies.h"
 
@@ -118,7 +119,7 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
           add_lessons(result, one);
           for (const std::string& id : one.trace.idle_faults) injected.erase(id);
         }
-        if (!end.failure) checked.turns = results_of_turns(end.applications.front(), result);
+        if (!end.failure) checked.turns = results_of_turns(end.applications.back(), result);
       });
 
   // A dependency that does not start again is no finding about the application.
@@ -126,6 +127,7 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   if (!result.findings.empty()) result.severity = run.outcome;
   result.hash = run.hash;
   result.starts = sim::process::take_start_counts();
+  result.diverges_from_copy = sim::process::has_any_copy_failed();
   for (const FaultSpec& fault : sampled.scenario.faults) {
     if (!injected.contains(fault.id)) continue;
     const std::int64_t at = (injected.at(fault.id) - run.set_up_time).count();
@@ -142,13 +144,31 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
 void check_repetition(const Scenario& scenario, std::uint64_t seed, AppRunResult& result,
                       const KeptFiles& kept, const OnStatus& on_status) {
   const auto hash = [&] { return run_and_check(scenario, seed, kept, on_status).whole.hash; };
+  // The first run of a process makes the image of a restart, so only a second one can use it.
+  const bool may_copy_more =
+      !result.has_failed() && !result.starts.cold.empty() && sim::process::uses_copies();
+  const std::uint64_t copied = may_copy_more ? hash() : result.hash;
   const bool had_copies = sim::process::use_copies(false);
   const std::uint64_t cold = hash();
-  result.diverges = cold != result.hash;
-  result.diverges_from_copy = result.diverges && result.starts.copied > 0 && hash() == cold;
+  result.diverges = cold != result.hash || cold != copied;
+  result.diverges_from_copy =
+      result.diverges && (result.starts.copied > 0 || cold == result.hash) && hash() == cold;
   if (result.diverges && !result.diverges_from_copy && !result.was_preempted)
     result.difference = first_difference_of(scenario, seed);
   sim::process::use_copies(had_copies);
+}
+
+Runner real_runner() {
+  const auto baseline = [](const Scenario& fault_free,
+                           const OnStatus& on_status) -> Result<const Baseline*> {
+    const auto& prepared =
+        prepare_applications(sample(fault_free, baseline_seed).scenario, on_status);
+    if (!prepared) return Error(Errc::unsupported, prepared.error().text);
+    return &prepared->baselines.back();
+  };
+  return {run_and_check,  check_repetition,
+          baseline,       [] { sim::process::use_copies(false); },
+          run_in_workers, [](const std::string& message) { tell_pool(message); }};
 }
 
 }  // namespace faultline::harness

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/app/records/applications.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/run/python_hook.h"
 #include "sim/process/machine.h"
 
@@ -36,7 +36,7 @@ std::string variables_for(Debugger debugger) {
 
 // The variables are set by the command, because the set-up and the queries must not load an agent.
 Scenario with_debugger_agent(Scenario scenario, Debugger debugger) {
-  for (Program& program : spec_of(scenario).programs) {
+  for (Program& program : programs_of(scenario)) {
     if (program.role() != Role::client) continue;
     const std::string script = "export " + variables_for(debugger) + R"(; exec "$@")";
     program.command.insert(program.command.begin(), {"/bin/sh", "-c", script, "sh"});

@@ -4,29 +4,18 @@
 #include "harness/app/explain/diagnosis.h"
 #include "harness/app/explain/rules.h"
 #include "harness/app/explain/status.h"
-#include "harness/app/kafka/kafka_broker.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/queues/queue_broker.h"
-#include "harness/app/records/applications.h"
 #include "harness/app/system.h"
 
 namespace faultline::harness {
 namespace {
 
-/// Stands for the cluster in a test without Kafka.
-class NoCluster final : public KafkaDeployment {
- public:
-  NoCluster() {
-    broker_on = [](sim::NodeId) { return nullptr; };
-  }
-  void check() override {}
-  void report_unexpected_errors() override {}
-};
-
-// Kafka comes first, because the others add their ClientFacts to its own.
-std::vector<std::unique_ptr<MessageBroker>> brokers_of(Run& run, const KafkaDeployment& cluster,
+// The cluster comes first, because the others add their ClientFacts to its own.
+std::vector<std::unique_ptr<MessageBroker>> brokers_of(Run& run, Deployment* servers,
                                                        Dependencies& dependencies) {
   std::vector<std::unique_ptr<MessageBroker>> brokers = queue_brokers(run, dependencies);
-  if (has_brokers(run.scenario)) brokers.insert(brokers.begin(), kafka_broker(run, cluster));
+  if (servers != nullptr) brokers.insert(brokers.begin(), cluster().broker(run, *servers));
   return brokers;
 }
 
@@ -40,26 +29,26 @@ RunSetting for_scenario(RunSetting setting, const Scenario& scenario) {
   return setting;
 }
 
-class ApplicationsDeployment final : public KafkaDeployment {
+class ApplicationsDeployment final : public Deployment {
  public:
   /// Without a setting, `refusal` says why there is none.
   ApplicationsDeployment(Run& run, std::optional<RunSetting> setting, std::string refusal,
                          OnRunEnd on_end)
       : run_(run),
-        cluster_(has_brokers(run.scenario) ? deploy_brokers(run) : std::make_unique<NoCluster>()),
+        cluster_(has_brokers(run.scenario) ? cluster().system().deploy(run) : nullptr),
         on_end_(std::move(on_end)),
         refusal_(std::move(refusal)) {
-    broker_on = cluster_->broker_on;
     if (setting) {
       on_status_ = setting->on_status;
-      applications_.emplace(
-          run, for_scenario(*std::move(setting), run.scenario),
-          [&](Dependencies& dependencies) { return brokers_of(run, *cluster_, dependencies); });
+      applications_.emplace(run, for_scenario(*std::move(setting), run.scenario),
+                            [&](Dependencies& dependencies) {
+                              return brokers_of(run, cluster_.get(), dependencies);
+                            });
       return;
     }
 
     // The harness expects each node of the topology, although the run will not begin.
-    for (const Program& program : spec_of(run.scenario).programs) {
+    for (const Program& program : programs_of(run.scenario)) {
       for (const std::string& name : program.nodes()) run.add_node(name, [](Env&) {});
     }
   }
@@ -67,7 +56,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
   bool set_up() override {
     if (!applications_ || applications_->failure()) return false;
     if (on_status_) on_status_("starting the servers");
-    if (cluster_->set_up()) return applications_->set_up();
+    if (cluster_ == nullptr || cluster_->set_up()) return applications_->set_up();
     refusal_ = "the brokers did not start, or refused the topics; check the topics' names";
     return false;
   }
@@ -79,7 +68,8 @@ class ApplicationsDeployment final : public KafkaDeployment {
   void audit() override { applications_->audit(); }
 
   void check() override {
-    cluster_->report_unexpected_errors();
+    if (cluster_ != nullptr) cluster().report_errors(*cluster_);
+
     RunEnd end{applications_ ? applications_->traces() : std::vector<TracedApp>(),
                applications_ ? applications_->failure() : std::nullopt};
     if (!end.failure && !refusal_.empty())
@@ -87,34 +77,42 @@ class ApplicationsDeployment final : public KafkaDeployment {
     on_end_(run_, end);
   }
 
-  NodeNames resolve(std::string_view role) const override { return cluster_->resolve(role); }
+  NodeNames resolve(std::string_view role) const override {
+    return cluster_ != nullptr ? cluster_->resolve(role) : NodeNames();
+  }
 
   std::string server_with_id(std::int32_t id) const override {
     const std::string name = applications_->server_with_id(id);
-    return name.empty() ? cluster_->server_with_id(id) : name;
+    return name.empty() && cluster_ != nullptr ? cluster_->server_with_id(id) : name;
   }
 
   void on_fault(const FaultSpec& fault, const std::string& node) override {
-    if (!applications_->on_fault(fault, node)) cluster_->on_fault(fault, node);
+    if (!applications_->on_fault(fault, node) && cluster_ != nullptr)
+      cluster_->on_fault(fault, node);
   }
 
   void on_tick() override {
-    cluster_->on_tick();
+    if (cluster_ != nullptr) cluster_->on_tick();
     applications_->on_tick();
     if (!on_status_ || ticks_++ % ticks_per_status != 0) return;
 
-    const auto [trace, expectation] = applications_->traces().front();
-    on_status_(status_of(run_, trace, expectation,
-                         run_.is_over() ? applications_->awaited() : std::nullopt));
+    // The applications end in their order, so the status is that of the first one that has not.
+    for (const auto& [trace, expectation] : applications_->traces()) {
+      if (trace.ended == Time{})
+        return on_status_(status_of(run_, trace, expectation,
+                                    run_.is_over() ? applications_->awaited() : std::nullopt));
+    }
   }
 
-  void report_unexpected_errors() override { cluster_->report_unexpected_errors(); }
+  Deployment& of_servers() override { return cluster_ != nullptr ? *cluster_ : *this; }
+
   std::vector<std::uint64_t> abstract_states() const override {
-    return cluster_->abstract_states();
+    return cluster_ != nullptr ? cluster_->abstract_states() : std::vector<std::uint64_t>();
   }
 
   std::vector<reports::Row> status() const override {
-    std::vector<reports::Row> rows = cluster_->status();
+    std::vector<reports::Row> rows;
+    if (cluster_ != nullptr) rows = cluster_->status();
     if (!applications_) return rows;
 
     std::size_t records = 0;
@@ -134,7 +132,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
   static constexpr std::uint64_t ticks_per_status = 10;
 
   Run& run_;
-  const std::unique_ptr<KafkaDeployment> cluster_;
+  const std::unique_ptr<Deployment> cluster_;  // Null in a test without brokers.
   const OnRunEnd on_end_;
   std::string refusal_;
   OnStatus on_status_;

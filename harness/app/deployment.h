@@ -1,5 +1,5 @@
-// Puts a run of applications together: the Kafka cluster, and the applications with their
-// dependencies. This is where a broker is registered.
+// Puts a run of applications together: the cluster, and the applications with their
+// dependencies.
 #pragma once
 
 #include "harness/app/explain/run_result.h"

@@ -1,15 +1,12 @@
 // Builds the causal chain and the report of a run with applications. Both show the
 // applications' requests in all protocols.
-#include "harness/systems/kafka/explain/explainer.h"
+#include "harness/why/explainer.h"
 #include <algorithm>
-#include "harness/app/explain/mistakes.h"
 #include "harness/app/protocols/wire_protocol.h"
-#include "harness/app/records/channel.h"
 #include "harness/app/stack_trace.h"
 #include "harness/app/system.h"
 #include "harness/programs/service_manager.h"
 #include "harness/programs/url.h"
-#include "harness/systems/kafka/explain/subjects.h"
 
 namespace faultline::harness {
 namespace {
@@ -19,12 +16,13 @@ namespace {
 class ServerDecoder {
  public:
   ServerDecoder(const Scenario& scenario, reports::Decoder broker_decoder)
-      : broker_decoder_(std::move(broker_decoder)), brokers_(server_names(scenario).size()) {
-    for (const Program& program : spec_of(scenario).programs) {
-      protocols_[program.ready.port] = program.protocol;
-      for (const std::string& item : program.reads) {
-        if (const std::optional<Url> url = parse_url(IoChannel(item).text))
-          protocols_[url->address.port] = Protocol::http;
+      : broker_decoder_(std::move(broker_decoder)),
+        brokers_(cluster().system().topology(scenario).servers.size()) {
+    for (const Program& program : programs_of(scenario)) {
+      kinds_[program.ready.port] = &kind_of(program);
+      for (const IoChannel& item : program.reads) {
+        if (const std::optional<Url> url = parse_url(item.text))
+          kinds_[url->address.port] = kind_speaking("http");
       }
     }
   }
@@ -33,7 +31,9 @@ class ServerDecoder {
   std::optional<reports::Decoded> operator()(const sim::Flow& flow, Bytes pending) {
     if ((flow.to_server ? flow.to : flow.from).value() < brokers_)
       return broker_decoder_(flow, pending);
-    if (protocol_ == nullptr) protocol_ = make_wire_protocol(protocols_[flow.port]);
+    if (protocol_ == nullptr)
+      protocol_ =
+          kinds_.try_emplace(flow.port, kind_speaking("tcp")).first->second->make_wire(false);
 
     reports::Content content{
         .kind = std::to_string(pending.size()) + " bytes", .routine = true, .one_way = true};
@@ -65,7 +65,7 @@ class ServerDecoder {
 
   reports::Decoder broker_decoder_;
   std::size_t brokers_;
-  std::map<std::int64_t, Protocol> protocols_;  // The key is the port.
+  std::map<std::int64_t, const ServerKind*> kinds_;  // The key is the port.
   // The parser is created on first use, so that each connection's copy of this decoder gets its own
   // parser.
   std::shared_ptr<WireProtocol> protocol_;
@@ -85,21 +85,28 @@ FindingEvidence evidence_of(const checkers::Finding& finding, const RunResult& r
   return found == result.program.of_rule.end() ? FindingEvidence() : found->second;
 }
 
-class ApplicationExplainer final : public KafkaExplainer {
+const Explainer& of_cluster(const Scenario& scenario) {
+  static const Explainer general;
+  return has_brokers(scenario) ? *cluster().system().explainer() : general;
+}
+
+class ApplicationExplainer final : public Explainer {
  public:
   reports::Decoder add_event_sources(RunOptions& options, const Scenario& sampled) const override {
-    reports::Decoder decoder = KafkaExplainer::add_event_sources(options, sampled);
+    reports::Decoder decoder = of_cluster(sampled).add_event_sources(options, sampled);
     return has_programs(sampled) ? ServerDecoder(sampled, decoder) : decoder;
   }
 
   Violation violation_of(const checkers::Finding& finding, const RunResult& result) const override {
-    if (!has_programs(result.sampled)) return KafkaExplainer::violation_of(finding, result);
+    if (!has_programs(result.sampled))
+      return of_cluster(result.sampled).violation_of(finding, result);
 
     Violation violation = Explainer().violation_of(finding, result);
     // The output is checked at the end.
     violation.at = Time(result.simulated - result.set_up_time);
-    violation.fix = mistakes::fix_of(finding.variant);
+
     const FindingEvidence evidence = evidence_of(finding, result);
+    violation.fix = evidence.fix;
     violation.history = evidence.history;
     violation.decisive = evidence.decisive;
     return violation;
@@ -110,7 +117,7 @@ class ApplicationExplainer final : public KafkaExplainer {
   void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                    std::span<const RunEvent> events) const override {
     if (!has_programs(result.sampled))
-      return KafkaExplainer::focus_chain(violation, finding, result, events);
+      return of_cluster(result.sampled).focus_chain(violation, finding, result, events);
 
     std::set<std::string_view> told;
     for (const std::uint32_t index : finding.witness) {
@@ -127,8 +134,7 @@ class ApplicationExplainer final : public KafkaExplainer {
            .at = request.end - 1ns});
     }
     violation.interests = {{about_program()}};
-    if (finding.variant == mistakes::weak_acks.id)
-      violation.interests.push_back({about::partition(), Weight::alarming});
+    cluster().add_interests(finding.variant, violation);
   }
 
   std::optional<reports::StackTrace> stack_at(const DecisiveRequest& request,
@@ -141,13 +147,13 @@ class ApplicationExplainer final : public KafkaExplainer {
                                      const RunRecord& record,
                                      const reports::Explanation& explanation) const override {
     DiagramSources sources =
-        KafkaExplainer::add_diagram_sources(options, scenario, record, explanation);
+        of_cluster(scenario).add_diagram_sources(options, scenario, record, explanation);
     if (!has_programs(scenario)) return sources;
 
-    const auto fill = [&record, of_cluster = sources.fill](reports::Diagram& diagram,
-                                                           const RunResult& run,
-                                                           const checkers::Finding& finding) {
-      of_cluster(diagram, run, finding);
+    const auto fill = [&record, fill_cluster = sources.fill](reports::Diagram& diagram,
+                                                             const RunResult& run,
+                                                             const checkers::Finding& finding) {
+      if (has_brokers(run.sampled)) fill_cluster(diagram, run, finding);
 
       std::vector<reports::Mark> lines;
       for (const RunEvent& event : record.events) {

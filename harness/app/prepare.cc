@@ -9,9 +9,9 @@
 #include "harness/app/check/catch_up.h"
 #include "harness/app/dependencies/setup.h"
 #include "harness/app/deployment.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/plan/fault_plan.h"
 #include "harness/app/queues/recorded_input.h"
-#include "harness/app/records/applications.h"
 
 namespace faultline::harness {
 namespace {
@@ -72,15 +72,13 @@ OrFailure<Traces> run_baseline(const Scenario& fault_free, const RunSetting& set
   RunOptions options;
   options.on_built = [&](sim::World& world, Deployment&) {
     if (clock_step == Duration{}) return;
-    for (const Program& program : spec_of(fault_free).programs) {
+    for (const Program& program : programs_of(fault_free)) {
       for (const std::string& name : program.nodes())
         world.step_wall_clock(world.node_named(name), clock_step);
       // S3 refuses a query whose signature has another date.
-      for (const std::string& name : {std::string("query"), "query." + program.name}) {
-        const bool is_own = name != "query" || &program == applications_of(fault_free).front();
-        if (const sim::NodeId node = world.node_named(name); is_own && node != sim::no_node)
-          world.step_wall_clock(node, clock_step);
-      }
+      const sim::NodeId query = world.node_named(helper_node(fault_free, "query", program));
+      if (query != sim::no_node && program.role() == Role::client)
+        world.step_wall_clock(query, clock_step);
     }
   };
 
@@ -121,7 +119,7 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
                                                   const RunSetting& setting,
                                                   bool& has_other_behaviour) {
   Scenario slower = fault_free;  // Slower input reaches the program in different batches.
-  for (Program& program : spec_of(slower).programs) {
+  for (Program& program : programs_of(slower)) {
     if (program.input_time) *program.input_time *= 2;
   }
 
@@ -160,10 +158,9 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
 OrFailure<std::shared_ptr<const ServerData>> servers_for(const Scenario& fault_free) {
   // The shrinker and a hunt vary the cluster, which the set-up does not have.
   for (const auto& [scenario, prepared] : prepared_so_far()) {
-    if (prepared && spec_of(scenario).programs == spec_of(fault_free).programs)
-      return prepared->servers;
+    if (prepared && programs_of(scenario) == programs_of(fault_free)) return prepared->servers;
   }
-  return std::make_shared<const ServerData>(TRY(data_after_setup(spec_of(fault_free).programs)));
+  return std::make_shared<const ServerData>(TRY(data_after_setup(programs_of(fault_free))));
 }
 
 OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free, const OnStatus& on_status) {
@@ -192,9 +189,8 @@ OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free, const OnStat
 
   // A program may rely on the values of a sequence, as when its input names account 1. Then both
   // runs get the usual values, and the database alone says which columns are generated.
-  setting.advances_sequences =
-      std::ranges::any_of(spec_of(fault_free).programs,
-                          [](const Program& one) { return !one.advance_sequences.empty(); });
+  setting.advances_sequences = std::ranges::any_of(
+      programs_of(fault_free), [](const Program& one) { return !one.advance_sequences.empty(); });
   bool has_other_behaviour = false;
   OrFailure<std::vector<Baseline>> baselines =
       compare_two_runs(fault_free, setting, has_other_behaviour);
@@ -215,8 +211,7 @@ OrFailure<Prepared> prepare_irregular_input(const Scenario& fault_free, Prepared
 
   const Expectation& usual = plain.baselines.front().expectation;
   Expectation expectation = expect_of_irregular_input(usual, trace);
-  if (!applications_of(fault_free).front()->input_transactions)
-    expectation.output_from_aborted.clear();
+  if (!sole_application(fault_free)->input_transactions) expectation.output_from_aborted.clear();
 
   const bool counts = usual.program.guarantee != checkers::Guarantee::last_value &&
                       usual.program.confirms.empty() && !trace.client.begins_at_end;
@@ -289,7 +284,7 @@ Result<AppTrace> watch_application(const Scenario& sampled) {
   Scenario scenario = sampled;
   scenario.duration = 1s;
   const ScenarioInput input = TRY(input_of(scenario));
-  const ServerData servers = TRY(data_after_setup(spec_of(scenario).programs));
+  const ServerData servers = TRY(data_after_setup(programs_of(scenario)));
 
   Result<AppTrace> trace = Error(Errc::internal, "the run did not end");
   run_applications(sample(scenario, baseline_seed),
@@ -308,13 +303,11 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
   fault_free.duration = 1s;
   fault_free.network = sampled.network;
   fault_free.disk = sampled.disk;
-  spec_of(fault_free).like = spec_of(sampled).like;
-  spec_of(fault_free).cluster = spec_of(sampled).cluster;
-  spec_of(fault_free).topics = spec_of(sampled).topics;
-  spec_of(fault_free).programs = spec_of(sampled).programs;
+  cluster().copy_for_baseline(sampled, fault_free);
+  programs_of(fault_free) = programs_of(sampled);
+
   // These settings matter only under faults, so runs that differ in them share their baselines.
-  for (Topic& topic : spec_of(fault_free).topics) topic.config.erase("min.insync.replicas");
-  for (Program& program : spec_of(fault_free).programs) {
+  for (Program& program : programs_of(fault_free)) {
     program.settle_always = program.coalesce_timers = program.share_restarts = false;
     program.input_until.reset();
     program.input_waits.reset();
@@ -322,14 +315,14 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
   }
 
   Scenario of_plain_input = fault_free;
-  for (Program& program : spec_of(of_plain_input).programs)
+  for (Program& program : programs_of(of_plain_input))
     program.input_transactions = program.input_gaps = program.input_turns = false;
 
   const OrFailure<Prepared>& plain =
       cached(of_plain_input, [&] { return prepare_plain_input(of_plain_input, on_status); });
   if (!plain || of_plain_input == fault_free) return plain;
   return cached(fault_free, [&] {
-    return applications_of(fault_free).front()->input_turns
+    return sole_application(fault_free)->input_turns
                ? prepare_turns(fault_free, *plain, on_status)
                : prepare_irregular_input(fault_free, *plain, on_status);
   });

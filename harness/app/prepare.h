@@ -17,6 +17,8 @@ struct Prepared {
   std::size_t runs = 0;               // The number of runs that the baselines took.
 
   RunSetting setting() const;
+  /// Returns the number of records that the harness writes.
+  std::size_t input_size() const { return input->ids->keys.size(); }
 };
 
 /// The result is cached in this process and its forks. It does not depend on the scenario's faults.
@@ -24,7 +26,7 @@ struct Prepared {
 const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled,
                                                               const OnStatus& on_status = {});
 
-/// Makes one fault-free run of the first application, and checks nothing. Requires: the same.
+/// Makes one fault-free run, and checks nothing. Requires: the same, and one application.
 /// Errors: a server or the program cannot be started, or the input cannot be made.
 Result<AppTrace> watch_application(const Scenario& sampled);
 

@@ -6,11 +6,8 @@
 
 #include "base/text.h"
 #include "harness/app/dependencies/setup.h"
-#include "harness/app/kafka/error_codes.h"
-#include "harness/app/kafka/request_probes.h"
-#include "harness/app/protocols/sql_errors.h"
+#include "harness/app/protocols/sql.h"
 #include "harness/app/records/bad_records.h"
-#include "harness/app/records/channel.h"
 #include "harness/app/records/identity.h"
 #include "harness/app/system.h"
 #include "harness/programs/presets.h"
@@ -23,50 +20,51 @@ namespace {
 void check_sql_error(const std::string& path, const FaultParameters& fault, Problems& problems) {
   if (!fault.when.starts_with("before"))
     problems.add(path + ".when", "a database refuses a statement before it carries it out");
-  std::vector<std::string_view> known;
-  for (const SqlError& error : sql_errors::all) known.push_back(error.name);
-  if (sql_errors::named(fault.error) == nullptr)
-    problems.add(path + ".error", unknown_word("error of SQL", fault.error, known));
+  if (!fault.error.empty() && std::ranges::count(sql_errors, fault.error) == 0)
+    problems.add(path + ".error",
+                 unknown_word("error of SQL", fault.error, {sql_errors.begin(), sql_errors.end()}));
+}
+
+/// Returns the errors that the servers give to this request, or nullptr if none does.
+const RequestErrors* errors_at(const RequestKind& request) {
+  const RequestErrors* found = nullptr;
+  for (const ServerKind* kind : server_kinds()) {
+    if (found == nullptr || found->of_one_record.empty())
+      found = errors_of(*kind, request) != nullptr ? errors_of(*kind, request) : found;
+  }
+  return found;
 }
 
 void check_error_code(const std::string& path, const FaultParameters& fault, Problems& problems) {
-  const RequestProbes* target = probes_named(fault.when);
-  if (const RequestKind* kind = kind_with_probe(with_server_requests({}), fault.when)) {
-    if (is_sql(*kind)) return check_sql_error(path, fault, problems);
-    if (fault.when == request_kinds::mongo_write.before.name) {
-      if (fault.error != mongo_not_primary && fault.error != mongo_time_limit)
-        problems.add(path + ".error", unknown_word("error of MongoDB", fault.error,
-                                                   {mongo_not_primary, mongo_time_limit}));
-      return;
-    }
+  const RequestKind* kind = kind_with_probe(fault.when);
+  if (kind == nullptr || std::ranges::count(cluster().request_kinds(), kind) > 0)
+    return cluster().check_error(path, fault, problems);
+  if (is_sql(*kind)) return check_sql_error(path, fault, problems);
+
+  const RequestErrors* errors = errors_at(*kind);
+  if (is_http(*kind)) {
     const int status = fault.error.empty() ? 503 : integer_value<int>(fault.error).value_or(0);
-    if (!is_http(*kind))
-      problems.add(path + ".when",
-                   "only a request to a broker, in SQL or over HTTP can get an error response");
     if (status < 400 || status > 599)
       problems.add(path + ".error", "expected a status of HTTP from 400 to 599");
-    return;
+  } else if (errors == nullptr || fault.when != kind->before.name) {
+    problems.add(path + ".when",
+                 "only a request to a broker, in SQL or over HTTP can get an error response");
+  } else if (std::ranges::count(errors->once, fault.error) == 0 &&
+             fault.error != errors->of_one_record) {
+    problems.add(path + ".error", unknown_word("error of this request", fault.error,
+                                               {errors->once.front(), errors->of_one_record}));
   }
-
-  std::vector<std::string_view> known;
-  for (const InjectedError& error : injected_errors()) {
-    const bool is_of_request = target == nullptr || target->api == error.api;
-    if (is_of_request && std::ranges::count(known, to_string(error.code)) == 0)
-      known.push_back(to_string(error.code));
-  }
-
-  if (!fault.error.empty() && std::ranges::count(known, fault.error) == 0)
-    problems.add(path + ".error",
-                 unknown_word(target == nullptr ? "error code" : "error code of this request",
-                              fault.error, known));
 }
 
 void check_topic(const std::string& path, const FaultParameters& fault, const Scenario& scenario,
                  Problems& problems) {
   std::vector<std::string_view> known;
-  for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
-  for (const std::string& item : applications_of(scenario).front()->reads) {
-    if (is_queue(scenario, item)) known.push_back(item);
+  const std::map<std::string, std::int64_t> topics = cluster().topics_in(scenario);
+  for (const auto& [name, partitions] : topics) known.push_back(name);
+  for (const Program& program : programs_of(scenario)) {
+    for (const IoChannel& item : program.reads) {
+      if (is_queue(scenario, item)) known.push_back(item.item);
+    }
   }
   if (!fault.topic.empty() && std::ranges::count(known, fault.topic) == 0)
     problems.add(path + ".topic", unknown_word("topic", fault.topic, known));
@@ -83,22 +81,26 @@ void check_change(const std::string& path, const FaultParameters& fault, FaultKi
         path + ".form",
         "expected malformed, tombstone, empty, unknown-schema, too-large, 'missing /MEMBER' "
         "or 'mistyped /MEMBER'");
-  const auto can_change = [&](const std::string& item) {
-    return is_topic(item) || (is_queue(scenario, item) && kind != FaultKind::add_partition &&
-                              all.front()->enqueue.empty());
+  const auto has_input_to_change = [&](const Program* one) {
+    return std::ranges::any_of(one->reads, [&](const IoChannel& item) {
+      return item.is_topic() ||
+             (is_queue(scenario, item) && kind != FaultKind::add_partition && one->enqueue.empty());
+    });
   };
-  if (changes_input(kind) && std::ranges::none_of(all.front()->reads, can_change))
-    problems.add(path + ".kind", "the first application reads no topic");
+  if (changes_input(kind) && std::ranges::none_of(all, has_input_to_change))
+    problems.add(path + ".kind", "no application reads a topic");
   if (kind == FaultKind::add_instance &&
       std::ranges::none_of(all, [](const Program* one) { return one->spare > 0; }))
     problems.add(path + ".kind", "no program has an instance to add; set spare = 1");
   const bool hits_one_record =
       kind == FaultKind::refuse_record || (has_form && kind == FaultKind::lasting_error);
-  const RequestKind* request = kind_with_probe(with_server_requests({}), fault.when);
+  const RequestKind* request = kind_with_probe(fault.when);
+  const RequestErrors* errors = request != nullptr ? errors_at(*request) : nullptr;
   if (hits_one_record &&
-      (request == nullptr || !can_refuse_record(*request) || fault.when != request->before.name))
-    problems.add(path + ".when",
-                 "expected 'before SQL write', 'before HTTP write' or 'before MongoDB write'");
+      (errors == nullptr || errors->of_one_record.empty() || fault.when != request->before.name))
+    problems.add(
+        path + ".when",
+        "expected the moment before a write, such as 'before SQL write' or 'before HTTP write'");
 }
 
 void check_faults_of_program(const Scenario& scenario, Problems& problems) {
@@ -107,7 +109,8 @@ void check_faults_of_program(const Scenario& scenario, Problems& problems) {
     if (kind && gives_error(*kind)) check_error_code(path, fault, problems);
     check_topic(path, fault, scenario, problems);
     if (kind) check_change(path, fault, *kind, scenario, problems);
-    if (kind == FaultKind::unresolved_names && applications_of(scenario).front()->real_time)
+    if (kind == FaultKind::unresolved_names &&
+        std::ranges::any_of(programs_of(scenario), &Program::real_time))
       problems.add(path + ".kind", "in real time the program has the machine's own resolver");
   };
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
@@ -120,7 +123,7 @@ class ProgramChecker {
  public:
   ProgramChecker(const Scenario& scenario, std::size_t index, Problems& problems)
       : scenario_(scenario),
-        all_(spec_of(scenario).programs),
+        all_(programs_of(scenario)),
         program_(all_[index]),
         path_(item_path("program", index)),
         problems_(problems) {}
@@ -129,6 +132,8 @@ class ProgramChecker {
     require(program_.role() != Role::final, "role",
             "role = \"final\" is not supported here. To read the final state, add sh:COMMAND to "
             "`writes`");
+    check_kind("protocol", program_.protocol, false);
+    if (!program_.built_in.empty()) check_kind("built_in", program_.built_in, true);
     check_addresses("addresses", program_.addresses);
     check_addresses("broker_addresses", program_.broker_addresses);
     for (const auto& [name, value] : program_.exports) check_template("exports", value.text);
@@ -136,9 +141,9 @@ class ProgramChecker {
 
     check_application();
     check_identity();
-    for (const std::string& item : program_.reads) check_channel("reads", item);
-    for (const std::string& item : program_.writes) check_channel("writes", item);
-    for (const std::string& item : program_.dead_letter) check_channel("dead_letter", item);
+    for (const IoChannel& item : program_.reads) check_channel("reads", item);
+    for (const IoChannel& item : program_.writes) check_channel("writes", item);
+    for (const IoChannel& item : program_.dead_letter) check_channel("dead_letter", item);
     for (const std::string& item : program_.setup) {
       const Result<SetupStep> step = parse_setup_step(item, all_);
       if (!step) require(false, "setup", step.error().detail);
@@ -164,18 +169,27 @@ class ProgramChecker {
     if (!filled) require(false, key, filled.error().detail);
   }
 
+  void check_kind(std::string_view key, const std::string& value, bool is_built_in) {
+    std::vector<std::string_view> known;
+    for (const ServerKind* kind : server_kinds()) {
+      if (is_built_in ? kind->make_built_in != nullptr : !kind->protocol.empty())
+        known.push_back(is_built_in ? kind->name : kind->protocol);
+    }
+    require(std::ranges::count(known, value) > 0, key, unknown_word("name", value, known));
+  }
+
   void check_server() {
     require(ApplicationKeys(program_) == ApplicationKeys(), "role",
             "a program without `reads` or `writes` is a server; an application needs one of them, "
             "or role = \"client\"");
     check_template("query", program_.query);
     check_template("script", program_.script);
-    require(program_.responses.empty() || program_.built_in == BuiltIn::http, "responses",
+    require(program_.responses.empty() || program_.is_mock_server(), "responses",
             "only a mock server has responses");
     for (const std::string& rule : program_.responses)
       require(parse_response_rule(rule).has_value(), "responses",
               "expected METHOD /PATH STATUS [BODY], got '" + rule + "'");
-    if (program_.built_in == BuiltIn::none)
+    if (program_.built_in.empty())
       return check_program(program_, true, template_names(all_, program_), path_, problems_);
 
     ProgramSpec only_readiness;
@@ -187,8 +201,7 @@ class ProgramChecker {
   void check_application() {
     require(!program_.command.empty() && !program_.command.front().empty(), "command",
             "expected a program and its arguments");
-    require(program_.init.empty() && program_.ready == Readiness() &&
-                program_.built_in == BuiltIn::none,
+    require(program_.init.empty() && program_.ready == Readiness() && program_.built_in.empty(),
             "role", "only a server has `init`, `ready` and `built_in`");
     require(program_.setup.empty() || all_.size() > 1, "setup",
             "this option prepares the servers of --with. Files for the program can be made before "
@@ -222,8 +235,8 @@ class ProgramChecker {
             "this cannot be combined with last-value or confirmations");
   }
 
-  void check_channel(std::string_view key, const std::string& item) {
-    const IoChannel channel(item);
+  void check_channel(std::string_view key, const IoChannel& channel) {
+    const std::string& item = channel.item;
     const bool is_input = key == "reads";
     if (channel.kind == IoChannel::Kind::printed)
       return require(key == "writes" && !item.empty(), key, "expected a topic");
@@ -249,10 +262,10 @@ class ProgramChecker {
                      "a request may fail, so the last values are not known");
     }
 
-    if (is_queue(scenario_, item)) return check_queue_channel(key, item);
+    if (is_queue(scenario_, channel)) return check_queue_channel(key, channel);
 
     const Program* server = program_named(scenario_, channel.prefix);
-    const bool is_mock_server = server != nullptr && server->built_in == BuiltIn::http && !is_input;
+    const bool is_mock_server = server != nullptr && server->is_mock_server() && !is_input;
     require(is_mock_server || !channel.text.empty() || (is_input && !program_.input.empty()), key,
             "expected a statement after the colon");
     if (channel.kind == IoChannel::Kind::command || is_mock_server) return;
@@ -267,13 +280,13 @@ class ProgramChecker {
     if (server == nullptr)
       return require(false, key,
                      unknown_word("server", channel.prefix, known) + " (--with adds one)");
-    require(!server->query.empty(), key,
-            "'" + server->name +
-                "' has no `query`, and its `protocol` is not amqp, redis or nats; use sh:COMMAND");
+    require(
+        !server->query.empty(), key,
+        "'" + server->name + "' has no `query`, and its `protocol` has no queues; use sh:COMMAND");
   }
 
-  void check_queue_channel(std::string_view key, const std::string& item) {
-    const std::string name = IoChannel(item).text;
+  void check_queue_channel(std::string_view key, const IoChannel& channel) {
+    const std::string& name = channel.text;
     require(!name.empty(), key, "expected the name of a queue after the colon");
     if (key == "reads") {
       require(program_.input_time != Duration{}, "input_time",
@@ -285,32 +298,33 @@ class ProgramChecker {
     // The harness would take the messages away from their reader.
     for (const Program* other : applications_of(scenario_)) {
       const bool is_own_entry = other == &program_ && key == "reads";
-      require(is_own_entry || std::ranges::count(other->reads, item) == 0, key,
-              "'" + item + "' is also read by " + other->name +
+      require(is_own_entry || !has_item(other->reads, channel.item), key,
+              "'" + channel.item + "' is also read by " + other->name +
                   ". Leave a queue between two applications out of both `reads` and `writes`");
     }
   }
 
   void check_topic_channel(std::string_view key, const std::string& topic) {
     std::vector<std::string_view> topics;
-    for (const Topic& known : spec_of(scenario_).topics) topics.push_back(known.name);
+    const std::map<std::string, std::int64_t> known = cluster().topics_in(scenario_);
+    for (const auto& [name, partitions] : known) topics.push_back(name);
     require(std::ranges::count(topics, topic) > 0, key, unknown_word("topic", topic, topics));
     if (key == "reads") return;
 
-    require(std::ranges::count(program_.reads, topic) == 0, key,
+    require(!has_item(program_.reads, topic), key,
             "'" + topic + "' is also read, so its records prove nothing");
     for (const Program* earlier : applications_of(scenario_)) {
       if (earlier == &program_) break;
-      require(std::ranges::count(earlier->reads, topic) == 0, key,
+      require(!has_item(earlier->reads, topic), key,
               "'" + topic + "' closes a cycle; leave it out here and in " + earlier->name);
-      require(std::ranges::count(earlier->writes, topic) == 0, key,
+      require(!has_item(earlier->writes, topic), key,
               earlier->name + " writes '" + topic + "' too; name it only in the later one");
     }
   }
 
   void check_identity() {
     const bool is_last_value = program_.guarantee == checkers::Guarantee::last_value;
-    const bool prints = std::ranges::count(program_.writes, standard_output) > 0;
+    const bool prints = has_item(program_.writes, standard_output);
     require(!program_.ordered || !is_last_value, "ordered",
             "last-value checks only the last record of each key");
     require(!is_last_value || !prints || !program_.id.empty(), "id",
@@ -347,19 +361,15 @@ class ProgramChecker {
 
 }  // namespace
 
-void ApplicationSystem::check_programs(const Scenario& scenario, Problems& problems) const {
-  const KafkaSpec& spec = spec_of(scenario);
+void ApplicationSystem::check(const Scenario& scenario, Problems& problems) const {
+  cluster_.check(scenario, problems);
+  const std::vector<Program>& programs = programs_of(scenario);
+  if (programs.empty() || !problems.all_was_read()) return;
   if (applications_of(scenario).empty())
     return problems.add("program", "expected an application, which has `reads` or `writes`");
-  const bool has_other_clients = !spec.producers.empty() || !spec.consumers.empty() ||
-                                 !spec.admins.empty() || !spec.groups.empty() ||
-                                 !spec.pipelines.empty();
-  if (has_other_clients || !spec.properties.empty())
-    problems.add("program",
-                 "a scenario with applications has no other clients, and no [[property]]");
-
-  check_names(spec.programs, problems);
-  for (std::size_t index = 0; index < spec.programs.size(); ++index)
+  cluster().check_tables(scenario, problems);
+  check_names(programs, problems);
+  for (std::size_t index = 0; index < programs.size(); ++index)
     ProgramChecker(scenario, index, problems).check();
   check_faults_of_program(scenario, problems);
 }

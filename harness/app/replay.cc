@@ -4,27 +4,12 @@
 #include <csignal>
 
 #include "harness/app/deployment.h"
-#include "harness/app/explain/explanation.h"
+#include "harness/app/explain/requests.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/prepare.h"
-#include "harness/app/records/applications.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
-namespace {
-
-/// Calls `report` for each request that has received its response since the last call. `next` and
-/// `open` hold the state between the calls.
-template <class Request>
-void for_each_finished(const std::deque<Request>& all, std::size_t& next,
-                       std::vector<std::size_t>& open, const auto& report) {
-  while (next < all.size()) open.push_back(next++);
-  std::erase_if(open, [&](std::size_t index) {
-    if (all[index].responded) report(all[index]);
-    return all[index].responded.has_value();
-  });
-}
-
-}  // namespace
 
 Replay::Replay(const Scenario& scenario, std::uint64_t seed, Listener listener)
     : sampled_(sample(scenario, seed)), listener_(std::move(listener)) {}
@@ -113,19 +98,25 @@ void Replay::add_event(std::string node, std::string text) {
 }
 
 void Replay::add_finished_requests() {
-  const std::vector<TracedApp> all = applications_->traces();
-  requests_.resize(all.size());
-  for (std::size_t index = 0; index < all.size(); ++index) {
-    const AppTrace& trace = all[index].trace;
-    const auto report = [&](const auto& request) {
-      const reports::Operation operation = operation_of(trace, request);
-      add_event(operation.lane, operation.text);
-    };
+  const auto add_finished = [this](Requests& known, std::size_t count, const auto& request_at) {
+    while (known.next < count) known.open.push_back(known.next++);
+    std::erase_if(known.open, [&](std::size_t index) {
+      const LoggedRequest request = request_at(index);
+      if (request.responded && request.id != nullptr)
+        add_event(request.operation.lane, request.operation.text);
+      return request.responded.has_value();
+    });
+  };
 
-    Requests& known = requests_[index];
-    for_each_finished(wire_of(trace).exchanges, known.next_exchange, known.open_exchanges, report);
-    for_each_finished(trace.calls, known.next_call, known.open_calls, [&](const ServerCall& call) {
-      if (!call.is_idle || !call.returned.empty()) report(call);
+  for (const TracedApp& application : applications_->traces()) {
+    const AppTrace& trace = application.trace;
+    for (const std::shared_ptr<ServerLog>& log : trace.logs)
+      add_finished(requests_[log.get()], log->request_count(),
+                   [&](std::size_t index) { return log->request(trace, index); });
+    add_finished(requests_[&trace], trace.calls.size(), [&](std::size_t index) {
+      const ServerCall& call = trace.calls[index];
+      return !call.is_idle || !call.returned.empty() ? logged(trace, call)
+                                                     : LoggedRequest{.responded = call.responded};
     });
   }
 }

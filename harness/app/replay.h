@@ -74,12 +74,10 @@ class Replay {
     std::optional<Duration> time{};
     std::optional<std::size_t> event_count{};
   };
-  /// The requests of one application that have not been looked at, or have had no response yet.
+  /// The requests of one log that have not been looked at, or have had no response yet.
   struct Requests {
-    std::size_t next_exchange = 0;
-    std::size_t next_call = 0;
-    std::vector<std::size_t> open_exchanges;
-    std::vector<std::size_t> open_calls;
+    std::size_t next = 0;
+    std::vector<std::size_t> open;
   };
 
   RunOptions listeners();
@@ -96,7 +94,7 @@ class Replay {
 
   Choice choice_;
   std::vector<ReplayEvent> events_;
-  std::vector<Requests> requests_;
+  std::map<const void*, Requests> requests_;  // The key is the log.
   bool has_begun_ = false;
   bool is_stopped_ = false;
   bool is_at_end_ = false;

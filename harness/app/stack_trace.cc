@@ -8,11 +8,10 @@
 #include <sstream>
 
 #include "harness/app/deployment.h"
-#include "harness/app/explain/explanation.h"
+#include "harness/app/explain/requests.h"
 #include "harness/app/explain/thread_dump.h"
-#include "harness/app/kafka/request_probes.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/prepare.h"
-#include "harness/app/records/applications.h"
 #include "harness/app/records/text.h"
 #include "harness/campaign/program_files.h"
 #include "harness/campaign/worker_pool.h"
@@ -23,14 +22,10 @@ namespace {
 /// Returns whether the replay has sent the same request at that occurrence. The code that dumps the
 /// threads takes some time to load, so the replay may have gone another way.
 bool has_sent(const AppTrace& trace, const DecisiveRequest& request) {
-  const auto is_it = [&](const auto& one, const RequestKind* kind) {
-    return kind != nullptr && kind->before.name == request.probe &&
-           one.occurrence == request.occurrence && request_text(one) == request.text;
-  };
-  return std::ranges::any_of(wire_of(trace).exchanges,
-                             [&](const Exchange& one) { return is_it(one, probes_of(one.api)); }) ||
-         std::ranges::any_of(trace.calls,
-                             [&](const ServerCall& one) { return is_it(one, one.kind); });
+  return std::ranges::any_of(requests_in(trace), [&](const LoggedRequest& one) {
+    return one.kind != nullptr && one.kind->before.name == request.probe &&
+           one.occurrence == request.occurrence && one.name == request.text;
+  });
 }
 
 /// Returns "+" and the lines of the dump, or an empty string if the request was not sent.

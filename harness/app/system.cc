@@ -4,9 +4,8 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 #include "harness/app/deployment.h"
-#include "harness/app/explain/mistakes.h"
+#include "harness/app/explain/causes.h"
 #include "harness/app/explain/rules.h"
-#include "harness/app/kafka/request_probes.h"
 #include "harness/app/plan/fault_kinds.h"
 #include "harness/app/plan/fault_plan.h"
 #include "harness/app/plan/retarget.h"
@@ -14,32 +13,32 @@
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/built_in_scenarios.h"
+#include "sim/process/command.h"
 
 namespace faultline::harness {
 namespace {
 
 Catalog with_applications(Catalog catalog) {
-  for (const RequestKind* kind : with_server_requests(kafka_request_kinds()))
+  for (const RequestKind* kind : all_request_kinds())
     catalog.probes.insert(catalog.probes.end(), {&kind->before, &kind->after});
   catalog.probes.push_back(&restore_probe);
   catalog.rules.assign(program_rules::all().begin(), program_rules::all().end());
-  catalog.scenarios.assign(built_in_scenarios().begin(), built_in_scenarios().end());
+
   return catalog;
 }
 
 }  // namespace
 
-ApplicationSystem::ApplicationSystem() : KafkaSystem(with_applications(kafka_catalog())) {}
+ApplicationSystem::ApplicationSystem() : System(with_applications(cluster().catalog())) {}
 
 Topology ApplicationSystem::topology(const Scenario& scenario) const {
-  Topology topology = KafkaSystem::topology(scenario);
+  Topology topology = cluster_.topology(scenario);
   if (!has_programs(scenario)) return topology;
 
-  add_programs(topology, spec_of(scenario).programs);
+  if (has_servers(scenario)) topology.files.clear();
+  add_programs(topology, programs_of(scenario));
   topology.sets.push_back({"all programs", topology.programs, true});
-  topology.has_turns = std::ranges::any_of(spec_of(scenario).programs, &Program::input_turns);
-  if (topology.servers != server_names(scenario)) topology.files.clear();
+  topology.has_turns = std::ranges::any_of(programs_of(scenario), &Program::input_turns);
 
   // A program resolves only the names that its machine knew at startup, so no broker can be
   // renamed.
@@ -63,15 +62,14 @@ std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
   // applied.
   for (const checkers::RuleSet* set : {&program_rules::runs, &program_rules::output})
     run.count(*set, 0);
-  return KafkaSystem::deploy(run);
+  return cluster_.deploy(run);
 }
 
 bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
   const bool is_request_probe =
-      probe.name == restore_probe.name ||
-      kind_with_probe(with_server_requests(kafka_request_kinds()), probe.name) != nullptr;
+      probe.name == restore_probe.name || kind_with_probe(probe.name) != nullptr;
   return probe.on_client ? is_request_probe == has_programs(scenario)
-                         : KafkaSystem::can_reach(probe, scenario);
+                         : cluster_.can_reach(probe, scenario);
 }
 
 Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
@@ -83,8 +81,8 @@ Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
 }
 
 void ApplicationSystem::copy_unwritten(const Scenario& original, Scenario& copy) const {
-  const std::vector<Program>& programs = spec_of(original).programs;
-  for (Program& program : spec_of(copy).programs) {
+  const std::vector<Program>& programs = programs_of(original);
+  for (Program& program : programs_of(copy)) {
     const auto same = std::ranges::find(programs, program.name, &Program::name);
     if (same != programs.end()) program.passed_values = same->passed_values;
   }
@@ -93,26 +91,40 @@ void ApplicationSystem::copy_unwritten(const Scenario& original, Scenario& copy)
 std::vector<Scenario> ApplicationSystem::retargeted(const Scenario& saved) const {
   if (!has_programs(saved)) return {};
   return retarget(saved,
-                  prepare_applications(harness::sample(saved, baseline_seed).scenario)->baselines,
-                  with_server_requests(kafka_request_kinds()));
+                  prepare_applications(harness::sample(saved, baseline_seed).scenario)->baselines);
+}
+
+std::vector<Scenario> ApplicationSystem::variants_of(const Scenario& profile) const {
+  return has_programs(profile) ? cluster().client_profiles(profile) : std::vector{profile};
+}
+
+std::string ApplicationSystem::missing_program(const Scenario& profile) const {
+  for (const Program* program : applications_of(profile)) {
+    if (!sim::process::find_executable({program->command, {}, program->directory}))
+      return program->command.front();
+  }
+  return {};
 }
 
 std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sampled) const {
   std::vector<std::string> words;
-  for (const Program& program : spec_of(sampled).programs) {
+  for (const Program& program : programs_of(sampled)) {
     if (program.role() == Role::server) words.push_back("with " + program.name);
     if (program.role() == Role::client)
       words.insert(words.end(), {fmt::format("{}", fmt::join(program.command, " ")),
                                  std::string(name_of(program.guarantee))});
   }
 
-  std::ranges::move(KafkaSystem::settings_in_words(sampled), std::back_inserter(words));
+  std::ranges::move(cluster_.settings_in_words(sampled), std::back_inserter(words));
   return words;
 }
 
 void mask_secrets_of(const Scenario& scenario) {
-  std::vector<std::string> secrets = secrets_of(spec_of(scenario).programs);
-  std::erase_if(secrets, [](const std::string& id) { return !mistakes::fix_of(id).empty(); });
+  std::vector<std::string> secrets = secrets_of(programs_of(scenario));
+  for (const Fix& fix : general_fixes()) std::erase(secrets, fix.id);
+  for (const ServerKind* kind : server_kinds()) {
+    for (const Fix& fix : kind->fixes) std::erase(secrets, fix.id);
+  }
   if (secrets.empty()) return;
 
   // Other tools read these names in a result.

@@ -15,22 +15,43 @@ constexpr ScenarioFile preset_files[] = {
 #include "presets.inc"
 };
 
-Result<Program> preset_named(std::string_view name) {
-  if (name == "postgresql") name = "postgres";
-  if (name == "mysql") name = "mariadb";
-  if (name == "amqp") name = "rabbitmq";
-  if (name == "minio") name = "s3";
-  if (name == "elasticsearch") name = "opensearch";
-  if (name == "mongo") name = "mongodb";
-  if (name == "amqps" || name == "rediss" || name == "tls")
-    return Error(Errc::invalid_argument,
-                 "Faultline cannot read a queue's protocol inside TLS. Give the program a URL with "
-                 "amqp://, redis:// or nats://");
-  if (name == "https") name = "http";
+struct ProgramsFile {
+  std::vector<Program> programs;
+  // Only a preset has these: its other names, and the schemes of its URLs with TLS.
+  std::vector<std::string> aliases;
+  std::vector<std::string> tls_schemes;
+};
 
+Result<ProgramsFile> read_programs_file(std::string_view text, std::string_view file,
+                                        bool is_preset) {
+  const ParsedToml parsed = parse_toml(text);
+  if (!parsed.problems.empty())
+    return Error(Errc::invalid_argument, to_string(parsed.problems.front(), file));
+
+  ProgramsFile read;
+  Fields fields;
+  fields.add("program", read.programs, required);
+  if (is_preset) fields.add("aliases", read.aliases);
+  if (is_preset) fields.add("tls_schemes", read.tls_schemes);
+
+  Problems problems;
+  fields.read({problems, parsed.root, ""});
+  const std::vector<Problem> found = std::move(problems).take();
+  if (!found.empty()) return Error(Errc::invalid_argument, to_string(found.front(), file));
+  return read;
+}
+
+Result<Program> preset_named(std::string_view name) {
   std::vector<std::string_view> known;
   for (const ScenarioFile& file : preset_files) {
-    if (file.path == name) return TRY(read_programs(file.text, name)).front();
+    const ProgramsFile preset = TRY(read_programs_file(file.text, file.path, true));
+    if (file.path == name || std::ranges::count(preset.aliases, name) > 0)
+      return preset.programs.front();
+    if (std::ranges::count(preset.tls_schemes, name) > 0)
+      return Error(Errc::invalid_argument,
+                   "Faultline cannot read a queue's protocol inside TLS. Give the program a URL "
+                   "with " +
+                       preset.programs.front().protocol + "://");
     known.push_back(file.path);
   }
   return Error(Errc::invalid_argument, unknown_word("server", name, known));
@@ -60,7 +81,7 @@ Result<Program> preset_for(std::string_view word) {
     return Error(Errc::invalid_argument, "expected " + std::string(word.substr(0, end)) +
                                              "://[USER:PASSWORD@]HOST[:PORT][/DATABASE]");
   Program program = TRY(preset_named(url ? url->scheme : word));
-  const bool is_mock_server = program.built_in == BuiltIn::http;
+  const bool is_mock_server = program.is_mock_server();
   if (!url && is_mock_server)
     return Error(Errc::invalid_argument,
                  "name the mock server by its URL, such as http://payments:8080");
@@ -89,26 +110,17 @@ Result<Program> preset_for(std::string_view word) {
       program.parameters[name] = {value};
   }
 
-  static const RE2 replica_set(R"([?&]replicaSet=([\w-]+))");
-  if (program.parameters.contains("replica_set"))
-    RE2::PartialMatch(options, replica_set, &program.parameters["replica_set"].text);
+  // The option replicaSet=NAME sets the parameter replica_set.
+  for (auto& [name, value] : program.parameters) {
+    std::string option = name;
+    if (std::erase(option, '_') > 0)
+      RE2::PartialMatch(options, "(?i)[?&]" + option + R"(=([\w-]+))", &value.text);
+  }
   return program;
 }
 
 Result<std::vector<Program>> read_programs(std::string_view text, std::string_view file) {
-  const ParsedToml parsed = parse_toml(text);
-  if (!parsed.problems.empty())
-    return Error(Errc::invalid_argument, to_string(parsed.problems.front(), file));
-
-  std::vector<Program> programs;
-  Fields fields;
-  fields.add("program", programs, required);
-  Problems problems;
-  fields.read({problems, parsed.root, ""});
-
-  const std::vector<Problem> found = std::move(problems).take();
-  if (!found.empty()) return Error(Errc::invalid_argument, to_string(found.front(), file));
-  return programs;
+  return TRY(read_programs_file(text, file, false)).programs;
 }
 
 }  // namespace faultline::harness

@@ -1,5 +1,5 @@
 // Presets are the servers that `--with NAME` and `use = "NAME"` can select. Each preset is an
-// ordinary [[program]] in the folder servers/.
+// ordinary [[program]] in app/servers/NAME/server.toml.
 #pragma once
 
 #include "base/result.h"

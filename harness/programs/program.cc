@@ -27,32 +27,6 @@ EnumNames<Role> names_of(Role) {
   return names;
 }
 
-EnumNames<Protocol> names_of(Protocol) {
-  using enum Protocol;
-  static constexpr auto names =
-      std::to_array<std::pair<Protocol, std::string_view>>({{tcp, "tcp"},
-                                                            {postgres, "postgres"},
-                                                            {mysql, "mysql"},
-                                                            {redis, "redis"},
-                                                            {http, "http"},
-                                                            {amqp, "amqp"},
-                                                            {nats, "nats"},
-                                                            {s3, "s3"},
-                                                            {opensearch, "opensearch"},
-                                                            {mongodb, "mongodb"}});
-  return names;
-}
-
-EnumNames<BuiltIn> names_of(BuiltIn) {
-  using enum BuiltIn;
-  static constexpr auto names =
-      std::to_array<std::pair<BuiltIn, std::string_view>>({{none, "none"},
-                                                           {http, "http"},
-                                                           {schema_registry, "schema-registry"},
-                                                           {zookeeper, "zookeeper"}});
-  return names;
-}
-
 EnumNames<Suspect> names_of(Suspect) {
   static constexpr auto names = std::to_array<std::pair<Suspect, std::string_view>>(
       {{Suspect::program, "program"}, {Suspect::broker, "broker"}});
@@ -77,6 +51,23 @@ NodeNames Program::nodes() const {
   NodeNames names;
   for (std::int64_t i = 0; i < count + spare; ++i) names.push_back(name + "-" + std::to_string(i));
   return names;
+}
+
+Channels Program::outputs() const {
+  Channels all = writes;
+  for (const IoChannel& channel : dead_letter) {
+    if (!has_item(all, channel.item)) all.push_back(channel);
+  }
+  return all;
+}
+
+const IoChannel& Program::output(std::string_view item) const {
+  static const IoChannel printed;
+  for (const Channels* channels : {&writes, &dead_letter}) {
+    const auto found = std::ranges::find(*channels, item, &IoChannel::item);
+    if (found != channels->end()) return *found;
+  }
+  return printed;
 }
 
 void describe(Fields& fields, Program& program) {
@@ -180,7 +171,7 @@ void add_programs(Topology& topology, std::span<const Program> programs) {
 
 ExternalProgram external_program(const Program& program) {
   std::string text = external_program(static_cast<const ProgramSpec&>(program)).description;
-  if (program.built_in != BuiltIn::none) text += "the built-in server " + program.name;
+  if (!program.built_in.empty()) text += "the built-in server " + program.name;
   for (const auto& [variable, value] : program.exports)
     text += "\nwhich exports " + shell_quote(variable + "=" + value.text);
   for (const std::string& script :
@@ -190,12 +181,12 @@ ExternalProgram external_program(const Program& program) {
   for (const std::string& step : program.setup) text += "\nafter the set-up " + step;
 
   // Any channel but a topic may be a command.
-  for (const std::vector<std::string>* channels :
-       {&program.reads, &program.writes, &program.dead_letter}) {
-    for (const std::string& channel : *channels) {
-      if (channel.find(':') != std::string::npos) text += "\nbeside " + channel;
+  for (const Channels* channels : {&program.reads, &program.writes, &program.dead_letter}) {
+    for (const IoChannel& channel : *channels) {
+      if (!channel.is_topic() && !channel.is_printed()) text += "\nbeside " + channel.item;
     }
   }
+
   if (!program.enqueue.empty()) text += "\nafter the command " + program.enqueue;
   if (!program.input_template.empty()) text += "\nwith the input " + program.input_template;
   if (!program.input.empty())

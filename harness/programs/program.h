@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checkers/output_guarantee.h"
+#include "harness/programs/channel.h"
 #include "harness/programs/program_spec.h"
 
 namespace faultline::harness {
@@ -22,30 +23,6 @@ enum class Role : std::uint8_t {
   final,
 };
 EnumNames<Role> names_of(Role);
-
-/// The protocol separates the traffic into requests, so that a fault can wait for a particular
-/// request. With `tcp`, each burst of bytes is a request.
-enum class Protocol : std::uint8_t {
-  tcp,
-  postgres,
-  mysql,
-  redis,
-  http,
-  amqp,
-  nats,
-  s3,
-  opensearch,
-  mongodb
-};
-EnumNames<Protocol> names_of(Protocol);
-
-inline bool is_over_http(Protocol protocol) {
-  return protocol == Protocol::http || protocol == Protocol::s3 || protocol == Protocol::opensearch;
-}
-
-/// These servers are a part of Faultline, and need no command.
-enum class BuiltIn : std::uint8_t { none, http, schema_registry, zookeeper };
-EnumNames<BuiltIn> names_of(BuiltIn);
 
 /// Says who is blamed for a finding.
 enum class Suspect : std::uint8_t { program, broker };
@@ -66,8 +43,10 @@ EnumNames<Warning> names_of(Warning);
 
 /// These keys say what a program offers to the applications beside it.
 struct ServiceKeys {
-  Protocol protocol = Protocol::tcp;
-  BuiltIn built_in = BuiltIn::none;
+  /// The protocol separates the traffic into requests, so that a fault can wait for a particular
+  /// request. With "tcp", each burst of bytes is a request. See app/model/server_kind.h.
+  std::string protocol = "tcp";
+  std::string built_in;  // Names a server that is a part of Faultline, and needs no command.
   /// Each HOST:PORT is routed to `ready.port`, or to PORT itself if `ready.port` is unset.
   std::vector<std::string> addresses;
   Named<ConfigText> exports;  // The other programs get these variables. The values are templates.
@@ -95,10 +74,9 @@ struct ApplicationKeys {
   std::string tls_ca;  // The path at which the program finds the certificate of the TLS authority.
   bool login = false;  // The brokers accept the login in $FAULTLINE_LOGIN.
 
-  // The items of these three lists are channels (app/records/channel.h).
-  std::vector<std::string> reads;
-  std::vector<std::string> writes;
-  std::vector<std::string> dead_letter;  // An input that arrives here is not expected in `writes`.
+  Channels reads;
+  Channels writes;
+  Channels dead_letter;  // An input that arrives here is not expected in `writes`.
 
   checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
   bool ordered = false;
@@ -156,6 +134,11 @@ struct Program : ProgramSpec, ServiceKeys, ApplicationKeys {
   }
   /// Returns: "NAME-0", "NAME-1" and so on. The spare instances come last.
   NodeNames nodes() const;
+  bool is_mock_server() const { return built_in == "http"; }
+  /// Returns `writes`, followed by any additional items of `dead_letter`.
+  Channels outputs() const;
+  /// Returns the output with this item. That is standard output if the program has no such one.
+  const IoChannel& output(std::string_view item) const;
 
   bool operator==(const Program&) const = default;
 };

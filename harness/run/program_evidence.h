@@ -25,6 +25,7 @@ struct FindingEvidence {
   std::optional<DecisiveRequest> decisive;
   /// The first error that the baseline does not have, as an index into RunResult::operations.
   std::optional<std::uint32_t> first_error;
+  std::string fix;
 };
 
 struct PrintedLine {

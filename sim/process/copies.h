@@ -14,6 +14,7 @@ namespace faultline::sim::process {
 
 /// Copies are on at first. Returns: the earlier setting.
 bool use_copies(bool is_on);
+bool uses_copies();
 
 /// Returns whether a copy has failed since use_copies(). The attempt has used up process ids and
 /// may have written files, so that run was not the cold one.

@@ -2,14 +2,13 @@
 // as its requests in each protocol.
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
-#include "harness/app/dependencies/schema_registry.h"
-#include "harness/app/explain/explanation.h"
 #include "harness/app/protocols/debugger_wire.h"
 #include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/queues/queue_log.h"
 #include "harness/app/records/comparison.h"
 #include "harness/app/records/input_line.h"
 #include "harness/app/records/rows.h"
+#include "harness/app/servers/schema-registry/schema_registry.h"
 #include "harness/campaign/secret_mask.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/app/check/pending.h"
-#include "harness/app/records/channel.h"
 
 namespace faultline::harness {
 namespace {
@@ -71,9 +70,12 @@ Expectation expect_again(Expectation before, const AppTrace& baseline) {
   next.progress = baseline.progress;
   next.batch_size = largest_batch_in(baseline);
 
-  next.empty_outputs = {program.writes.begin(), program.writes.end()};
+  next.empty_outputs.clear();
+  for (const IoChannel& output : program.writes) {
+    if (!has_item(program.dead_letter, output.item)) next.empty_outputs.insert(output.item);
+  }
   for (const WrittenRecord& record : baseline.written) next.empty_outputs.erase(record.output);
-  for (const std::string& output : program.dead_letter) next.empty_outputs.erase(output);
+
   if (std::ranges::count(baseline.output, "", &checkers::OutputRecord::topic) > 0)
     next.empty_outputs.erase(std::string(standard_output));
 

@@ -20,7 +20,7 @@ OutputNames names_in(const std::vector<OutputRecord>& records) {
 }
 
 bool is_declared_dead_letter(const Expectation& expectation, const std::string& output) {
-  return std::ranges::count(expectation.program.dead_letter, output) > 0;
+  return has_item(expectation.program.dead_letter, output);
 }
 
 bool has_any_input(const OutputRecord& record, const std::set<std::size_t>& inputs) {

@@ -63,11 +63,11 @@ const InputCommit* premature_commit(const AppTrace& trace, Period period) {
   };
   if (acknowledged && first_after(*acknowledged) != commits.begin())
     return &*std::prev(first_after(*acknowledged));
-  const auto outage = std::ranges::find_if(
-      trace.outages, [&](const auto& one) { return period.contains(one.second); });
+  const auto outage =
+      std::ranges::find_if(trace.outages, [&](const auto& one) { return period.contains(one.to); });
   if (!has_untraced_output || outage == trace.outages.end()) return nullptr;
 
-  const auto& [from, to] = *outage;
+  const auto& [from, to, server] = *outage;
   const auto commit = first_after(from + commit_delay);
   return commit != commits.end() && commit->sent < to ? &*commit : nullptr;
 }

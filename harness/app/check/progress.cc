@@ -43,19 +43,18 @@ void ProgressMonitor::tick(Time now, bool can_serve, bool has_all_output) {
   const bool is_waiting = has_input_waiting(trace_, expectation_);
   const bool has_new_work = !std::exchange(had_input_waiting_, is_waiting) && is_waiting;
   if (!is_waiting || has_new_work) backlog_since_ = now;
-  trace_.longest_backlog_time = std::max(trace_.longest_backlog_time, now - backlog_since_);
-  if (has_advanced || !can_serve || (has_new_work && !trace_.input_ended))
-    trace_.last_progress = now;
+  own_.longest_backlog_time = std::max(trace_.longest_backlog_time, now - backlog_since_);
+  if (has_advanced || !can_serve || (has_new_work && !trace_.input_ended)) own_.last_progress = now;
 
   const bool waits = trace_.last_progress < now && has_work(now, has_all_output);
   const Duration length = trace_.skipped.between(waits_since_, now);
-  Standstill& longest = trace_.longest_standstill;
+  Standstill& longest = own_.longest_standstill;
   if (waits && length > longest.length) longest = {waits_since_, length};
   if (waits) return;
 
   if (longest.began == waits_since_ && !longest.ended) longest.ended = now;
   if (has_advanced && waits_since_ >= trace_.began)
-    trace_.longest_delay = std::max(trace_.longest_delay, length);
+    own_.longest_delay = std::max(trace_.longest_delay, length);
   waits_since_ = now;
 }
 

@@ -19,7 +19,7 @@ class ProgressMonitor {
  public:
   /// Requires: both arguments outlive this object.
   ProgressMonitor(AppTrace& trace, const Expectation& expectation)
-      : trace_(trace), expectation_(expectation) {}
+      : trace_(trace), own_(trace), expectation_(expectation) {}
 
   /// Updates the trace's last progress and its standstills. Call this ten times a second.
   void tick(Time now, bool can_serve, bool has_all_output);
@@ -29,7 +29,8 @@ class ProgressMonitor {
   bool has_new_output();
   bool has_taken_input();
 
-  AppTrace& trace_;
+  const AppTrace& trace_;
+  ProgressTrace& own_;
   const Expectation& expectation_;
 
   // The ids that have counted as progress, and how far the trace has been searched for them.

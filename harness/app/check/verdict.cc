@@ -116,7 +116,8 @@ AppVerdict check(std::span<const TracedApp> applications, std::size_t index) {
     verdict.late =
         set_late_records_aside(trace, verdict.has_settled, verdict.difference, program.guarantee);
     if (trace.client.is_stopped_by_library)
-      verdict.difference.doubts.insert({Doubt::Kind::stopped_by_library});
+      verdict.difference.doubts.insert(
+          {Doubt::Kind::stopped_by_library, std::string(trace.client.library_bug)});
   }
   verdict.warnings = warnings_in(trace, expectation, verdict);
 

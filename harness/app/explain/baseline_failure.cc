@@ -8,10 +8,7 @@
 #include <set>
 
 #include "harness/app/check/baselines.h"
-#include "harness/app/dependencies/addresses.h"
-#include "harness/app/explain/hints.h"
-#include "harness/app/explain/queue_cause.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/trace/server_log.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
@@ -34,9 +31,8 @@ std::string interference_in(const AppTrace& seen) {
   std::string text;
   if (!versions.empty())
     text += fmt::format(
-        " The brokers have refused {}, as Kafka 4 does. Upgrade the client, or let it negotiate "
-        "its "
-        "versions.",
+        " The brokers have refused {}, as the current release of their product does. Upgrade the "
+        "client, or let it negotiate its versions.",
         listed({versions.begin(), versions.end()}));
   if (!responses.empty())
     text += fmt::format(
@@ -60,29 +56,33 @@ std::string obstacles_in(const AppTrace& seen) {
   if (!seen.requests.refused.empty())
     text += " Use --input-template to change the body of the requests.";
   if (!seen.last_server_error.empty()) text += " " + seen.last_server_error + ".";
-  if (RE2::PartialMatch(seen.last_server_error, R"((role|database) ".*" does not exist)"))
-    text += " Use --with postgres://USER@HOST/DATABASE to create it.";
-  if (RE2::PartialMatch(seen.last_server_error, "(relation|Table) .* exist"))
-    text += " Use --setup to create the tables.";
-  if (RE2::PartialMatch(seen.last_server_error, "NOT_FOUND - no (queue|exchange)"))
-    text +=
-        " Check the name, or create it with --setup 'rabbitmq:queue NAME' or 'rabbitmq:exchange "
-        "NAME TYPE'.";
-  if (RE2::PartialMatch(seen.last_server_error, "said: (stream|consumer) not found"))
-    text +=
-        " Check the name, or create it with --setup 'nats:stream NAME SUBJECT' or 'nats:consumer "
-        "STREAM NAME'.";
+  std::set<std::string_view> advice;
+  for (const ServerKind* kind : server_kinds()) {
+    for (const Need& need : kind->needs) {
+      if (RE2::PartialMatch(seen.last_server_error, need.error) &&
+          advice.insert(need.advice).second)
+        text += fmt::format(" {}", need.advice);
+    }
+  }
   return text;
+}
+
+std::string hint_from_logs(const Program& program, const AppTrace& seen, bool is_certain) {
+  for (const std::shared_ptr<ServerLog>& log : seen.logs) {
+    const ServerLog::Hint hint = log->hint(program, seen);
+    if (!hint.text.empty() && hint.is_certain == is_certain) return hint.text;
+  }
+  return {};
 }
 
 /// Returns a hint about why the program produced no output.
 std::string why_nothing(const Program& program, const AppTrace& seen) {
-  if (std::string hint = hint_from_brokers(program, seen); !hint.empty()) return hint;
+  if (std::string hint = hint_from_logs(program, seen, false); !hint.empty()) return hint;
   if (seen.has_finished && !program.reads.empty() &&
       seen.starts.back().ended < seen.input_ended.value_or(no_deadline))
     return "It exited before its input arrived. Pass --input-time 0s to write the input before the "
            "program starts.";
-  if (!program.id.empty() && std::ranges::count(program.writes, standard_output) > 0)
+  if (!program.id.empty() && has_item(program.writes, standard_output))
     return "Check that --id matches its lines.";
   if (!seen.written_before.empty()) return "The rows were the same before its start.";
   if (!seen.written.empty() && program.confirms.empty())
@@ -141,7 +141,7 @@ bool has_written_nothing(const Program& program, const AppTrace& seen) {
   const auto contents_of = [&](const std::vector<WrittenRecord>& records) {
     std::multiset<std::pair<std::string_view, std::string_view>> contents;
     for (const WrittenRecord& record : records) {
-      if (std::ranges::count(program.dead_letter, record.output) == 0)
+      if (!has_item(program.dead_letter, record.output))
         contents.emplace(record.output, record.value);
     }
     return contents;
@@ -180,10 +180,7 @@ BaselineCheck check_confirmations(const AppTrace& seen) {
 }
 
 std::string advice_on_difference(const Program& program) {
-  const auto is_command = [](const std::string& output) {
-    return IoChannel(output).kind == IoChannel::Kind::command;
-  };
-  if (program.count > 1 && std::ranges::any_of(program.writes, is_command))
+  if (program.count > 1 && std::ranges::any_of(program.writes, &IoChannel::is_command))
     return "A command sees only the files of the first instance";
   if (!program.id.empty())
     return "Check that --id finds a part that stays the same. Where it finds nothing, the whole "
@@ -275,8 +272,8 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
     return BaselineFailure(
         Kind::cannot_test,
         fmt::format(
-            "the program talks to {}, which Faultline cannot read. It reads AMQP 0-9-1 and the "
-            "protocols of Redis and NATS, all without TLS",
+            "the program talks to {}, which Faultline cannot read. docs/applications/reference.md "
+            "lists the protocols that it reads, all without TLS",
             listed({unreadable.begin(), unreadable.end()})));
 
   const std::string crashes = crashes_in(seen);
@@ -304,7 +301,7 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
     return BaselineFailure(
         Kind::cannot_test,
         seen.unreadable_output->detail + (obstacles.empty() ? "" : "\n" + obstacles.substr(1)));
-  if (const std::string hint = is_empty ? hint_from_queues(program, seen) : ""; !hint.empty())
+  if (const std::string hint = is_empty ? hint_from_logs(program, seen, true) : ""; !hint.empty())
     return BaselineFailure(
         Kind::cannot_test,
         fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",

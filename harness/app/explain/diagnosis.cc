@@ -6,15 +6,12 @@
 #include <map>
 #include <set>
 
-#include "harness/app/explain/cause.h"
-#include "harness/app/explain/explanation.h"
-#include "harness/app/explain/mistakes.h"
+#include "harness/app/explain/follower.h"
 #include "harness/app/explain/output_files.h"
+#include "harness/app/explain/requests.h"
 #include "harness/app/explain/rules.h"
 #include "harness/app/explain/warnings.h"
-#include "harness/app/kafka/request_probes.h"
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/model/applications.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
@@ -40,17 +37,11 @@ class VerdictReporter {
 
   void add_operations() {
     std::vector<reports::Operation>& operations = run_.result.operations;
-    const auto add = [&](const void* request, reports::Operation operation) {
+    for (const LoggedRequest& request : requests_) {
+      operation_of_[request.id] = static_cast<std::uint32_t>(operations.size());
+      reports::Operation& operation = operations.emplace_back(request.operation);
       operation.begin = run_.since_begin(operation.begin);
       operation.end = run_.since_begin(operation.end);
-      operation_of_[request] = static_cast<std::uint32_t>(operations.size());
-      operations.push_back(std::move(operation));
-    };
-
-    for (const Exchange& exchange : wire_of(seen_).exchanges)
-      add(&exchange, operation_of(seen_, exchange));
-    for (const ServerCall& call : seen_.calls) {
-      if (!call.is_idle || !call.error.empty()) add(&call, operation_of(seen_, call));
     }
   }
 
@@ -110,13 +101,12 @@ class VerdictReporter {
           {"requests_failed", "failed requests", verdict_.excuses.unconfirmed}, false);
   }
 
-  bool is_broker_suspected() const { return program_.suspect == Suspect::broker; }
-
   // Returns the given explanation, which blames the program. If the broker is the suspect, returns
-  // the brokers' responses for `record` instead.
-  Explanation explained(const OutputRecord& record,
+  // its responses for `record` instead.
+  Explanation explained(const OutputRecord* record,
                         const Explanation& as_mistake_of_program) const {
-    return is_broker_suspected() ? responses_to(seen_, record) : as_mistake_of_program;
+    if (program_.suspect != Suspect::broker || seen_.logs.empty()) return as_mistake_of_program;
+    return seen_.logs.front()->responses(seen_, record).value_or(as_mistake_of_program);
   }
 
   std::string share_of(std::size_t records) const {
@@ -130,7 +120,7 @@ class VerdictReporter {
     const OutputRecord& late = seen_.output[difference_.reordered.front()];
     report(program_rules::reordered,
            share_of(difference_.reordered.size()) + " came after later records of their keys",
-           explained(late, follower().explain_disorder(late)));
+           explained(&late, follower().explain_disorder(late)));
   }
 
   void report_stall() {
@@ -138,14 +128,12 @@ class VerdictReporter {
     result_.has_stalled_until_healing = !verdict_.is_stuck;
     if (!verdict_.is_stuck)
       return report(program_rules::stalled, standstill_text(longest.length),
-                    explain_standstill(seen_, longest));
+                    explain_standstill(seen_));
 
     std::string impact = standstill_text(seen_.skipped.between(seen_.last_progress, seen_.ended));
     if (const std::size_t missing = verdict_.late + difference_.lost.size(); missing > 0)
       impact += ", and has not written " + share_of(missing);
-    report(
-        program_rules::stalled, impact,
-        is_broker_suspected() ? last_responses(seen_) : explain_stall(seen_, seen_.last_progress));
+    report(program_rules::stalled, impact, explained(nullptr, explain_stall(seen_)));
   }
 
   /// Describes the unexpected record that may have replaced a missing one.
@@ -170,33 +158,21 @@ class VerdictReporter {
     return text;
   }
 
-  /// The baseline differs from a run with this one fault in nothing else.
-  void blame_bad_record(Explanation& loss) const {
-    if (!seen_.disturbance.bad_input || run_.scenario.faults.size() != 1) return;
-    loss.text += fmt::format("{} only fault was {}", loss.text.empty() ? "the" : ". The",
-                             seen_.disturbance.bad_text);
-    const bool has_lived_on = loss.mistake.empty() || loss.mistake == mistakes::ignored_error.id ||
-                              loss.mistake == mistakes::ignored_failure.id;
-    if (has_lived_on) loss.mistake = mistakes::lost_with_bad_record.id;
-  }
-
   void report_missing() {
     if (!difference_.lost.empty()) {
       const OutputRecord& first = required_[difference_.lost.front()];
       Explanation explanation = follower().explain_loss(first);
       // A record that looks lost may be there in another form, unless its history has a cause.
-      if (explanation.mistake.empty()) {
+      if (explanation.fix == nullptr) {
         if (std::optional<std::string> other = other_form_of(first)) explanation.text = *other;
       }
-
-      blame_bad_record(explanation);
 
       const std::string outputs = program_.confirms.empty()
                                       ? outputs_text(required_, difference_.lost)
                                       : channels_text(program_.writes);
       report(program_rules::lost,
              fmt::format("{} never reached {}", share_of(difference_.lost.size()), outputs),
-             explained(first, explanation));
+             explained(&first, explanation));
     }
 
     if (difference_.wrong_last.empty()) return;
@@ -209,7 +185,7 @@ class VerdictReporter {
            fmt::format("{} ended with a wrong value, such as {} with {} instead of {}",
                        share_of(difference_.wrong_last.size()), quoted_bytes(wrong.key),
                        quoted_bytes(wrong.id), quoted_bytes(right.id)),
-           explained(wrong, follower().explain_wrong(wrong)));
+           explained(&wrong, follower().explain_wrong(wrong)));
   }
 
   void report_surplus() {
@@ -219,7 +195,7 @@ class VerdictReporter {
       report(program_rules::duplicated,
              fmt::format("{} reached {} twice", share_of(difference_.duplicated.size()),
                          outputs_text(seen_.output, difference_.duplicated)),
-             explained(copy, follower().explain_duplicate(copy)));
+             explained(&copy, follower().explain_duplicate(copy)));
     }
 
     if (difference_.unexpected.empty()) return;
@@ -229,12 +205,12 @@ class VerdictReporter {
     });
     std::string noun = is_last_value() ? "key" : "record";
     if (is_row) noun = "row";
-    report(
-        program_rules::unexpected,
-        fmt::format("{} has {} that the baseline does not have, such as {}",
-                    channels_text({extra.topic}), counted(std::ssize(difference_.unexpected), noun),
-                    quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
-        explained(extra, follower().explain_wrong(extra)));
+    report(program_rules::unexpected,
+           fmt::format("{} has {} that the baseline does not have, such as {}",
+                       program_.output(extra.topic).in_words(),
+                       counted(std::ssize(difference_.unexpected), noun),
+                       quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
+           explained(&extra, follower().explain_wrong(extra)));
   }
 
   void report_warnings() {
@@ -270,68 +246,55 @@ class VerdictReporter {
     known->count += metric.count;
   }
 
-  static std::string outputs_text(const std::vector<OutputRecord>& records,
-                                  const std::vector<std::size_t>& indices) {
+  std::string outputs_text(const std::vector<OutputRecord>& records,
+                           const std::vector<std::size_t>& indices) const {
     std::set<std::string> outputs;
-    for (const std::size_t index : indices) outputs.insert(records[index].topic);
-    return channels_text({outputs.begin(), outputs.end()});
+    for (const std::size_t index : indices)
+      outputs.insert(program_.output(records[index].topic).in_words());
+    return listed({outputs.begin(), outputs.end()});
   }
 
   const RecordFollower& follower() {
     ENSURE(expectation_.baseline != nullptr);
-    return follower_ ? *follower_ : follower_.emplace(seen_, *expectation_.baseline);
+    return follower_ ? *follower_
+                     : follower_.emplace(seen_, expectation_, run_.scenario.faults.size() == 1);
   }
 
   /// Returns the first error response that the baseline does not have, as an operation.
   std::optional<std::uint32_t> first_error() const {
-    const AppTrace& baseline = *expectation_.baseline;
-    std::optional<std::pair<Time, std::uint32_t>> first;
-    const auto consider = [&](const auto& request, bool is_usual) {
-      if (is_usual || !operation_of_.contains(&request)) return;
-      if (!first || *request.responded < first->first)
-        first = {*request.responded, operation_of_.at(&request)};
-    };
+    std::set<std::string> usual{""};
+    for (const LoggedRequest& one : requests_in(*expectation_.baseline)) usual.insert(one.error);
 
-    std::set<std::pair<protocol::ApiKey, protocol::ErrorCode>> usual_codes;
-    for (const Exchange& one : wire_of(baseline).exchanges) usual_codes.emplace(one.api, one.error);
-    for (const Exchange& one : wire_of(seen_).exchanges) {
-      if (one.error != protocol::ErrorCode::none)
-        consider(one, usual_codes.contains({one.api, one.error}));
+    const LoggedRequest* first = nullptr;
+    for (const LoggedRequest& one : requests_) {
+      if (!usual.contains(one.error) && (first == nullptr || one.responded < first->responded))
+        first = &one;
     }
-    std::set<std::string_view> usual_errors;
-    for (const ServerCall& call : baseline.calls) usual_errors.insert(call.error);
-    for (const ServerCall& call : seen_.calls) {
-      if (call.kind != nullptr && !call.error.empty())
-        consider(call, usual_errors.contains(call.error));
-    }
-    return first ? std::optional(first->second) : std::nullopt;
+    return first != nullptr ? std::optional(operation_of_.at(first->id)) : std::nullopt;
   }
 
   std::optional<DecisiveRequest> decisive_request(const Explanation& explanation) const {
-    const auto [exchange, call] = explanation.decisive;
-    if (exchange != nullptr)
-      return DecisiveRequest{seen_.starts[exchange->start].node,
-                             std::string(probes_of(exchange->api)->before.name),
-                             exchange->occurrence, request_text(*exchange)};
-    if (call == nullptr || call->kind == nullptr) return std::nullopt;
-    return DecisiveRequest{seen_.starts[call->start].node, std::string(call->kind->before.name),
-                           call->occurrence, request_text(*call)};
+    const auto found = std::ranges::find(requests_, explanation.decisive, &LoggedRequest::id);
+    if (found == requests_.end() || found->kind == nullptr) return std::nullopt;
+    return DecisiveRequest{found->operation.lane, std::string(found->kind->before.name),
+                           found->occurrence, found->name};
   }
 
   void report(std::string_view rule, const std::string& impact, const Explanation& explanation) {
+    const Fix fix = explanation.fix != nullptr ? *explanation.fix : Fix();
     const AppFinding& found = result_.findings.emplace_back(
-        AppFinding{std::string(rule), where() + impact, explanation.text,
-                   std::string(explanation.mistake), program_.name});
+        AppFinding{std::string(rule), where() + impact, explanation.text, std::string(fix.id),
+                   program_.name, text_of(fix, seen_.libraries)});
     checkers::Finding finding{
         .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
 
     std::set<std::uint32_t> witness;
-    for (const Exchange* exchange : explanation.witness) witness.insert(operation_of_.at(exchange));
-    for (const ServerCall* call : explanation.calls) {
-      if (operation_of_.contains(call)) witness.insert(operation_of_.at(call));
+    for (const RequestId request : explanation.witness) {
+      if (operation_of_.contains(request)) witness.insert(operation_of_.at(request));
     }
+
     const FindingEvidence evidence{explanation.history, decisive_request(explanation),
-                                   first_error()};
+                                   first_error(), found.fix};
     if (evidence.first_error) witness.insert(*evidence.first_error);
     run_.result.program.of_rule.try_emplace(found.rule, evidence);
     finding.witness.assign(witness.begin(), witness.end());
@@ -349,7 +312,8 @@ class VerdictReporter {
   const AppVerdict verdict_;
   const std::vector<OutputRecord>& required_;
   const checkers::OutputDifference& difference_;
-  std::map<const void*, std::uint32_t> operation_of_;  // The key is an exchange or a call.
+  const std::vector<LoggedRequest> requests_ = requests_in(seen_);
+  std::map<RequestId, std::uint32_t> operation_of_;
   std::optional<RecordFollower> follower_;
   bool has_failed_ = false;
 };

@@ -2,7 +2,7 @@
 //
 // The verdict depends only on check/. The explanation comes from the network traffic: who fetched,
 // sent and committed the first wrong record. The variant of the finding is the known mistake that
-// fits that explanation (mistakes.h).
+// fits that explanation (causes.h).
 #pragma once
 
 #include <span>

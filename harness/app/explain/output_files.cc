@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "harness/app/records/channel.h"
 #include "harness/app/records/text.h"
 
 namespace faultline::harness {

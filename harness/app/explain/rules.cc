@@ -28,10 +28,11 @@ std::span<const checkers::Rule> program_rules::all() {
        "the program retries each send until the cluster has acknowledged it", source},
       {crashed, safety, "program", "the program does not exit with an error", source},
       {stalled, liveness, "program",
-       "while the cluster is available, the program makes progress within its client's timeouts",
+       "while its servers are available, the program makes progress within its client's timeouts",
        source},
       {standstill, liveness, "program",
-       "while the cluster is available, the program makes progress within a session timeout plus a "
+       "while its servers are available, the program makes progress within a session timeout plus "
+       "a "
        "request timeout",
        source},
       {blocked, liveness, "program",
@@ -49,7 +50,7 @@ std::span<const WarningInfo> warning_infos() {
       {Warning::rewind, program_rules::rewound,
        "it re-read committed records, or its committed offset moved backwards"},
       {Warning::standstill, program_rules::standstill,
-       "it made no progress for minutes, although the cluster was available"},
+       "it made no progress for minutes, although its servers were available"},
       {Warning::hang, program_rules::hung, "it had not exited 30 s after SIGTERM"},
       {Warning::stopped_commits, program_rules::commits_stopped,
        "it wrote all its output, but did not commit its last input"},

@@ -18,6 +18,7 @@ struct AppFinding {
   std::string cause{};   // "it committed offset 20 of in-0, and ...". It may be empty.
   std::string mistake{};
   std::string application{};
+  std::string fix{};
 
   std::string text() const { return cause.empty() ? impact : impact + ": " + cause; }
 };
@@ -66,7 +67,7 @@ struct AppRunResult {
   std::string difference{};         // Where two such runs differ.
   bool diverges_from_copy = false;  // A copy has failed, or has changed the hash.
 
-  /// See ../search_worker.h. A run with a shortcut is never reported as a failure.
+  /// See search/worker.h. A run with a shortcut is never reported as a failure.
   bool took_shortcut = false;
   bool was_batched = false;
   bool was_coalesced = false;

@@ -5,137 +5,81 @@
 #include <algorithm>
 
 #include "base/shell_quote.h"
-#include "harness/app/explain/history.h"
-#include "harness/app/explain/library_errors.h"
-#include "harness/app/explain/mistakes.h"
-#include "harness/app/explain/queue_cause.h"
-#include "harness/app/kafka/exchanges.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/explain/follower.h"
+#include "harness/app/explain/requests.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
 namespace {
 
+/// Returns the last request that was sent until then. With `has_failed`, the last that got an
+/// error.
+std::optional<LoggedRequest> last_request(const AppTrace& seen, Time until, bool has_failed) {
+  std::optional<LoggedRequest> last;
+  for (LoggedRequest& one : requests_in(seen)) {
+    if (one.operation.begin <= until && (!has_failed || !one.error.empty()) &&
+        (!last || last->operation.begin <= one.operation.begin))
+      last = std::move(one);
+  }
+  return last;
+}
+
 ExplainedWarning explain_crash(const AppTrace& seen) {
   const ProgramStart& first = *std::ranges::find_if(seen.starts, &ProgramStart::has_crashed);
   const std::int64_t crashes = std::ranges::count_if(seen.starts, &ProgramStart::has_crashed);
   Explanation cause{"it " + how_it_ended(first) + last_line_of(first)};
-  if (const Exchange* failed = last_error_before(seen, *first.ended)) cause.witness = {failed};
+  if (const auto failed = last_request(seen, *first.ended, true)) cause.witness = {failed->id};
   return {"the program crashed " + counted(crashes, "time"), cause};
 }
 
-ExplainedWarning explain_rewind(const AppTrace& seen) {
-  const Rewind& rewind = wire_of(seen).rewinds.front();
-  return {"the program went back in " + rewind.partition,
-          {fmt::format("it {} offset {} after offset {} was committed",
-                       rewind.is_commit ? "committed" : "fetched from", rewind.offset,
-                       rewind.committed)}};
-}
-
-ExplainedWarning explain_long_standstill(const AppTrace& seen) {
-  const std::optional<Explanation> of_library =
-      seen.client.is_stopped_by_library ? find_forgotten_offset_fetch(seen) : std::nullopt;
-  return {standstill_text(seen.longest_standstill.length),
-          of_library.value_or(explain_standstill(seen, seen.longest_standstill))};
-}
-
-ExplainedWarning explain_stopped_commits(const AppTrace& seen) {
-  const auto last = std::find_if(seen.input.rbegin(), seen.input.rend(), [](const FedRecord& one) {
-    return !one.is_request() && !one.is_acknowledged;
-  });
-  if (!last->has_offset())
-    return {"the program has left messages unacknowledged",
-            cause_of_waiting_input(seen).value_or(Explanation())};
-  const std::string& partition = last->receipt.queue;
-  const std::int64_t offset = last->receipt.position;
-  return {"the program has stopped committing",
-          {fmt::format("its offset of {} stays at {}, and its input ends at {}", partition,
-                       wire_of(seen).committed_offset(partition), offset + 1)}};
-}
-
-ExplainedWarning explain_failed_sends(const AppTrace& seen, const Expectation& expectation) {
-  // A send that times out in the client's queue never reaches the wire, and is never confirmed.
-  const std::vector<FailedSend> failed = abandoned_sends(seen);
-  if (failed.empty()) {
-    const std::set<std::string> ids = unconfirmed_ids(seen, expectation);
-    if (ids.empty()) return {"a send failed"};
-    return {counted(std::ssize(ids), "send") + " failed",
-            {"it never confirmed " + quoted_bytes(*ids.begin())}};
-  }
-
-  const FailedSend& first = failed.front();
-  const std::string response =
-      first.exchange->responded ? std::string(to_string(first.batch->error)) : "no response";
-  const Explanation as_seen{
-      fmt::format("it sent {} to {}, received {}, and never sent it again",
-                  quoted_bytes(first.record->id), first.batch->partition, response),
-      {},
-      {first.exchange}};
-  return {counted(std::ssize(failed), "send") + " failed",
-          find_library_error(seen).value_or(as_seen)};
-}
-
-ExplainedWarning explain_aborted_input(const AppTrace& seen, const Expectation& expectation) {
-  const std::vector<checkers::OutputRecord>& surplus = expectation.output_from_aborted;
-  const std::string example =
-      "it wrote " + quoted_bytes(surplus.front().id) + " for an input that was never committed";
-  Explanation cause{example + ", because it fetches with isolation.level=read_uncommitted",
-                    mistakes::read_uncommitted.id};
-  if (!seen.client.reads_aborted)
-    cause = {example + ". It asks for read_committed, so " + wire_of(seen).library_text() +
-                 " should have dropped that input",
-             mistakes::aborted_delivered.id};
-  return {counted(std::ssize(surplus), "record") + " came from aborted transactions", cause};
-}
-
 ExplainedWarning explain_blocked(const AppTrace& seen) {
-  const Disturbance& disturbance = seen.disturbance;
   const auto is_waiting = [](const FedRecord& one) { return !one.is_acknowledged; };
   const auto first = std::ranges::find_if(seen.input, is_waiting);
-  const bool is_queue = first != seen.input.end() && queue_log_of(seen, &*first) != nullptr;
-  const std::string impact = counted(std::ranges::count_if(seen.input, is_waiting), "record") +
-                             " of its input stayed " +
-                             (is_queue ? "unacknowledged" : "uncommitted");
-  const bool is_unread =
-      std::ranges::count(seen.client.unread_queues, disturbance.new_partition) > 0;
-  if (is_unread)
-    return {impact,
-            {"it never fetched from the new partition " + disturbance.new_partition,
-             mistakes::unread_partition.id}};
-
-  Explanation cause = explain_stall(seen, seen.last_progress);
-  if (!disturbance.bad_input) return {impact, cause};
-
-  Explanation poison{cause.text, mistake_of_poison(seen).id};
-  const auto refused = std::ranges::find_if(seen.calls, [&](const ServerCall& call) {
-    return std::ranges::count(call.failed_inputs, *disturbance.bad_input) > 0;
-  });
-  if (refused != seen.calls.end()) poison.calls.push_back(&*refused);
-  return {impact + " after " + disturbance.bad_text, poison};
+  const bool is_queue = first != seen.input.end() && !first->is_request() && !first->has_offset();
+  return {fmt::format("{} of its input stayed {}{}",
+                      counted(std::ranges::count_if(seen.input, is_waiting), "record"),
+                      is_queue ? "unacknowledged" : "uncommitted",
+                      seen.disturbance.bad_input ? " after " + seen.disturbance.bad_text : ""),
+          explain_stall(seen, /*is_blocked=*/true)};
 }
 
 }  // namespace
 
 ExplainedWarning explain_warning(Warning warning, const AppTrace& seen,
                                  const Expectation& expectation) {
+  std::optional<ExplainedWarning> of_broker;
+  for (const std::shared_ptr<ServerLog>& log : seen.logs) {
+    if (!of_broker) of_broker = log->explain(warning, seen, expectation);
+  }
+
   switch (warning) {
     case Warning::crash: return explain_crash(seen);
-    case Warning::rewind: return explain_rewind(seen);
-    case Warning::standstill: return explain_long_standstill(seen);
+    case Warning::standstill:
+      return {standstill_text(seen.longest_standstill.length),
+              of_broker ? of_broker->cause : explain_standstill(seen)};
     case Warning::hang:
       return {"the program did not exit after SIGTERM",
               {"it was killed 30 s later" + last_line_of(*first_hung_start(seen))}};
-    case Warning::stopped_commits: return explain_stopped_commits(seen);
-    case Warning::failed_sends: return explain_failed_sends(seen, expectation);
+    case Warning::stopped_commits:
+      return of_broker ? *of_broker
+                       : ExplainedWarning{"the program has left messages unacknowledged",
+                                          explain_stall(seen)};
     case Warning::blocked: return explain_blocked(seen);
-    case Warning::aborted_input: break;
+    default: return of_broker.value();
   }
-  return explain_aborted_input(seen, expectation);
+}
+
+Explanation explain_standstill(const AppTrace& seen) {
+  const std::optional<LoggedRequest> last =
+      last_request(seen, seen.longest_standstill.began, false);
+  return last ? Explanation{"before that it " + last->operation.text, nullptr, {last->id}}
+              : Explanation();
 }
 
 std::string standstill_text(Duration length) {
-  return fmt::format("the program made no progress for {}, although the cluster was available",
-                     in_seconds(std::chrono::round<std::chrono::seconds>(length)));
+  return fmt::format(
+      "the program made no progress for {} on its own clock, although its servers were available",
+      in_seconds(std::chrono::round<std::chrono::seconds>(length)));
 }
 
 std::string doubt_text(const Doubt& doubt) {
@@ -147,7 +91,7 @@ std::string doubt_text(const Doubt& doubt) {
       return fmt::format(
           "inputs failed or became dead letters, and more records than that are missing from {}. "
           "To tell whose they are, let each input and its records contain an id such as order-17",
-          channels_text({doubt.subject}));
+          IoChannel(doubt.subject).in_words());
     case Doubt::Kind::undeclared_dead_letter:
       return fmt::format(
           "records went to '{}', which stays empty in the baseline. If it holds dead letters, name "
@@ -161,8 +105,7 @@ std::string doubt_text(const Doubt& doubt) {
       return "the program reads aborted records, so extra output could not be told from theirs";
     case Doubt::Kind::stopped_by_library: break;
   }
-  return "librdkafka stopped the consumer, because it does not retry a failed OffsetFetch (its "
-         "issue 5586). No program can avoid that";
+  return doubt.subject + ". No program can avoid that";
 }
 
 }  // namespace faultline::harness

@@ -5,22 +5,19 @@
 #include <string>
 
 #include "harness/app/check/verdict.h"
-#include "harness/app/explain/explanation.h"
+#include "harness/app/trace/server_log.h"
 
 namespace faultline::harness {
-
-struct ExplainedWarning {
-  std::string impact;  // "the program crashed 2 times"
-  Explanation cause{};
-};
 
 /// Requires: the verdict on the trace has this warning.
 ExplainedWarning explain_warning(Warning warning, const AppTrace& seen,
                                  const Expectation& expectation);
 
-/// Returns text such as "the program made no progress for 390 s, although the cluster was
-/// available".
+/// Returns text such as "the program made no progress for 390 s on its own clock, although ...".
 std::string standstill_text(Duration length);
+
+/// Names the last request before a standstill.
+Explanation explain_standstill(const AppTrace& seen);
 
 /// Returns what could not be decided, and the option that would decide it, if there is one.
 std::string doubt_text(const Doubt& doubt);

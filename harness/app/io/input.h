@@ -43,8 +43,7 @@ class Input {
  public:
   virtual ~Input() = default;
 
-  /// `channel` is an item of `reads`.
-  virtual bool carries(const std::string& channel) const = 0;
+  virtual bool carries(const IoChannel& channel) const = 0;
   /// Waits for a limited time until the program is ready, so that it misses no input. Suspends.
   virtual Result<> await_reader(Env& env) const = 0;
   virtual std::unique_ptr<InputWriter> open(Env& env) = 0;

@@ -1,6 +1,5 @@
-// The interfaces through which a run uses a message broker. kafka/ and queues/ implement them, and
-// the run, the trace and the verdict know nothing else of it. To add a broker, implement these
-// three, and register it in deployment.cc.
+// The interfaces through which a run uses a message broker. The cluster and queues/ implement
+// them, and the run knows nothing else of a broker.
 #pragma once
 
 #include "harness/app/dependencies/gateway.h"
@@ -29,10 +28,8 @@ class BrokerClient : public Input {
  public:
   /// A broker's output is either followed or queried, and the other function returns nullptr.
   /// Requires: carries() is true for each channel.
-  virtual std::unique_ptr<OutputStream> output(const std::vector<std::string>& /*channels*/) {
-    return nullptr;
-  }
-  virtual std::unique_ptr<OutputQuery> query(const std::string& /*channel*/) { return nullptr; }
+  virtual std::unique_ptr<OutputStream> output(const Channels& /*channels*/) { return nullptr; }
+  virtual std::unique_ptr<OutputQuery> query(const IoChannel& /*channel*/) { return nullptr; }
   virtual std::unique_ptr<BrokerProxy> proxy(Interceptor& interceptor) = 0;
 
   /// Returns how far the program's clock may jump now, before a session or a transaction expires.
@@ -46,8 +43,6 @@ class MessageBroker {
  public:
   virtual ~MessageBroker() = default;
 
-  /// Returns the requests that a fault can target, in order of importance.
-  virtual RequestKinds request_kinds() const = 0;
   /// Requires: both arguments outlive the result.
   virtual std::unique_ptr<BrokerClient> client(const Program& program, AppTrace& trace) = 0;
   /// Returns whether a program could read and write now, although some servers may be down. Called

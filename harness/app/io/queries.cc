@@ -3,8 +3,7 @@
 #include <re2/re2.h>
 #include <algorithm>
 
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/records/rows.h"
 
 namespace faultline::harness {
@@ -12,17 +11,17 @@ namespace {
 
 class MockServerCalls final : public OutputQuery {
  public:
-  MockServerCalls(const MockServer& server, std::string prefix, const Program& program)
+  MockServerCalls(const BuiltInServer& server, std::string prefix, const Program& program)
       : server_(server),
         prefix_(std::move(prefix)),
         is_last_value_(program.guarantee == checkers::Guarantee::last_value) {}
 
   Result<std::vector<WrittenRecord>> read(Env&) override {
-    return server_.calls(prefix_, is_last_value_);
+    return server_.records(prefix_, is_last_value_);
   }
 
  private:
-  const MockServer& server_;
+  const BuiltInServer& server_;
   const std::string prefix_;
   const bool is_last_value_;
 };
@@ -54,10 +53,9 @@ class PrintedRows final : public OutputQuery {
 
 }  // namespace
 
-std::unique_ptr<OutputQuery> query_for(const std::string& output, const Scenario& scenario,
+std::unique_ptr<OutputQuery> query_for(const IoChannel& channel, const Scenario& scenario,
                                        Dependencies& dependencies, const ProgramNode& instance) {
-  const IoChannel channel(output);
-  if (const MockServer* mock = dependencies.mock_server_named(channel.prefix))
+  if (const BuiltInServer* mock = dependencies.built_in_named(channel.prefix))
     return std::make_unique<MockServerCalls>(*mock, channel.text,
                                              static_cast<const Program&>(instance.program()));
 
@@ -67,13 +65,13 @@ std::unique_ptr<OutputQuery> query_for(const std::string& output, const Scenario
                ? dependencies.run_client(env, *server, server->query, text)
                : dependencies.run_command(env, *instance.machine(), instance.name(), text);
   };
-  return std::make_unique<PrintedRows>(output, print, server != nullptr && server->query_header,
+  return std::make_unique<PrintedRows>(channel.item, print,
+                                       server != nullptr && server->query_header,
                                        static_cast<const Program&>(instance.program()));
 }
 
 std::set<std::string> members_among(const std::set<SequenceColumn>& columns,
-                                    const std::string& output) {
-  const IoChannel channel(output);
+                                    const IoChannel& channel) {
   std::set<std::string> members;
   for (const SequenceColumn& column : columns) {
     if (column.server == channel.prefix &&

@@ -7,15 +7,15 @@
 
 namespace faultline::harness {
 
-/// `output` is an item of `writes`. A command uses the files of `instance`. Requires: the other
+/// A command uses the files of `instance`. Requires: the other
 /// arguments outlive the result.
-std::unique_ptr<OutputQuery> query_for(const std::string& output, const Scenario& scenario,
+std::unique_ptr<OutputQuery> query_for(const IoChannel& channel, const Scenario& scenario,
                                        Dependencies& dependencies, const ProgramNode& instance);
 
 /// Returns the members of the output's rows that belong to `columns`. A column counts if the query
 /// names its table. Pure.
 std::set<std::string> members_among(const std::set<SequenceColumn>& columns,
-                                    const std::string& output);
+                                    const IoChannel& channel);
 
 /// Estimates when each row was written, which a query does not reveal. The estimate uses the times
 /// of the program's write calls, or else of its input. A row that was absent at `previous_read` was

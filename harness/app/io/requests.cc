@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include "base/text.h"
+#include "harness/app/model/applications.h"
+#include "harness/app/protocols/http_reader.h"
 #include "harness/app/protocols/wire_protocol.h"
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
 #include "harness/programs/url.h"
 
 namespace faultline::harness {
@@ -121,7 +121,7 @@ class HttpWriter final : public RequestWriter {
   Result<std::string> send(const InputRecord& input, ServerCall& call) override {
     AppTrace& trace = target().trace;
     const Url url = *parse_url(input.text);
-    HttpMessage request{.method = IoChannel(input.record.topic).prefix,
+    HttpMessage request{.method = input.channel.prefix,
                         .target = url.target,
                         .headers = {{"host", to_string(url.address)}, {"accept", "*/*"}},
                         .keeps_alive = false};
@@ -170,7 +170,7 @@ class CommandWriter final : public RequestWriter {
  private:
   Result<std::string> send(const InputRecord& input, ServerCall& call) override {
     Dependencies& dependencies = target().dependencies;
-    const IoChannel channel(input.record.topic);
+    const IoChannel& channel = input.channel;
     call.text = one_line(input.text, input_bytes_shown);
     call.server = channel.prefix;
 
@@ -192,8 +192,8 @@ class HttpInput final : public Input {
  public:
   explicit HttpInput(const RequestTarget& target) : target_(target) {}
 
-  bool carries(const std::string& channel) const override {
-    return IoChannel(channel).kind == IoChannel::Kind::http;
+  bool carries(const IoChannel& channel) const override {
+    return channel.kind == IoChannel::Kind::http;
   }
   // Each request waits until the program listens.
   Result<> await_reader(Env&) const override { return {}; }
@@ -209,13 +209,12 @@ class CommandInput final : public Input {
  public:
   explicit CommandInput(const RequestTarget& target) : target_(target) {}
 
-  bool carries(const std::string& channel) const override {
-    const IoChannel::Kind kind = IoChannel(channel).kind;
-    return kind == IoChannel::Kind::server || kind == IoChannel::Kind::command;
+  bool carries(const IoChannel& channel) const override {
+    return channel.kind == IoChannel::Kind::server || channel.is_command();
   }
 
   Result<> await_reader(Env& env) const override {
-    const std::vector<std::string>& reads = target_.expectation.program.reads;
+    const Channels& reads = target_.expectation.program.reads;
     if (reads.empty() || !carries(reads.front())) return {};
 
     const Time deadline = env.clock.now() + first_request_timeout;

@@ -135,7 +135,7 @@ bool ends_process(const PlannedRun& run) {
 
 bool suits_batch(const PlannedRun& run, const AppTrace& baseline) {
   if (run.faults.empty() || run.is_exact || run.has_irregular_input || run.input_until ||
-      run.input_waits || !run.topics.empty())
+      run.input_waits || run.tables)
     return false;
   // A new instance takes partitions over much later, and needs a steady flow of input until then.
   if (std::ranges::count(run.faults, FaultKind::add_instance, &FaultSpec::kind) > 0) return false;
@@ -157,7 +157,7 @@ std::vector<Batch> plan_batches(const FaultPlan& plan, std::span<const std::uint
   std::vector<std::uint64_t> others;
   for (const std::uint64_t number : numbers) {
     const PlannedRun& run = plan.runs[number];
-    ENSURE(suits_batch(run, plan.settings.front().baseline));
+    ENSURE(suits_batch(run, plan.sole_setting().baseline));
     if (planner.fits_any_turn(number) && !(run.settles && disturbs(run)))
       (run.settles ? settling : others).push_back(number);
   }
@@ -175,7 +175,7 @@ std::vector<Batch> plan_batches(const FaultPlan& plan, std::span<const std::uint
 }
 
 Scenario with_turns(Scenario scenario) {
-  for (Program& program : spec_of(scenario).programs)
+  for (Program& program : programs_of(scenario))
     program.input_turns = program.role() == Role::client;
   return scenario;
 }

@@ -9,8 +9,6 @@ class BrokerFaults {
  public:
   virtual ~BrokerFaults() = default;
 
-  /// Returns the requests that a fault can target, in order of importance.
-  virtual RequestKinds request_kinds() const = 0;
   /// Like forms_of() in fault_kinds.h. Requires: `moment` belongs to a request to this broker.
   virtual std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
                                           const FaultSetting& setting) const = 0;

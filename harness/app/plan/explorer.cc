@@ -68,9 +68,8 @@ const FaultSetting& setting_of(const Behaviour& target, const FaultPlan& plan) {
                             [](const FaultSetting& one) { return one.program.name; });
 }
 
-Moment moment_of(const Behaviour& target, const FaultSetting& setting) {
-  const RequestKind* kind =
-      kind_with_probe(with_server_requests(setting.broker.request_kinds()), target.probe);
+Moment moment_of(const Behaviour& target) {
+  const RequestKind* kind = kind_with_probe(target.probe);
   return {kind, kind->after.name == target.probe, target.server};
 }
 
@@ -91,7 +90,7 @@ std::optional<PlannedRun> with_fault_at(const Behaviour& target, FaultCategory c
                                         const FaultPlan& plan) {
   if (!plan.has_kind(category)) return std::nullopt;
   const FaultSetting& setting = setting_of(target, plan);
-  const std::vector<FaultForm> forms = forms_of(category, moment_of(target, setting), setting);
+  const std::vector<FaultForm> forms = forms_of(category, moment_of(target), setting);
   if (forms.empty()) return std::nullopt;
 
   // A crash, unlike a clean stop, leaves the request in flight without a response.
@@ -155,7 +154,7 @@ bool Explorer::learn(const PlannedRun& run, const RunLesson& lesson) {
 
 void Explorer::add_runs_at(const Behaviour& target, const PlannedRun& parent,
                            const RunLesson& lesson) {
-  const bool is_after = moment_of(target, setting_of(target, plan_)).is_after;
+  const bool is_after = moment_of(target).is_after;
   for (const auto& [category, side] : further_faults) {
     if (side.value_or(is_after) != is_after) continue;
     if (auto run = with_fault_at(target, category, parent, lesson.last_fault, plan_))

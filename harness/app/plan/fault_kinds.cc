@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/app/model/applications.h"
 #include "harness/app/plan/broker_faults.h"
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
@@ -58,7 +57,7 @@ std::vector<FaultForm> restarts_of(const std::string& server, const Moment& mome
 std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
                                                   const FaultSetting& setting) {
   std::vector<FaultForm> forms;
-  for (const Program& server : spec_of(setting.fault_free).programs) {
+  for (const Program& server : programs_of(setting.fault_free)) {
     const std::string node = server.nodes().front();
     const bool is_used = std::ranges::count(setting.baseline.calls, node, &ServerCall::server) > 0;
     const bool has_moments = std::ranges::any_of(
@@ -69,53 +68,49 @@ std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
   return forms;
 }
 
-// Before a request, a server refuses it. After a request over HTTP, the error comes although the
-// request was carried out. An expired credential (401) and a read-only database last for a while.
-std::vector<std::string_view> errors_of_server(const Moment& moment, bool lasts) {
-  const RequestKind& kind = *moment.request;
-  if (is_http(kind) && moment.is_after && !lasts) return {"504", "500"};
-  if (moment.is_after) return {};
-  if (is_http(kind)) return {"503", lasts ? "401" : "429"};
-  if (&kind == &request_kinds::mongo_write) return {mongo_not_primary};
-  if (&kind == &request_kinds::sql_commit && !lasts) return {"serialization_failure"};
-  if (&kind != &request_kinds::sql_write) return {};
-  if (lasts) return {"read_only", "deadlock"};
-  return {"deadlock", "serialization_failure"};
-}
-
+// Before a request, a server refuses it. A lasting error, such as that of a read-only database,
+// comes only there.
 std::vector<FaultForm> refusals_of_server(FaultCategory category, const Moment& moment,
                                           const FaultSetting& setting) {
+  const auto is_its = [&](const ServerCall& call) {
+    return call.kind == moment.request && call.server == moment.server;
+  };
+  const auto first = std::ranges::find_if(setting.baseline.calls, is_its);
+  const RequestErrors* errors = first != setting.baseline.calls.end()
+                                    ? errors_of(*first->server_kind, *moment.request)
+                                    : nullptr;
+  if (errors == nullptr) return {};
+
   const FaultMaker make(moment);
   const bool lasts = category == FaultCategory::lasting_error;
   std::vector<FaultForm> forms;
-  if (lasts || category == FaultCategory::error_response) {
-    for (const std::string_view error : errors_of_server(moment, lasts))
-      forms.push_back({make.error(error, lasts ? std::optional(short_fault_time) : std::nullopt)});
+  if (category == FaultCategory::error_response) {
+    for (const std::string_view error : moment.is_after ? errors->after : errors->once)
+      forms.push_back({make.error(error)});
+  }
+  if (moment.is_after) return forms;
+  for (const std::string_view error : errors->lasting) {
+    if (lasts) forms.push_back({make.error(error, short_fault_time)});
   }
 
   const auto names_input = [&](const ServerCall& call) {
-    // S3 does not look into an object, so it cannot refuse one record.
-    return call.kind == moment.request && call.server == moment.server && !call.inputs.empty() &&
-           call.protocol != Protocol::s3;
+    return is_its(call) && !call.inputs.empty();
   };
-  if (!can_refuse_record(*moment.request) || moment.is_after ||
-      std::ranges::none_of(setting.baseline.calls, names_input))
+  if (errors->of_one_record.empty() || std::ranges::none_of(setting.baseline.calls, names_input))
     return forms;
-
   if (category == FaultCategory::refusal && has_changeable_input(setting))
     forms.push_back({make.fault(FaultKind::refuse_record, actor)});
+
   // A locked row, or one shard that is down, holds one record up and lets the later ones pass.
   if (lasts) {
-    std::string_view error = is_http(*moment.request) ? "503" : "deadlock";
-    if (moment.request == &request_kinds::mongo_write) error = mongo_time_limit;
-    forms.push_back({make.error(error, short_fault_time)});
+    forms.push_back({make.error(errors->of_one_record, short_fault_time)});
     forms.back().front().form = one_record_form;
   }
   return forms;
 }
 
 bool reads_only_queues(const FaultSetting& setting) {
-  const auto is_own = [&](const std::string& item) { return is_queue(setting.fault_free, item); };
+  const auto is_own = [&](const IoChannel& item) { return is_queue(setting.fault_free, item); };
   return !setting.program.reads.empty() && std::ranges::all_of(setting.program.reads, is_own);
 }
 
@@ -145,15 +140,12 @@ bool has_response(const Moment& moment, const AppTrace& baseline) {
 bool can_add_instance(const FaultSetting& setting) {
   const Program& program = setting.program;
   const ClientTimeouts& timeouts = setting.baseline.client.timeouts;
-  const auto is_command = [](const std::string& output) {
-    return IoChannel(output).kind == IoChannel::Kind::command;
-  };
   const bool can_share_input =
       takes_irregular_input(setting.fault_free)
           ? timeouts.rebalance > Duration{}
-          : reads_only_queues(setting) && applications_of(setting.fault_free).size() == 1;
+          : reads_only_queues(setting) && sole_application(setting.fault_free) != nullptr;
   return can_share_input && program.confirms.empty() && !program.real_time &&
-         std::ranges::none_of(outputs_of(program), is_command) &&
+         std::ranges::none_of(program.outputs(), &IoChannel::is_command) &&
          (program.count > 1 || timeouts.transaction == Duration{});
 }
 
@@ -209,7 +201,7 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
   if (moment.server.empty())
     return category == FaultCategory::server_down
                ? restarts_of_silent_servers(moment, setting)
-               : setting.broker.forms_of(category, moment, setting);
+               : cluster().faults().forms_of(category, moment, setting);
   if (category == FaultCategory::server_down) return restarts_of(moment.server, moment);
   if (is_of_queue(*moment.request)) return faults_of_queue(category, moment, setting);
   return refusals_of_server(category, moment, setting);
@@ -217,12 +209,12 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
 
 bool has_changeable_input(const FaultSetting& setting) {
   const Program& program = setting.program;
-  const auto takes_messages = [&](const std::string& item) {
-    return is_topic(item) || is_queue(setting.fault_free, item);
+  const auto is_message = [&](const IoChannel& item) {
+    return takes_messages(setting.fault_free, item);
   };
-  return applications_of(setting.fault_free).front()->name == program.name &&
-         !program.reads.empty() && std::ranges::all_of(program.reads, takes_messages) &&
-         program.enqueue.empty() && program.confirms.empty() && program.input_time != Duration{};
+  return !program.reads.empty() && fed_channels(setting.fault_free, program) == program.reads &&
+         std::ranges::all_of(program.reads, is_message) && program.enqueue.empty() &&
+         program.confirms.empty() && program.input_time != Duration{};
 }
 
 FaultSpec FaultMaker::fault(FaultKind kind, std::string_view node) const {

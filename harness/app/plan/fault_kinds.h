@@ -73,15 +73,13 @@ struct Moment {
 
 using FaultForm = std::vector<FaultSpec>;
 
-class BrokerFaults;
-
 /// The context for which faults are planned.
 struct FaultSetting {
   const Scenario& fault_free;
   const Program& program;
   const AppTrace& baseline;
   const Expectation& expectation;
-  const BrokerFaults& broker;
+
   bool has_fatal_faults = false;  // Whether to add faults that a correct program need not survive.
 };
 

@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <map>
 
+#include "base/check.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/plan/broker_faults.h"
 #include "harness/app/plan/input_runs.h"
 #include "harness/app/plan/occurrences.h"
-#include "harness/app/records/applications.h"
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
@@ -75,7 +76,7 @@ void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rou
     const PlannedRun* run = entry.second;
     const auto has_same_faults = [run](const PlannedRun& other) {
       return other.faults == run->faults && other.has_irregular_input == run->has_irregular_input &&
-             other.input_waits == run->input_waits && other.topics == run->topics &&
+             other.input_waits == run->input_waits && other.tables == run->tables &&
              (run->category != FaultCategory::pairs || other.seed == run->seed) &&
              (!run->extension || other.extension == run->extension);
     };
@@ -100,7 +101,7 @@ class Planner {
     std::set<std::string> servers;
     for (const auto& [moment, times] : baseline_.moments) servers.insert(moment.second);
 
-    for (const RequestKind* request : with_server_requests(setting.broker.request_kinds())) {
+    for (const RequestKind* request : all_request_kinds()) {
       for (const std::string& server : servers) {
         add_moment({request, true, server});
         add_moment({request, false, server});
@@ -274,10 +275,10 @@ class Planner {
       rare_[category] = std::move(runs.rare);
     }
     if (category == FaultCategory::repeat && can_insert_record()) {
-      for (const std::string& topic : setting_.program.reads)
+      for (const IoChannel& topic : setting_.program.reads)
         queue.push_back(input_run(category, FaultKind::repeat_record, topic, setting_));
     }
-    std::ranges::move(setting_.broker.own_runs(category, setting_), std::back_inserter(queue));
+    std::ranges::move(cluster().faults().own_runs(category, setting_), std::back_inserter(queue));
   }
 
   void add_at_each(FaultCategory category, std::span<const Moment> moments) {
@@ -510,7 +511,7 @@ class Planner {
           add_family(scenario.chaos, category, forms.front().front(), waits);
       };
       for (const Moment& moment : data_moments_) add_first_form(moment, true);
-      add_first_form({setting_.broker.request_kinds().front(), true}, false);
+      add_first_form({cluster().request_kinds().front(), true}, false);
     }
 
     const Duration every = until * std::ssize(scenario.chaos.families) / random_faults_per_run;
@@ -542,8 +543,12 @@ bool suits_combinations(const FaultSpec& fault) {
 }
 
 Scenario FaultPlan::scenario(const PlannedRun& run) const {
-  return run.category == FaultCategory::random ? random
-                                               : scenario_of(run, settings.front().fault_free);
+  return run.category == FaultCategory::random ? random : scenario_of(run, fault_free());
+}
+
+const FaultSetting& FaultPlan::sole_setting() const {
+  ENSURE(settings.size() == 1);
+  return settings.back();
 }
 
 bool FaultPlan::has_kind(FaultCategory category) const {

@@ -5,7 +5,7 @@
 // *required* runs come first. They inject each kind of fault at each request that transfers records
 // or offsets, and a kill on the other paths to such a request. The *rare* runs follow, and then
 // those with other variants and moments. Each group alternates between the kinds of fault.
-// explorer.h and ../sequels.h add the runs that follow from other runs.
+// explorer.h and search/sequels.h add the runs that follow from other runs.
 #pragma once
 
 #include <span>
@@ -31,6 +31,9 @@ struct FaultPlan {
 
   Scenario scenario(const PlannedRun& run) const;
   bool has_kind(FaultCategory category) const;
+  const Scenario& fault_free() const { return settings.back().fault_free; }  // All have the same.
+  /// Requires: the test has exactly one application.
+  const FaultSetting& sole_setting() const;
   /// Returns whether none of its kinds applies to the program.
   bool is_empty() const { return runs.empty() && random.chaos.families.empty(); }
   /// Makes the rare runs required.

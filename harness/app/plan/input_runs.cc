@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/app/records/bad_records.h"
-#include "harness/app/records/channel.h"
 
 namespace faultline::harness {
 namespace {
@@ -16,13 +15,11 @@ bool is_in_backlog(const FedRecord& record, const AppTrace& baseline) {
 }
 
 /// Returns the topic's first record in a burst after the backlog, or else its first record.
-const FedRecord* model_in(const std::string& topic, const AppTrace& baseline) {
+const FedRecord* model_in(const IoChannel& topic, const AppTrace& baseline) {
   const FedRecord* first = nullptr;
   for (std::size_t index = 0; index < baseline.input.size(); ++index) {
     const FedRecord& record = baseline.input[index];
-    const std::string& queue = record.receipt.queue;
-    const std::size_t name_end = record.receipt.is_offset ? queue.rfind('-') : queue.size();
-    if (queue.substr(0, name_end) != topic || record.value.empty()) continue;
+    if (record.channel != topic.item || record.value.empty()) continue;
     if (first == nullptr) first = &record;
     if (index >= first_burst_after_backlog(baseline.input.size()) &&
         !is_in_backlog(record, baseline))
@@ -33,13 +30,13 @@ const FedRecord* model_in(const std::string& topic, const AppTrace& baseline) {
 
 }  // namespace
 
-PlannedRun input_run(FaultCategory category, FaultKind kind, const std::string& topic,
+PlannedRun input_run(FaultCategory category, FaultKind kind, const IoChannel& topic,
                      const FaultSetting& setting) {
   const AppTrace& baseline = setting.baseline;
   FaultSpec fault;
   fault.kind = kind;
   fault.node = setting.program.nodes().front();
-  fault.topic = topic;
+  fault.topic = topic.item;
 
   const FedRecord* model = model_in(topic, baseline);
   const Duration at = model == nullptr || is_in_backlog(*model, baseline)
@@ -55,12 +52,13 @@ BadRecordRuns bad_record_runs(const FaultSetting& setting) {
   if (!has_changeable_input(setting)) return runs;
 
   std::set<std::string> ways;
-  for (const std::string& topic : program.reads) {
+  for (const IoChannel& topic : program.reads) {
     const FedRecord* model = model_in(topic, setting.baseline);
     if (model == nullptr) continue;
     for (const std::string& form : bad_forms_of(model->value)) {
-      if (form == too_large_form && std::ranges::none_of(program.writes, is_topic)) continue;
-      if (!is_topic(topic) && (form == "tombstone" || form == too_large_form)) continue;
+      if (form == too_large_form && std::ranges::none_of(program.writes, &IoChannel::is_topic))
+        continue;
+      if (!topic.is_topic() && (form == "tombstone" || form == too_large_form)) continue;
       PlannedRun run = input_run(FaultCategory::bad_record, FaultKind::bad_record, topic, setting);
       run.faults.front().form = form;
       const bool is_new_way = ways.insert(form.substr(0, form.find(' '))).second;

@@ -7,7 +7,7 @@ namespace faultline::harness {
 
 /// Returns a run in which `kind` hits the first burst of `topic` after the backlog, or the backlog
 /// if the topic has no other burst. Requires: has_changeable_input(setting).
-PlannedRun input_run(FaultCategory category, FaultKind kind, const std::string& topic,
+PlannedRun input_run(FaultCategory category, FaultKind kind, const IoChannel& topic,
                      const FaultSetting& setting);
 
 struct BadRecordRuns {

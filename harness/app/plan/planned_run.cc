@@ -63,11 +63,13 @@ PlannedRun run_at(FaultCategory category, FaultForm form, const InjectionTime& t
 }
 
 Scenario scenario_of(const PlannedRun& run, const Scenario& fault_free) {
-  Scenario scenario = run.has_irregular_input ? with_irregular_input(fault_free) : fault_free;
+  Scenario scenario = fault_free;
+  if (run.tables) scenario.spec = *run.tables;
+  if (run.has_irregular_input) scenario = with_irregular_input(scenario);
   scenario.faults = run.faults;
   scenario.duration = run.duration();
-  if (!run.topics.empty()) spec_of(scenario).topics = run.topics;
-  for (Program& program : spec_of(scenario).programs) {
+
+  for (Program& program : programs_of(scenario)) {
     if (program.role() != Role::client) continue;
     program.settle_always = run.settles;
     program.input_until = run.input_until;
@@ -78,7 +80,7 @@ Scenario scenario_of(const PlannedRun& run, const Scenario& fault_free) {
 }
 
 Scenario with_irregular_input(Scenario scenario) {
-  for (Program& program : spec_of(scenario).programs)
+  for (Program& program : programs_of(scenario))
     program.input_transactions = program.input_gaps = program.role() == Role::client;
   return scenario;
 }

@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "harness/app/model/applications.h"
 #include "harness/app/plan/occurrences.h"
-#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
 
@@ -48,7 +48,7 @@ struct PlannedRun {
   bool settles = false;  // Even if no output is missing, the program gets the settle time.
   std::optional<Duration> input_until{};  // See ApplicationKeys for this member and the next.
   std::optional<bool> input_waits{};
-  std::vector<Topic> topics{};  // If there are any, they replace the scenario's.
+  std::optional<Spec> tables{};  // These replace the scenario's, and have its programs.
 
   std::optional<Extension> extension{};
   /// If the program commits prematurely in this run, it is repeated with a kill after that commit.
@@ -60,7 +60,7 @@ struct PlannedRun {
 
   /// With this, the faults can also be injected in a turn of a batch (batches.h).
   std::optional<RequestPath> target{};
-  /// The run takes no shortcut (../search_worker.h), because its times matter to another run.
+  /// The run takes no shortcut (search/worker.h), because its times matter to another run.
   bool is_exact = false;
   bool checks_repetition = false;  // The run is made twice, and the hashes are compared.
 

@@ -47,10 +47,9 @@ Scenario as_saved_failure(Scenario failed, const std::map<std::string, std::int6
   return failed;
 }
 
-std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> baselines,
-                               RequestKinds kinds) {
+std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> baselines) {
   const FaultSpec* anchor = anchor_of(saved);
-  const RequestKind* kind = anchor == nullptr ? nullptr : kind_with_probe(kinds, anchor->when);
+  const RequestKind* kind = anchor == nullptr ? nullptr : kind_with_probe(anchor->when);
   // A fault in a turn counts requests, so a change of the program's pace does not move it.
   if (kind == nullptr || anchor->turn > 0) return {};
 

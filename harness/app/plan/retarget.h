@@ -21,7 +21,6 @@ Scenario as_saved_failure(Scenario failed, const std::map<std::string, std::int6
 
 /// Returns `saved` with its anchor at each occurrence that a search would try. The result is empty
 /// if no baseline has the anchor's request.
-std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> baselines,
-                               RequestKinds kinds);
+std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> baselines);
 
 }  // namespace faultline::harness

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "harness/app/dependencies/addresses.h"
+#include "harness/app/model/cluster.h"
 #include "harness/app/project/images.h"
 #include "harness/app/project/repository.h"
 #include "harness/programs/presets.h"
@@ -16,26 +16,6 @@
 
 namespace faultline::harness {
 namespace {
-
-/// The variables with which the official images and those of Bitnami create a login.
-struct LoginVariables {
-  std::string_view scheme;
-  std::string_view user;
-  std::string_view password;  // Empty if our server takes any password.
-  std::string_view database;
-};
-
-constexpr LoginVariables login_variables[] = {
-    {"postgres", "POSTGRES_USER,POSTGRESQL_USERNAME,POSTGRESQL_USER", "",
-     "POSTGRES_DB,POSTGRESQL_DATABASE,POSTGRES_USER"},
-    {"mariadb", "", "", "MARIADB_DATABASE,MYSQL_DATABASE"},
-    {"redis", "", "REDIS_PASSWORD,VALKEY_PASSWORD", ""},
-    {"rabbitmq", "RABBITMQ_DEFAULT_USER,RABBITMQ_USERNAME",
-     "RABBITMQ_DEFAULT_PASS,RABBITMQ_PASSWORD", "RABBITMQ_DEFAULT_VHOST"},
-    {"s3", "MINIO_ROOT_USER,MINIO_ACCESS_KEY", "MINIO_ROOT_PASSWORD,MINIO_SECRET_KEY", ""},
-    {"mongodb", "MONGO_INITDB_ROOT_USERNAME,MONGODB_ROOT_USER",
-     "MONGO_INITDB_ROOT_PASSWORD,MONGODB_ROOT_PASSWORD", "MONGO_INITDB_DATABASE,MONGODB_DATABASE"},
-};
 
 std::vector<std::string> all_matches(const std::string& text, const RE2& pattern) {
   std::vector<std::string> matches;
@@ -131,12 +111,12 @@ class ComposeDrafter {
     static const RE2 starts_server(
         R"(-server-start|connect-distributed|docker/run|redpanda +start|\bserver +/)");
     const auto is_listener = [](const auto& one) { return one.first.ends_with("LISTENERS"); };
-    const bool lacks_listeners = image.role == Image::Role::kafka && !script.empty() &&
+    const bool lacks_listeners = image.role == Image::Role::cluster && !script.empty() &&
                                  std::ranges::none_of(service.values, is_listener);
     const bool is_job = (lacks_listeners || RE2::PartialMatch(script, client_tools)) &&
                         !RE2::PartialMatch(script, starts_server);
     const bool has_steps = add_steps_in(service, script);
-    if (image.role == Image::Role::kafka && script.find("zookeeper-server-start") != script.npos)
+    if (image.role == Image::Role::cluster && script.find("zookeeper-server-start") != script.npos)
       image = {Image::Role::server, "zookeeper", "zookeeper"};
     if (script.find("connect-distributed") != script.npos) image.role = Image::Role::unknown;
 
@@ -145,7 +125,7 @@ class ComposeDrafter {
           "{}: '{}' prepares a server, and is not run. {}", service.place, service.name,
           has_steps ? "The topics and buckets that it names are created, with our own settings."
                     : "Put its work into `setup`."));
-    } else if (image.role == Image::Role::kafka) {
+    } else if (image.role == Image::Role::cluster) {
       add_broker(service, image);
     } else if (image.role == Image::Role::server) {
       add_server(service, image);
@@ -208,8 +188,9 @@ class ComposeDrafter {
         addresses.insert({parsed->host == "127.0.0.1" ? "localhost" : parsed->host, parsed->port});
     }
     for (const std::string& host : service.hosts) addresses.insert({host, 9092});
+    const std::vector<Endpoint> usual = cluster().usual_addresses();
     for (const Endpoint& address : addresses) {
-      if (!is_usual_broker_address(address) && !is_of_other_service(address.port))
+      if (std::ranges::count(usual, address) == 0 && !is_of_other_service(address.port))
         draft_.add("broker_addresses", {to_string(address)});
     }
 
@@ -283,13 +264,11 @@ class ComposeDrafter {
 
   std::string url_of(const ComposeService& service, const std::string& scheme,
                      const std::string& address) {
-    const auto login = std::ranges::find(login_variables, scheme, &LoginVariables::scheme);
-    if (login == std::end(login_variables)) return scheme + "://" + address;
-
+    const ComposeFacts* login = &kind_named(scheme)->compose;
     const std::string user = reference_to(service, login->user);
     std::string password = reference_to(service, login->password);
     // A shell in the container may take the password from one of the service's variables.
-    if (password.empty() &&
+    if (password.empty() && !login->password.empty() &&
         RE2::PartialMatch(service.raw_command, R"(--requirepass +["']?([^\s"']+))", &password)) {
       std::string name;
       const bool is_of_container = RE2::FullMatch(password, R"(\$\$\{?(\w+)\}?)", &name);
@@ -310,7 +289,7 @@ class ComposeDrafter {
     const int port = port_of(service, image, static_cast<int>(preset.ready.port));
     // A second database is a server of its own. The members of a cluster share one.
     const bool is_first = schemes_.insert(image.scheme).second;
-    const bool is_separate = !is_first && (image.scheme == "postgres" || image.scheme == "mariadb");
+    const bool is_separate = !is_first && !preset.script.empty();
     std::string name =
         is_separate || image.scheme == "http" ? in_lower_case(service.name) : preset.name;
     RE2::GlobalReplace(&name, "[^a-z0-9]", "-");
@@ -355,7 +334,7 @@ class ComposeDrafter {
 
   /// Returns the port in the container, which may not be the usual one.
   static int port_of(const ComposeService& service, const Image& image, int usual) {
-    if (image.name == "localstack") return 4566;
+    if (image.port != 0) return image.port;
     int stated = 0;
     if (image.name != "redpanda" &&
         RE2::PartialMatch(service.command,
@@ -364,8 +343,7 @@ class ComposeDrafter {
     if (image.scheme == "http") usual = 8080;
     const bool is_exposed = std::ranges::count(service.ports, usual, &ComposePort::target) > 0;
     const bool is_clear = service.ports.size() == 1 && image.name != "redpanda" &&
-                          image.scheme != "rabbitmq" && image.scheme != "s3" &&
-                          image.scheme != "nats";
+                          !kind_named(image.scheme)->compose.has_other_ports;
     return !is_exposed && is_clear ? service.ports.front().target : usual;
   }
 

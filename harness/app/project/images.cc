@@ -5,37 +5,6 @@
 namespace faultline::harness {
 namespace {
 
-struct ServerImage {
-  const char* names;
-  const char* scheme;
-  const char* substitute = "";
-};
-
-constexpr ServerImage server_images[] = {
-    {R"(postgres|postgresql(-\d+.*)?)", "postgres"},
-    {"postgis|timescaledb(-ha)?|pgvector|citus", "postgres",
-     "PostgreSQL with the extensions of this machine"},
-    {"mariadb", "mariadb"},
-    {"mysql(-server)?|percona(-server)?", "mariadb", "MariaDB"},
-    {"redis", "redis"},
-    {"valkey|keydb|dragonfly|redis-stack(-server)?", "redis", "Redis"},
-    {"rabbitmq", "rabbitmq"},
-    {"nats", "nats"},
-    {"(cp-)?zookeeper", "zookeeper"},
-    {"(cp-)?schema-registry|karapace", "schema-registry"},
-    {"minio", "s3"},
-    {"localstack", "s3", "MinIO, which has only S3"},
-    {"s3mock|seaweedfs|rustfs|garage", "s3", "MinIO"},
-    {"opensearch", "opensearch"},
-    {"elasticsearch(-oss)?", "opensearch",
-     "OpenSearch, which the clients of Elastic refuse since 7.14"},
-    {"mongo|mongodb(-community-server)?", "mongodb"},
-    {"wiremock|mockserver|mockoon.*|prism", "http",
-     "a mock server without its rules; add `responses`"},
-};
-
-constexpr const char* kafka_images =
-    "kafka(-native|-kraft|-arm)?|cp-(enterprise-)?kafka|cp-server|confluent-local|redpanda";
 constexpr const char* monitoring_images =
     ".*(-ui|-dashboards|-exporter|_exporter)|ui|console|kafdrop|akhq|kowl|cp-enterprise-control-"
     "center|"
@@ -60,24 +29,21 @@ Image image_named(const std::string& reference) {
       RE2::PartialMatch(tag, R"(^:v?(\d+))", &major))
     image.major = major;
 
-  if (RE2::FullMatch(image.name, kafka_images)) {
-    image.role = Image::Role::kafka;
-    // Confluent's version 7 has Kafka 3, and its version 8 has Kafka 4.
-    if (image.major && image.name.find("kafka") != 0) *image.major -= 4;
-    if (image.name == "redpanda") image.major.reset();
-  }
   if (RE2::FullMatch(image.name, monitoring_images)) image.role = Image::Role::monitoring;
-  for (const ServerImage& server : server_images) {
-    if (!RE2::FullMatch(image.name, server.names)) continue;
-    image.role = Image::Role::server;
-    image.scheme = server.scheme;
-    image.substitute = server.substitute;
+  for (const ServerKind* kind : server_kinds()) {
+    for (const ServerImage& known : kind->compose.images) {
+      if (!RE2::FullMatch(image.name, known.names)) continue;
+      image.role = kind->cluster != nullptr ? Image::Role::cluster : Image::Role::server;
+      image.scheme = kind->name;
+      image.substitute = known.substitute;
+      image.port = known.port;
+      if (image.major) *image.major -= known.versions_ahead;
+      if (!known.substitute.empty() || !kind->compose.has_version_in_tag) image.major.reset();
+    }
   }
 
-  // The tag of such an image is Debezium's version, and that of MinIO is a date.
-  if (!image.substitute.empty() || image.scheme == "s3" ||
-      reference.find("debezium/") != std::string::npos)
-    image.major.reset();
+  // The tag of such an image is Debezium's version.
+  if (reference.find("debezium/") != std::string::npos) image.major.reset();
   return image;
 }
 

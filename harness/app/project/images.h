@@ -3,13 +3,14 @@
 
 #include <optional>
 #include <string>
+#include "harness/app/model/server_kind.h"
 
 namespace faultline::harness {
 
 struct Image {
   enum class Role : std::uint8_t {
     unknown,
-    kafka,
+    cluster,
     server,      // `scheme` names it for `--with`.
     monitoring,  // Also a dashboard. A test does without it.
   };
@@ -18,6 +19,7 @@ struct Image {
   std::string name{};  // Without the registry, the owner and the tag.
   std::string scheme{};
   std::string substitute{};    // What runs in its place, if that is another product.
+  int port = 0;                // See ServerImage.
   std::optional<int> major{};  // For a broker, that of Apache Kafka.
 };
 

@@ -87,7 +87,7 @@ std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
 
 void Interceptor::inject(const FaultSpec& fault) {
   // Not each request to a database can be made to fail.
-  const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
+  const RequestKind* target = kind_with_probe(fault.when);
   const bool is_sql_error = gives_error(fault.kind) && target != nullptr && is_sql(*target);
   if (fault.kind == FaultKind::refuse_record || fault.form == one_record_form || is_sql_error)
     seen.idle_faults.insert(fault.id);
@@ -131,7 +131,7 @@ Result<> Interceptor::slow_down_retry() {
 }
 
 bool Interceptor::targets_request(const FaultSpec& fault, const RequestKind& kind) const {
-  const RequestKind* target = kind_with_probe(shared.kinds, fault.when);
+  const RequestKind* target = kind_with_probe(fault.when);
   return target == nullptr || target == &kind;
 }
 

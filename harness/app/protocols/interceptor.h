@@ -25,7 +25,6 @@ struct RefusedInput {
 
 /// What the interceptors of all applications of a run share.
 struct Interception {
-  std::vector<const RequestKind*> kinds;
   std::map<const Probe*, Reached> last_reached{};
   /// If this returns a time, the message is held until then, and no fault can hit it.
   std::function<std::optional<Time>(const Probe& probe, const Reached& reached,

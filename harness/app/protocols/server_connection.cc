@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <cstring>
 #include "base/text.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/protocols/http_reader.h"
+#include "harness/app/protocols/sql.h"
 #include "harness/app/protocols/wire_protocol.h"
-#include "harness/app/records/applications.h"
 #include "harness/app/trace/statement.h"
 
 namespace faultline::harness {
@@ -20,15 +21,14 @@ class ServerConnection final : public InterceptedStream {
         server_(server),
         server_starts_(server.node.starts()),
         watcher_(std::move(watcher)),
-        protocol_(watcher_ != nullptr && server.protocol == Protocol::redis
-                      ? make_redis_protocol(/*has_queues=*/true)
-                      : make_wire_protocol(server.protocol)) {}
+        protocol_(server.kind.make_wire(/*has_queues=*/watcher_ != nullptr)) {}
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
     std::string bytes;
     for (const Bytes piece : pieces) bytes += as_text(piece);
 
     const std::size_t taken = bytes.size();
+    note_libraries(bytes);
     const std::vector<WireRequest> requests = protocol_->read_requests(bytes);
     if (const std::string foreign = protocol_->foreign_protocol();
         !foreign.empty() && watcher_ != nullptr)
@@ -48,7 +48,7 @@ class ServerConnection final : public InterceptedStream {
     for (const WireRequest& request : requests) {
       ServerCall* call = sent.emplace_back(TRY(hold_request(request))).call;
       const bool has_items = !request.items.empty();
-      if (call != nullptr && (has_items || call->kind == &request_kinds::mongo_write)) {
+      if (call != nullptr && (has_items || call->kind->family == RequestKind::Family::document)) {
         if (is_alone) refuse_in_store(*call, sent.back(), bytes);
       } else if (call != nullptr && is_http(*call->kind)) {
         refuse_http(*call);
@@ -56,7 +56,7 @@ class ServerConnection final : public InterceptedStream {
       if (call != nullptr && is_sql(*call->kind)) refuse_sql(*call, request, bytes);
       if (call != nullptr && is_lost_on_its_way(*call)) TRY(break_connection());
     }
-    set_awaits_response(awaits_response() && !injected_ && server_.protocol != Protocol::tcp);
+    set_awaits_response(awaits_response() && !injected_ && !is_opaque());
     if (injected_) return taken;
 
     for (std::size_t index = 0; index < sent.size(); ++index) {
@@ -78,7 +78,7 @@ class ServerConnection final : public InterceptedStream {
   }
 
   bool has_request_in_flight(Duration unknown_for) const override {
-    const Duration age_max = server_.protocol == Protocol::tcp ? unknown_for : blocked_after;
+    const Duration age_max = is_opaque() ? unknown_for : blocked_after;
     return !injected_ && !has_ended_ && std::ranges::any_of(awaited_, [&](const Awaited& one) {
       return !one.blocks && now() - one.since < age_max;
     });
@@ -123,6 +123,16 @@ class ServerConnection final : public InterceptedStream {
     std::optional<Awaited> awaited;
     bool is_repetition = false;  // See QueueWatcher::take().
   };
+
+  bool is_opaque() const { return server_.kind.protocol == "tcp"; }
+
+  void note_libraries(std::string_view sent) {
+    constexpr std::size_t searched_bytes_max = 256 << 10;
+    if (std::exchange(bytes_sent_, bytes_sent_ + sent.size()) > searched_bytes_max) return;
+    for (const auto& [name, bytes] : server_.kind.libraries) {
+      if (sent.find(bytes) != std::string_view::npos) seen_.libraries.emplace(name);
+    }
+  }
 
   bool awaits_response() const { return !std::ranges::all_of(awaited_, &Awaited::blocks); }
 
@@ -186,7 +196,7 @@ class ServerConnection final : public InterceptedStream {
     constexpr unsigned bad_request = 400;
     if (has_refused_input(call))
       return respond_with_error(
-          call, server_.protocol == Protocol::http ? unprocessable_content : bad_request);
+          call, server_.kind.protocol == "http" ? unprocessable_content : bad_request);
     if (const FaultSpec* fault = take_error(call)) respond_with_error(call, status_of(*fault));
   }
 
@@ -229,12 +239,13 @@ class ServerConnection final : public InterceptedStream {
         std::ranges::any_of(awaited_, may_fail_first))
       return;
 
-    const SqlError* error = has_refused_input(call) ? &sql_errors::check_violation : nullptr;
-    if (const FaultSpec* fault = error == nullptr ? take_error(call) : nullptr)
-      error = sql_errors::named(fault->error);
-    if (error == nullptr) return;
+    std::string_view error = has_refused_input(call) ? sql_errors.back() : "";
+    if (const FaultSpec* fault = error.empty() ? take_error(call) : nullptr)
+      error = fault->error.empty() ? sql_errors.front() : fault->error;
+    if (error.empty()) return;
+
     bytes.replace(bytes.size() - from_end, request.executing_bytes,
-                  protocol_->failing_request(*error, call.kind == &request_kinds::sql_commit));
+                  protocol_->failing_request(error, call.kind == &request_kinds::sql_commit));
   }
 
   static unsigned status_of(const FaultSpec& fault) {
@@ -259,7 +270,7 @@ class ServerConnection final : public InterceptedStream {
                    .transaction = *transaction_,
                    .occurrence = interceptor().next_occurrence(kind->before),
                    .sent = now(),
-                   .protocol = server_.protocol});
+                   .server_kind = &server_.kind});
     if (is_http(*kind)) call.request_line = text.substr(0, whole_call_bytes_max);
     if (call.kind == &request_kinds::sql_commit)
       call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
@@ -503,6 +514,7 @@ class ServerConnection final : public InterceptedStream {
   // These members change, and exist only in memory.
   std::deque<Awaited> awaited_;
   Time last_empty_poll_{};
+  std::size_t bytes_sent_ = 0;
   bool has_ended_ = false;             // No further response can arrive.
   std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;

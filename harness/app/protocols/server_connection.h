@@ -2,8 +2,8 @@
 // the faults that target a call.
 #pragma once
 
+#include "harness/app/model/queue_event.h"
 #include "harness/app/protocols/interceptor.h"
-#include "harness/app/protocols/queue_event.h"
 #include "harness/programs/program_node.h"
 
 namespace faultline::harness {
@@ -11,7 +11,7 @@ namespace faultline::harness {
 /// The server's end of the connection.
 struct ServerEnd {
   const ProgramNode& node;
-  Protocol protocol;
+  const ServerKind& kind;
   std::int32_t id;  // Probes identify their subject by this id.
 };
 

@@ -11,11 +11,10 @@
 #include <span>
 #include <string>
 #include <vector>
-#include "harness/app/protocols/queue_event.h"
-#include "harness/app/protocols/sql_errors.h"
+#include "harness/app/model/queue_event.h"
+#include "harness/app/model/request_kind.h"
+#include "harness/app/model/server_kind.h"
 #include "harness/app/records/text.h"
-#include "harness/app/trace/request_kind.h"
-#include "harness/programs/program.h"
 
 namespace faultline::harness {
 
@@ -45,6 +44,9 @@ struct WireRequest {
     std::string text;
     std::string target{};  // Its index, if the items can have different ones.
   };
+  /// A transaction of the protocol begins or ends with it.
+  bool begins_group = false;
+  bool ends_group = false;
   std::vector<Item> items{};  // The parts of a bulk request that can fail one by one.
 };
 
@@ -69,7 +71,8 @@ class WireProtocol {
   virtual std::vector<WireRequest> read_requests(std::string_view bytes) = 0;
   virtual std::vector<WireResponse> read_responses(std::string_view bytes) = 0;
   /// Returns what to send in place of a request's executing bytes, so that it fails with `error`.
-  virtual std::string failing_request(const SqlError& /*error*/, bool /*is_commit*/) const {
+  /// Requires: it is one of `sql_errors`.
+  virtual std::string failing_request(std::string_view /*error*/, bool /*is_commit*/) const {
     return {};
   }
 
@@ -96,32 +99,20 @@ class WireProtocol {
   virtual std::string foreign_protocol() const { return {}; }
 };
 
-std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol);
-std::unique_ptr<WireProtocol> make_postgres_protocol();
-std::unique_ptr<WireProtocol> make_mysql_protocol();
-/// With `has_queues`, the commands of lists and streams are deliveries, acks and publishes.
-std::unique_ptr<WireProtocol> make_redis_protocol(bool has_queues = false);
-std::unique_ptr<WireProtocol> make_amqp_protocol();
-std::unique_ptr<WireProtocol> make_nats_protocol();
-std::unique_ptr<WireProtocol> make_s3_protocol();
-std::unique_ptr<WireProtocol> make_opensearch_protocol();
-std::unique_ptr<WireProtocol> make_mongodb_protocol();
+/// This suits ServerKind::make_wire.
+template <class Reader>
+std::unique_ptr<WireProtocol> make_reader(bool /*has_queues*/) {
+  return std::make_unique<Reader>();
+}
 
-/// Returns whether the encoded properties of a message have the delivery mode 2.
-bool is_persistent_in_amqp(std::string_view properties);
+/// Returns `own` with the requests and the errors of any server over HTTP.
+ServerKind http_server_kind(ServerKind own);
+
+/// Returns the beginning that the keys of all records share: up to the first part with a digit.
+std::string fixed_prefix_of(const std::string& path, std::string_view separators);
+
 /// Returns whether a connection that begins with these bytes is one of TLS.
 inline bool begins_tls(std::string_view bytes) { return bytes.starts_with("\x16\x03"); }
-
-/// Classifies SQL text. If it has several statements, a commit outranks a write, and a write
-/// outranks a read. Returns nullptr for BEGIN, SET and similar statements.
-const RequestKind* kind_of_sql(std::string_view statements);
-
-/// Returns the values of a Bind message of PostgreSQL, separated by commas. `rest` begins with the
-/// number of format codes. `types` has the OIDs that Parse has stated, if any.
-std::string postgres_parameters(std::string_view rest, std::span<const std::uint32_t> types);
-/// The same for COM_STMT_EXECUTE of MySQL. `rest` begins with the bitmap of nulls. A client sends
-/// the types only when they change, so `types` keeps them for the next call.
-std::string mysql_parameters(std::string_view rest, std::size_t count, std::string& types);
 
 /// Buffers the bytes of one direction until they form a whole message.
 class MessageBuffer {

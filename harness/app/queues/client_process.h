@@ -5,7 +5,7 @@
 #pragma once
 
 #include "harness/app/dependencies/dependencies.h"
-#include "harness/programs/queue_client/queue_client.h"
+#include "harness/app/model/queue_client.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

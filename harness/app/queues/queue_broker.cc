@@ -3,9 +3,8 @@
 #include <algorithm>
 
 #include "harness/app/check/time_skip.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/queues/queue_server.h"
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
 
 namespace faultline::harness {
 namespace {
@@ -20,14 +19,14 @@ class QueueClient final : public BrokerClient {
  public:
   QueueClient(QueueServer& server, const Program& program, AppTrace& trace)
       : inputs_(server.names_among(program.reads)),
-        log_(std::make_shared<QueueLog>(server.program().protocol, server.node.name(), inputs_,
-                                        trace.identity)),
+        log_(std::make_shared<QueueLog>(server.program(), inputs_, trace.identity)),
         use_{server, program, trace, *log_} {
-    trace.broker_logs.push_back(log_);
+    trace.logs.push_back(log_);
   }
 
-  bool carries(const std::string& channel) const override {
-    return !use_.server.names_among({channel}).empty();
+  bool carries(const IoChannel& channel) const override {
+    return channel.prefix == use_.server.program().name &&
+           is_queue(use_.server.run.scenario, channel);
   }
 
   Result<> await_reader(Env& env) const override {
@@ -44,13 +43,13 @@ class QueueClient final : public BrokerClient {
   InputProgress progress() override { return log_->progress(use_.trace); }
 
   bool is_acknowledged(const Receipt& receipt) const override {
-    if (receipt.is_offset || !carries(receipt.queue)) return false;
+    if (receipt.is_offset || !receipt.queue.starts_with(log_->prefix)) return false;
     const TrackedMessage& message = log_->messages.at(static_cast<std::size_t>(receipt.position));
     return !message.is_confirmed || log_->is_acknowledged(message);
   }
 
-  std::unique_ptr<OutputQuery> query(const std::string& channel) override {
-    return queue_query(use_, IoChannel(channel).text);
+  std::unique_ptr<OutputQuery> query(const IoChannel& channel) override {
+    return queue_query(use_, channel.text);
   }
 
   std::unique_ptr<BrokerProxy> proxy(Interceptor& interceptor) override {
@@ -69,7 +68,7 @@ class QueueClient final : public BrokerClient {
 
     // A program that polls may count its polls, as Dramatiq does until it looks for dead workers.
     // So after the end of a process, the skips must not make the polls rarer.
-    const bool polls = log_->protocol == Protocol::redis && log_->blocking_reads.empty();
+    const bool polls = log_->rules.is_polled && log_->blocking_reads.empty();
     return polls && use_.trace.starts.size() > 1 ? usual_poll_interval : room;
   }
 
@@ -88,8 +87,8 @@ class QueueClient final : public BrokerClient {
           std::min(facts.first_delivery.value_or(no_deadline), *log_->first_delivery);
     // An ack may have been lost with the connection.
     facts.may_send_again = facts.may_send_again || log_->has_lost_connection;
-    facts.awaits_redelivery = facts.awaits_redelivery ||
-                              (log_->protocol != Protocol::amqp && !progress().is_acknowledged());
+    facts.awaits_redelivery = facts.awaits_redelivery || (!log_->rules.requeues_on_disconnect &&
+                                                          !progress().is_acknowledged());
   }
 
   bool is_after_faults() const { return use_.server.run.is_over() || use_.trace.is_catching_up; }
@@ -123,8 +122,8 @@ class QueueClient final : public BrokerClient {
       const std::size_t blank = tag.find(' ');
       const QueueRequest request{.action = QueueRequest::Action::count,
                                  .name = tag.substr(0, blank),
-                                 .redis_database = parking.event.database,
-                                 .redis_field = tag.substr(blank + 1)};
+                                 .database = parking.event.database,
+                                 .field = tag.substr(blank + 1)};
       const std::int64_t count = TRY(use_.server.client.ask(request)).count;
       if (count > 0) found_.emplace(parking.at, tag);
       if (count == 0 && log_->last_transfer < asked_at) log_->forget_parking(tag);
@@ -136,15 +135,15 @@ class QueueClient final : public BrokerClient {
   Result<std::int64_t> messages_to_deliver(const std::string& name) {
     const QueueEvent subscription = *log_->subscription_for(name);
     if (subscription.style == QueueStyle::script) return std::int64_t{-1};
-    if (subscription.style == QueueStyle::core_nats) return std::int64_t{0};
+    if (subscription.style == QueueStyle::broadcast) return std::int64_t{0};
 
     std::set<std::string> queues{name};
-    if (log_->protocol == Protocol::amqp && name.find('/') != std::string::npos) {
+    if (log_->rules.counts_by_subscription && log_->rules.is_routed(name)) {
       queues.clear();
       for (const auto& [queue, event] : log_->subscriptions) queues.insert(queue);
     }
     for (const std::string& queue : queues) {
-      const QueueRequest request{QueueRequest::Action::count, queue, "", subscription.database};
+      const QueueRequest request{QueueRequest::Action::count, queue, {}, subscription.database};
       const std::int64_t count = TRY(use_.server.client.ask(request)).count;
       if (count != 0) return count;
     }
@@ -165,16 +164,14 @@ class QueueBroker final : public MessageBroker {
                                             static_cast<void>(watch(env));
                                           }}} {}
 
-  // They are among the requests to the servers of --with.
-  RequestKinds request_kinds() const override { return {}; }
-
   std::unique_ptr<BrokerClient> client(const Program& program, AppTrace& trace) override {
     auto made = std::make_unique<QueueClient>(server_, program, trace);
     clients_.push_back(made.get());
     return made;
   }
 
-  bool can_serve() override { return server_.node.is_ready(); }
+  // The run watches the server itself, as one of the dependencies.
+  bool can_serve() override { return true; }
   void skip_time(Duration step) override { server_.node.machine()->skip_time(step); }
 
  private:
@@ -182,7 +179,8 @@ class QueueBroker final : public MessageBroker {
     while (true) {
       TRY(sleep_until(env.clock.now() + count_interval));
       for (QueueClient* client : clients_) {
-        if (client->is_after_faults() && can_serve()) TRY(client->look_for_gone_input());
+        if (client->is_after_faults() && server_.node.is_ready())
+          TRY(client->look_for_gone_input());
       }
     }
   }
@@ -193,20 +191,19 @@ class QueueBroker final : public MessageBroker {
 
 }  // namespace
 
-std::set<std::string> QueueServer::names_among(const std::vector<std::string>& channels) const {
+std::set<std::string> QueueServer::names_among(const Channels& channels) const {
   std::set<std::string> names;
-  for (const std::string& channel : channels) {
-    const IoChannel parts(channel);
-    if (parts.prefix == program().name && is_queue(run.scenario, channel)) names.insert(parts.text);
+  for (const IoChannel& channel : channels) {
+    if (channel.prefix == program().name && is_queue(run.scenario, channel))
+      names.insert(channel.text);
   }
   return names;
 }
 
 std::vector<std::unique_ptr<MessageBroker>> queue_brokers(Run& run, Dependencies& dependencies) {
   std::vector<std::unique_ptr<MessageBroker>> brokers;
-  for (const Program& server : spec_of(run.scenario).programs) {
-    const bool is_broker = server.protocol == Protocol::amqp || server.protocol == Protocol::nats;
-    if (server.role() == Role::server && (is_broker || has_queues(run.scenario, server)))
+  for (const Program& server : programs_of(run.scenario)) {
+    if (has_queues(run.scenario, server))
       brokers.push_back(std::make_unique<QueueBroker>(
           run, dependencies, *dependencies.server_on(server.nodes().front())));
   }

@@ -5,7 +5,6 @@
 
 #include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/queues/queue_server.h"
-#include "harness/app/records/channel.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
@@ -52,7 +51,7 @@ class QueueWriter final : public InputWriter {
     QueueServer& server = use_.server;
     while (!server.node.is_ready()) TRY(wait(readiness_poll_time));
 
-    const std::string name = IoChannel(left.front().record.topic).text;
+    const std::string name = left.front().channel.text;
     const QueueEvent* reader = use_.log.subscription_for(name);
     if (reader == nullptr)
       return fail(name, "the program does not consume from it" + other_queues());
@@ -60,9 +59,7 @@ class QueueWriter final : public InputWriter {
       return fail(
           name, "the program reads it with a script. Name a command that fills it with --enqueue");
 
-    QueueRequest request{QueueRequest::Action::publish, name, "XADD", reader->database};
-    if (reader->style != QueueStyle::stream)
-      request.redis_command = reader->style == QueueStyle::list_head ? "RPUSH" : "LPUSH";
+    QueueRequest request{QueueRequest::Action::publish, name, reader->style, reader->database};
     std::ranges::transform(left, std::back_inserter(request.messages), message_of);
 
     ++server.open_publishes;
@@ -89,13 +86,13 @@ class QueueWriter final : public InputWriter {
 
   void note_fed(const InputRecord& input, const std::string& tag, bool is_stored,
                 const OnFed& on_fed) {
-    TrackedMessage message{.name = IoChannel(input.record.topic).text,
+    TrackedMessage message{.name = input.channel.text,
                            .body = std::string(client::text_of(input.record.value)),
                            .tag = tag,
                            .is_confirmed = is_stored};
     if (!input.is_damaged) message.inputs = {input.number};
-    message.is_transient = use_.log.protocol == Protocol::amqp && !input.recorded.empty() &&
-                           !is_persistent_in_amqp(input.recorded.back().at(2));
+    message.is_transient = use_.log.rules.is_transient != nullptr && !input.recorded.empty() &&
+                           use_.log.rules.is_transient(input.recorded.back());
     if (!is_stored && !input.is_damaged) use_.trace.requests.unconfirmed.insert(input.number);
 
     const std::size_t index = use_.log.add(std::move(message));
@@ -106,8 +103,7 @@ class QueueWriter final : public InputWriter {
     constexpr std::size_t names_max = 5;
     std::vector<std::string> names;
     for (const auto& [name, event] : use_.log.subscriptions) {
-      if (!name.starts_with("_INBOX.") && names.size() < names_max)
-        names.push_back("'" + name + "'");
+      if (!event.is_for_replies && names.size() < names_max) names.push_back("'" + name + "'");
     }
     return names.empty() ? ", nor from anything else in " + use_.log.server
                          : ". Check the name in --reads: it consumes from " + listed(names);
@@ -134,15 +130,15 @@ class QueueQuery final : public OutputQuery {
     QueueRequest request{QueueRequest::Action::read, name_};
     if (const auto known = use_.log.destinations.find(name_);
         known != use_.log.destinations.end()) {
-      request.redis_command = known->second.verb;
-      request.redis_database = known->second.database;
+      request.style = known->second.style;
+      request.database = known->second.database;
     }
 
     const QueueReply reply = TRY(use_.server.client.ask(std::move(request)));
     if (!reply.error.empty())
       return Error(Errc::invalid_argument,
                    fmt::format("the output '{}' cannot be read: {}", name_, reply.error));
-    if (use_.log.protocol != Protocol::amqp) records_.clear();
+    if (!use_.log.rules.read_removes) records_.clear();
     for (const std::string& body : reply.bodies)
       records_.push_back({.output = "", .key = "", .value = body});
     if (records_.size() > output_records_max) return too_much_output();

@@ -28,10 +28,9 @@ std::size_t QueueLog::add(TrackedMessage message) {
   return index;
 }
 
-// A tag of RabbitMQ has a meaning only on its connection.
 std::string QueueLog::key_of(const QueueMove& move) const {
-  return protocol == Protocol::amqp ? std::to_string(move.connection) + " " + move.event.tag
-                                    : move.event.tag;
+  return rules.requeues_on_disconnect ? std::to_string(move.connection) + " " + move.event.tag
+                                      : move.event.tag;
 }
 
 // A task, or a message that the program has sent back, has another body than the input record.
@@ -60,7 +59,7 @@ std::vector<std::size_t> QueueLog::holders_of(const QueueMove& move) const {
   const auto consumer = configurations.find(event.via);
   const bool acks_all = event.kind == Kind::acknowledged && own != by_hold_.end() &&
                         consumer != configurations.end() && consumer->second.is_cumulative;
-  const bool deletes_key = protocol == Protocol::redis && event.is_cumulative;
+  const bool deletes_key = event.is_cumulative && event.tag.empty();
 
   std::vector<std::size_t> found;
   if (own != by_hold_.end()) found.push_back(own->second);
@@ -78,11 +77,11 @@ void QueueLog::note_setting(const QueueMove& move) {
   if (event.kind == Kind::declared) declarations.insert_or_assign(event.name, event);
   if (event.kind == Kind::cancelled && subscribers_.erase(move.connection) > 0) {
     has_lost_connection = true;
-    // A client of Redis asks anew for each message, on any connection of its pool.
-    const bool has_asked_last = protocol == Protocol::redis && last_subscriber_ == move.connection;
+    const bool has_asked_last = rules.is_polled && last_subscriber_ == move.connection;
     if (subscribers_.empty() || has_asked_last) cancellation = move;
   }
-  if (event.kind == Kind::configured) {
+  reclaims = reclaims || event.reclaims;
+  if (event.kind == Kind::configured && !event.reclaims) {
     configurations.insert_or_assign(event.name, event);
     if (event.name.empty() && event.limit > 0) prefetch = event.limit;
     if (event.timeout > Duration{} && !event.needs_no_ack) {
@@ -100,6 +99,7 @@ void QueueLog::note_setting(const QueueMove& move) {
   const auto [known, is_new] = subscriptions.try_emplace(event.name, event);
   if (event.style != QueueStyle::script) known->second = event;
   if (event.timeout > Duration{}) blocking_reads.insert_or_assign(move.connection, move);
+  queues_read[move.start].insert(event.name);
   subscribers_.insert(last_subscriber_ = move.connection);
   cancellation.reset();
 }
@@ -107,20 +107,24 @@ void QueueLog::note_setting(const QueueMove& move) {
 void QueueLog::deliver(TrackedMessage& message, std::size_t index, QueueMove move) {
   QueueEvent& event = move.event;
   const auto consumer = configurations.find(event.via);
-  if (protocol == Protocol::nats && consumer != configurations.end() &&
-      consumer->second.needs_no_ack)
-    std::tie(event.kind, event.verb) = std::pair(Kind::taken, "AckNone");
+  // A consumer that ends with its client, such as an ordered one, leaves the position to the
+  // client.
+  if (consumer != configurations.end() && consumer->second.needs_no_ack) {
+    event.kind = Kind::taken;
+    event.verb = consumer->second.verb;
+    event.is_transient = consumer->second.is_transient;
+  }
 
   // Redis may move a message from one list of the program to another, or back to its queue.
   // If its queue has it although no copy waits there, a script has moved it back.
-  const bool is_of_list = protocol == Protocol::redis && message.tag.empty();
+  const bool is_of_list = rules.is_polled && message.tag.empty();
   const bool is_back = event.name == message.name && message.waiting == 0;
   const std::size_t moved = std::erase_if(message.holds, [&](const auto& hold) {
     const bool is_over = is_of_list && (is_back || hold.second.event.via == event.name);
     return is_over && by_hold_.erase(hold.first) > 0;
   });
   if (moved == 0 && message.waiting > 0) --message.waiting;
-  if (protocol == Protocol::redis && inputs_.contains(event.via) && event.via != event.name) {
+  if (rules.is_polled && inputs_.contains(event.via) && event.via != event.name) {
     event.kind = Kind::requeued;
     ++message.waiting;
   }
@@ -202,9 +206,8 @@ void QueueLog::end_connection(const QueueOrigin& origin) {
   constexpr const char* verb = "its connection closed";
   blocking_reads.erase(origin.connection);
   note_setting({origin, {Kind::cancelled, "", verb}});
-  if (protocol != Protocol::amqp) return;
+  if (!rules.requeues_on_disconnect) return;
 
-  // Only RabbitMQ takes the messages of a connection back at once.
   for (TrackedMessage& message : messages) {
     for (const auto& [key, hold] : std::map(message.holds)) {
       if (hold.connection == origin.connection)
@@ -215,7 +218,7 @@ void QueueLog::end_connection(const QueueOrigin& origin) {
 
 bool QueueLog::is_in_question(const TrackedMessage& message) const {
   // A server counts the pending messages of a stream, and not those that were moved to a list.
-  const bool is_of_stream = protocol == Protocol::nats || !message.tag.empty();
+  const bool is_of_stream = rules.counts_held_messages || !message.tag.empty();
   return message.is_confirmed && (message.waiting > 0 || (is_of_stream && !message.holds.empty()));
 }
 
@@ -270,23 +273,14 @@ InputProgress QueueLog::progress(const AppTrace& trace) const {
 // The wire does not show to which queues an exchange routes, or which subjects a stream has.
 const QueueEvent* QueueLog::subscription_for(const std::string& name) const {
   const auto gets_it = [&](const QueueEvent& one) {
-    if (one.style == QueueStyle::core_nats) return matches_subject(one.name, name);
+    if (one.style == QueueStyle::broadcast) return matches_subject(one.name, name);
     if (one.style == QueueStyle::script && one.name.starts_with(name + ":")) return true;
-    return one.name == name || protocol == Protocol::nats ||
-           (protocol == Protocol::amqp && name.find('/') != std::string::npos);
+    return one.name == name || rules.is_routed(name);
   };
   for (const auto& [key, subscription] : subscriptions) {
     if (gets_it(subscription)) return &subscription;
   }
   return nullptr;
-}
-
-std::vector<const QueueLog*> queue_logs_of(const AppTrace& trace) {
-  std::vector<const QueueLog*> logs;
-  for (const std::shared_ptr<BrokerLog>& log : trace.broker_logs) {
-    if (const auto* own = dynamic_cast<const QueueLog*>(log.get())) logs.push_back(own);
-  }
-  return logs;
 }
 
 bool matches_subject(std::string_view pattern, std::string_view name) {

@@ -7,8 +7,8 @@
 // Invariant: a message is acknowledged if and only if it is gone, or neither waits nor is held.
 #pragma once
 
-#include "harness/app/protocols/queue_event.h"
-#include "harness/app/trace/trace.h"
+#include "harness/app/queues/queue_rules.h"
+#include "harness/app/trace/server_log.h"
 
 namespace faultline::harness {
 
@@ -45,13 +45,14 @@ struct TrackedMessage {
   std::vector<QueueMove> moves{};
 };
 
-class QueueLog final : public BrokerLog {
+class QueueLog final : public ServerLog {
  public:
   /// `inputs` has the names of the queues that the harness feeds.
-  QueueLog(Protocol its_protocol, std::string its_server, std::set<std::string> inputs,
-           Identity identity)
-      : protocol(its_protocol),
-        server(std::move(its_server)),
+  QueueLog(const Program& its_server, std::set<std::string> inputs, Identity identity)
+      : kind(kind_of(its_server)),
+        rules(*kind.queues),
+        prefix(its_server.name + ":"),
+        server(its_server.nodes().front()),
         inputs_(std::move(inputs)),
         identity_(std::move(identity)) {}
 
@@ -76,7 +77,16 @@ class QueueLog final : public BrokerLog {
   const QueueEvent* subscription_for(const std::string& name) const;
   bool was_restarted_after(Time at) const { return last_restart && *last_restart > at; }
 
-  const Protocol protocol;
+  // queue_steps.cc has these.
+  void add_steps(const AppTrace& trace, const FollowedRecord& followed, const FedRecord* source,
+                 Steps& steps) const override;
+  void add_stall_steps(const AppTrace& trace, Time since, Steps& steps) const override;
+  Hint hint(const Program& program, const AppTrace& trace) const override;
+  void add_use(const AppTrace& trace, ChannelUse& use) const override;
+
+  const ServerKind& kind;
+  const QueueRules& rules;
+  const std::string prefix;  // Of its channels.
   const std::string server;  // Its node.
   std::deque<TrackedMessage> messages;
   // These hold the last event for each name.
@@ -88,7 +98,8 @@ class QueueLog final : public BrokerLog {
 
   /// The end of the program's last subscription, unless it has subscribed again.
   std::optional<QueueMove> cancellation;
-  std::map<std::size_t, QueueMove> blocking_reads;  // The last one of each connection.
+  std::map<std::size_t, std::set<std::string>> queues_read;  // By each process.
+  std::map<std::size_t, QueueMove> blocking_reads;           // The last one of each connection.
   std::optional<Time> last_restart;
   std::optional<Time> first_delivery;
   Time last_transfer{};
@@ -96,6 +107,7 @@ class QueueLog final : public BrokerLog {
   Duration redelivery_timeout{};
   std::int64_t prefetch = 0;
   bool has_lost_connection = false;
+  bool reclaims = false;  // See QueueEvent.
 
  private:
   std::string key_of(const QueueMove& move) const;
@@ -117,8 +129,6 @@ class QueueLog final : public BrokerLog {
   std::set<std::string> parking_keys_;
 };
 
-/// Returns the log of each queue server.
-std::vector<const QueueLog*> queue_logs_of(const AppTrace& trace);
 /// Returns whether a pattern of NATS, with its wildcards * and >, has the subject.
 bool matches_subject(std::string_view pattern, std::string_view name);
 

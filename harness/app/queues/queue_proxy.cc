@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/app/queues/queue_server.h"
-#include "harness/app/records/channel.h"
 
 namespace faultline::harness {
 namespace {
@@ -16,13 +15,14 @@ class LogWatcher final : public QueueWatcher {
 
   Result<> prepare(const QueueEvent& event) override {
     const bool is_output = event.kind == QueueEvent::Kind::published;
-    if (use_.log.protocol == Protocol::redis ||
+    if (use_.log.rules.must_create == nullptr ||
         (!is_output && event.kind != QueueEvent::Kind::subscribed))
       return {};
 
     QueueServer& server = use_.server;
     for (const std::string& name : is_output ? outputs_ : inputs_) {
-      if (server.created.contains(name) || !needs(name, event)) continue;
+      if (server.created.contains(name) || !use_.log.rules.must_create(use_.log, name, event))
+        continue;
       if (TRY(server.client.ask({QueueRequest::Action::create, name})).error.empty())
         server.created.insert(name);
     }
@@ -56,20 +56,6 @@ class LogWatcher final : public QueueWatcher {
     return {use_.server.run.world.now(), start_, connection_, call};
   }
 
-  /// A queue that the program declares is left to it, also if it does not survive a fault.
-  bool needs(const std::string& name, const QueueEvent& event) const {
-    const bool is_publish = event.kind == QueueEvent::Kind::published;
-    if (use_.log.protocol == Protocol::nats) {
-      if (!use_.log.declarations.empty() && use_.log.last_restart) return false;
-      return is_publish ? matches_subject(name, event.name)
-                        : event.style == QueueStyle::core_nats && matches_subject(event.name, name);
-    }
-    const std::size_t slash = name.find('/');
-    if (slash != std::string::npos)
-      return is_publish && event.name.starts_with(name.substr(0, slash + 1));
-    return event.name == name && !use_.log.declarations.contains(name);
-  }
-
   void note_commit(const ServerCall& call) {
     std::vector<InputCommit>& commits = use_.trace.commits;
     const std::size_t records = use_.log.progress(use_.trace).acknowledged;
@@ -84,7 +70,7 @@ class LogWatcher final : public QueueWatcher {
   const std::size_t start_;
   const std::size_t connection_;
   const std::set<std::string> inputs_ = use_.server.names_among(use_.program.reads);
-  const std::set<std::string> outputs_ = use_.server.names_among(outputs_of(use_.program));
+  const std::set<std::string> outputs_ = use_.server.names_among(use_.program.outputs());
   const ServerCall* last_commit_ = nullptr;
   bool has_ended_ = false;
 };
@@ -97,7 +83,7 @@ class QueueProxy final : public BrokerProxy {
   bool serves(const Endpoint& target) const override {
     const std::optional<ServerEnd> end = use_.server.dependencies.server_at(target);
     return end && &end->node.program() == &use_.server.node.program() &&
-           end->protocol != Protocol::tcp;
+           &end->kind == &use_.log.kind;
   }
 
   std::unique_ptr<Stream> intercept(const Endpoint& target,

@@ -22,7 +22,7 @@ struct QueueServer {
 
   const Program& program() const { return static_cast<const Program&>(node.program()); }
   /// Returns the names of this server's queues among `channels`.
-  std::set<std::string> names_among(const std::vector<std::string>& channels) const;
+  std::set<std::string> names_among(const Channels& channels) const;
 };
 
 /// The server as one application uses it.

@@ -2,16 +2,15 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nettle/sha1.h>
 
 #include <algorithm>
 #include <array>
 
 #include "base/text.h"
 #include "harness/app/dependencies/setup.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/protocols/wire_protocol.h"
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/queues/queue_rules.h"
 
 namespace faultline::harness {
 namespace {
@@ -20,11 +19,11 @@ constexpr const char* records_file = "faultline-records";
 
 class RecordingStream final : public ForwardingStream {
  public:
-  RecordingStream(std::unique_ptr<Stream> inner, Protocol protocol, std::deque<WireRequest>& all)
+  RecordingStream(std::unique_ptr<Stream> inner, const ServerKind& kind,
+                  std::deque<WireRequest>& all)
       : ForwardingStream(std::move(inner)),
-        is_redis_(protocol == Protocol::redis),
-        protocol_(is_redis_ ? make_redis_protocol(/*has_queues=*/true)
-                            : make_wire_protocol(protocol)),
+        responds_in_order_(kind.queues->adapt_recorded != nullptr),
+        protocol_(kind.make_wire(/*has_queues=*/true)),
         all_(all) {}
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override {
@@ -41,7 +40,7 @@ class RecordingStream final : public ForwardingStream {
   Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override {
     const std::size_t count = TRY(inner().read_some(buffer, deadline));
     for (const WireResponse& response : protocol_->read_responses(as_text(buffer.first(count)))) {
-      if (!is_redis_ || unanswered_.empty()) break;
+      if (!responds_in_order_ || unanswered_.empty()) break;
       if (response.is_error) unanswered_.front()->parts.clear();
       unanswered_.pop_front();
     }
@@ -49,7 +48,7 @@ class RecordingStream final : public ForwardingStream {
   }
 
  private:
-  const bool is_redis_;
+  const bool responds_in_order_;
   const std::unique_ptr<WireProtocol> protocol_;
   std::deque<WireRequest>& all_;
   std::deque<WireRequest*> unanswered_;
@@ -64,7 +63,7 @@ class RecordingNetwork final : public RoutedNetwork {
     std::unique_ptr<Stream> stream = TRY(RoutedNetwork::connect(peer, deadline));
     if (std::ranges::count(server_.nodes(), peer.host) == 0) return stream;
     return std::unique_ptr<Stream>(
-        std::make_unique<RecordingStream>(std::move(stream), server_.protocol, requests));
+        std::make_unique<RecordingStream>(std::move(stream), kind_of(server_), requests));
   }
 
   std::deque<WireRequest> requests;
@@ -73,45 +72,21 @@ class RecordingNetwork final : public RoutedNetwork {
   const Program& server_;
 };
 
-std::string sha1_of(std::string_view script) {
-  sha1_ctx context;
-  std::array<std::uint8_t, SHA1_DIGEST_SIZE> digest{};
-  sha1_init(&context);
-  sha1_update(&context, script.size(), as_bytes(script).data());
-  sha1_digest(&context, digest.size(), digest.data());
-  return fmt::format("{:02x}", fmt::join(digest, ""));
-}
-
-/// A restart empties the script cache of Redis, so each request has to bring its script.
-void inline_scripts(std::deque<WireRequest>& requests) {
-  std::map<std::string, std::string> scripts;
-  for (WireRequest& request : requests) {
-    RecordedRequest& words = request.parts;
-    if (words.size() < 3) continue;
-    if (words[0] == "EVAL") scripts[sha1_of(words[1])] = words[1];
-    if (words[0] == "SCRIPT") scripts[sha1_of(words[2])] = words[2];
-    if (words[0] != "EVALSHA" || !scripts.contains(words[1])) continue;
-    words[0] = "EVAL";
-    words[1] = scripts.at(words[1]);
-  }
-}
-
 /// A write without an id belongs to the record of its transaction, or else to the previous record.
-void assign_to_records(std::deque<WireRequest> requests, Protocol protocol, const InputIds& ids,
-                       std::vector<InputRecord>& records) {
-  const bool is_redis = protocol == Protocol::redis;
-  if (is_redis) inline_scripts(requests);
+void assign_to_records(std::deque<WireRequest> requests, const QueueRules& rules,
+                       const InputIds& ids, std::vector<InputRecord>& records) {
+  const bool keeps_all_writes = rules.adapt_recorded != nullptr;
+  if (keeps_all_writes) rules.adapt_recorded(requests);
 
   std::vector<RecordedRequest> unassigned;
   InputRecord* owner = nullptr;
   bool awaits_id = true;
   for (const WireRequest& request : requests) {
     if (request.parts.empty()) continue;
-    const std::string name = is_redis ? request.parts.front() : "";
-    if (name == "MULTI" || name == "EXEC") awaits_id = name == "MULTI" || owner == nullptr;
+    if (request.begins_group || request.ends_group)
+      awaits_id = request.begins_group || owner == nullptr;
+    const bool is_write = request.kind != nullptr && request.kind->purpose == Purpose::write;
 
-    const bool is_write = request.kind != nullptr && request.kind->purpose == Purpose::write &&
-                          name != "EXEC" && name != "SCRIPT";
     const std::vector<std::size_t> inputs =
         ids.distinct_in(fmt::format("{}", fmt::join(request.parts, " ")));
     const auto named =
@@ -120,7 +95,8 @@ void assign_to_records(std::deque<WireRequest> requests, Protocol protocol, cons
       owner = &*named;
       awaits_id = false;
     }
-    if (is_write && (is_redis || named != records.end())) unassigned.push_back(request.parts);
+    if (is_write && (keeps_all_writes || named != records.end()))
+      unassigned.push_back(request.parts);
     if (!awaits_id)
       std::ranges::move(std::exchange(unassigned, {}), std::back_inserter(owner->recorded));
   }
@@ -136,7 +112,7 @@ Result<> record_one(Env& env, Dependencies& dependencies, const Scenario& scenar
   const std::unique_ptr<sim::process::Machine> machine =
       TRY(sim::process::Machine::supervised(options));
 
-  const Program& server = *program_named(scenario, IoChannel(program.reads.front()).prefix);
+  const Program& server = *program_named(scenario, program.reads.front().prefix);
   RecordingNetwork network(env.network, dependencies.addresses(), server);
   Env recorded = with_network(env, network);
   const CommandOutput output =
@@ -146,7 +122,7 @@ Result<> record_one(Env& env, Dependencies& dependencies, const Scenario& scenar
   if (!output.failure.empty())
     return Error(Errc::invalid_argument, "--enqueue: the command " + output.failure);
 
-  assign_to_records(std::move(network.requests), server.protocol, ids, records);
+  assign_to_records(std::move(network.requests), *kind_of(server).queues, ids, records);
   const auto missing =
       std::ranges::find_if(records, [](const InputRecord& one) { return one.recorded.empty(); });
   if (missing == records.end()) return {};
@@ -165,7 +141,7 @@ Result<> record_enqueued(const Scenario& scenario, const ServerData& servers,
   if (std::ranges::all_of(programs, [](const Program* one) { return one->enqueue.empty(); }))
     return {};
 
-  return try_on_servers(spec_of(scenario).programs, servers,
+  return try_on_servers(programs_of(scenario), servers,
                         [&](Env& env, Dependencies& dependencies) -> Result<> {
                           for (std::size_t index = 0; index < programs.size(); ++index) {
                             if (!programs[index]->enqueue.empty())

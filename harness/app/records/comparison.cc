@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include "base/text.h"
-#include "harness/app/records/channel.h"
 #include "harness/app/records/json.h"
 #include "harness/faults/words.h"
 
@@ -70,7 +69,7 @@ class ComparisonChooser {
 
   Comparison best() {
     // A dead letter often has the text of its error, which depends on the fault.
-    const bool is_dead_letter = std::ranges::count(program_.dead_letter, output_) > 0;
+    const bool is_dead_letter = has_item(program_.dead_letter, output_);
     if (is_dead_letter && fits({Unit::each_input})) return {Unit::each_input};
     for (const Comparison& of_items : comparisons_of_batches()) {
       if (fits(of_items)) return of_items;
@@ -241,8 +240,8 @@ class ComparisonChooser {
 }  // namespace
 
 Identity with_comparisons(Identity identity, const Program& program, const TwoRuns& runs) {
-  for (const std::string& output : outputs_of(program))
-    identity = ComparisonChooser(std::move(identity), program, runs, output).choose();
+  for (const IoChannel& output : program.outputs())
+    identity = ComparisonChooser(std::move(identity), program, runs, output.item).choose();
   return identity;
 }
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 #include <algorithm>
-#include "harness/app/records/channel.h"
 #include "harness/app/records/json.h"
 
 namespace faultline::harness {
@@ -82,6 +81,9 @@ Result<Identity> Identity::of(const Program& program, std::shared_ptr<const Inpu
   identity.is_ordered_ = program.ordered;
   identity.input_ids_ = std::move(ids);
   identity.date_ = date;
+  for (const IoChannel& output : program.outputs()) {
+    if (!output.is_topic()) identity.keyless_outputs_.insert(output.item);
+  }
   for (const std::string& member : program.ignore) {
     TRY(check_pointer(pointer_to(member)));
     identity.ignored_.insert(pointer_to(member));
@@ -147,8 +149,9 @@ std::vector<std::string> Identity::ids_of(const WrittenRecord& record,
   if (!id_.empty()) {
     // An HTTP call's id may appear only in its URL, which is part of the record's key.
     std::vector<std::string> ids = find_in(record.value, comparison.unit == Unit::each_id);
-    return ids.empty() && !is_topic(record.output) && !is_last_value_ ? find_in(record.key, false)
-                                                                      : ids;
+    return ids.empty() && keyless_outputs_.contains(record.output) && !is_last_value_
+               ? find_in(record.key, false)
+               : ids;
   }
   if (comparison.unit == Unit::each_id) return names_of_inputs(input_ids_->all_in(record.value));
 
@@ -201,7 +204,7 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
     // A database row or an HTTP call has no key of its own, so the order check uses the key of its
     // input.
     const bool takes_input_key =
-        is_ordered_ && inputs.size() == 1 && !is_line && !is_topic(record.output);
+        is_ordered_ && inputs.size() == 1 && !is_line && keyless_outputs_.contains(record.output);
     records.push_back({record.output, takes_input_key ? input_ids_->keys.at(inputs.front()) : key,
                        id, value, std::move(inputs)});
   }

@@ -87,7 +87,8 @@ class Identity {
   std::vector<std::string> ids_of(const WrittenRecord& record, const Comparison& comparison) const;
 
   std::string id_;
-  std::set<std::string> ignored_;  // The members that the user has named.
+  std::set<std::string> ignored_;          // The members that the user has named.
+  std::set<std::string> keyless_outputs_;  // All but the topics.
   std::optional<WallTime> date_;
   bool is_last_value_ = false;
   bool is_ordered_ = false;

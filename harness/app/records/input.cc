@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <sstream>
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/records/input_line.h"
 #include "harness/campaign/files.h"
-#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
 namespace {
@@ -31,15 +29,8 @@ class InputMaker {
   explicit InputMaker(const Scenario& scenario) : scenario_(scenario) {}
 
   Result<ScenarioInput> make() && {
-    std::set<std::string> supplied;
     for (const Program* program : applications_of(scenario_)) {
-      channels_ = program->reads;
-      std::erase_if(channels_, [&](const std::string& item) {
-        return is_topic(item) && supplied.contains(item);
-      });
-      supplied.insert(program->reads.begin(), program->reads.end());
-      for (const std::string& item : outputs_of(*program)) supplied.insert(item);
-
+      channels_ = fed_channels(scenario_, *program);
       const bool states_input =
           !program->input.empty() || !program->input_template.empty() || program->records;
       if (channels_.empty() && states_input && !program->reads.empty())
@@ -56,22 +47,21 @@ class InputMaker {
 
  private:
   Result<> generate(const Program& program) {
-    const auto is_command = [this](const std::string& item) {
-      return !is_topic(item) && IoChannel(item).kind != IoChannel::Kind::http &&
-             !is_queue(scenario_, item);
+    const auto is_command = [this](const IoChannel& item) {
+      return item.kind != IoChannel::Kind::http && !takes_messages(scenario_, item);
     };
     const bool has_only_commands = std::ranges::all_of(channels_, is_command);
     const auto count = static_cast<std::size_t>(
         program.records.value_or(has_only_commands ? default_commands : default_records));
 
     for (std::size_t index = 0; index < count; ++index) {
-      for (const std::string& item : channels_) {
+      for (const IoChannel& item : channels_) {
         // A command without a placeholder is a script, which runs once.
-        if (is_command(item) && !has_placeholder(item) && index > 0) continue;
+        if (is_command(item) && !has_placeholder(item.item) && index > 0) continue;
 
         client::ProducerRecord record;
-        record.topic = item;
-        if (!program.input_template.empty()) record = TRY(read_template(program, item));
+        record.topic = item.item;
+        if (!program.input_template.empty()) record = TRY(read_template(program, item.item));
         if (program.input_template.empty() && !is_command(item))
           record.value = plain_value(item, index, count);
         if (!record.key && !record.partition)
@@ -83,11 +73,11 @@ class InputMaker {
   }
 
   // All numbers have the same width, so that no value is a substring of another value.
-  Slice plain_value(const std::string& item, std::size_t index, std::size_t count) {
-    if (!is_topic(item)) return Slice::copy_of(std::string(R"({"id": "{{id}}"})"));
+  Slice plain_value(const IoChannel& item, std::size_t index, std::size_t count) {
+    if (!item.is_topic()) return Slice::copy_of(std::string(R"({"id": "{{id}}"})"));
 
     const bool is_only_topic = channels_.size() == 1 && index == next_number_;
-    const std::string value = fmt::format("{}-{:0{}}", is_only_topic ? "record" : item, index,
+    const std::string value = fmt::format("{}-{:0{}}", is_only_topic ? "record" : item.item, index,
                                           std::to_string(count - 1).size());
     input_.ids->add_generated(next_number_, value);
     return Slice::copy_of(value);
@@ -112,6 +102,8 @@ class InputMaker {
       return Error(Errc::invalid_argument, program.input + ": the input may have 16 MiB at most");
 
     const std::size_t first = next_number_;
+    std::vector<std::string> items;
+    for (const IoChannel& channel : channels_) items.push_back(channel.item);
     std::vector<std::string> contents;
     std::istringstream lines(text);
     std::size_t line_number = 0;
@@ -120,7 +112,7 @@ class InputMaker {
       if (line.ends_with('\r')) line.pop_back();
       if (line.empty()) continue;
 
-      const Result<client::ProducerRecord> record = parse_input_line(line, channels_);
+      const Result<client::ProducerRecord> record = parse_input_line(line, items);
       const Result<> added = record ? add(*record, false) : record.error();
       if (!added)
         return Error(Errc::invalid_argument,
@@ -151,9 +143,9 @@ class InputMaker {
     }
 
     std::vector<InputRecord>& records = input_.of_application.back();
-    if (is_topic(record.topic)) {
-      const std::int64_t partitions =
-          std::ranges::find(spec_of(scenario_).topics, record.topic, &Topic::name)->partitions.low;
+    const IoChannel& channel = *std::ranges::find(channels_, record.topic, &IoChannel::item);
+    if (channel.is_topic()) {
+      const std::int64_t partitions = topics_.at(record.topic);
       if (record.partition >= partitions)
         return Error(Errc::invalid_argument,
                      fmt::format(R"("partition": the topic has {}; see --partitions)", partitions));
@@ -161,12 +153,12 @@ class InputMaker {
         record.partition = static_cast<std::int32_t>(std::ssize(records) % partitions);
     }
 
-    std::string text = TRY(filled(IoChannel(record.topic).text));
+    std::string text = TRY(filled(channel.text));
     if (text.empty()) text = client::text_of(record.value);
     input_.ids->keys[next_number_] = record.key ? std::string(client::text_of(record.key))
                                                 : std::to_string(record.partition.value_or(0));
     if (!record.key) input_.ids->keyless.insert(next_number_);
-    records.push_back({next_number_++, std::move(record), std::move(text)});
+    records.push_back({next_number_++, channel, std::move(record), std::move(text)});
     return {};
   }
 
@@ -192,8 +184,9 @@ class InputMaker {
   }
 
   const Scenario& scenario_;
+  const std::map<std::string, std::int64_t> topics_ = cluster().topics_in(scenario_);
   // The entries in the current application's `reads` that get their input from the harness.
-  std::vector<std::string> channels_;
+  Channels channels_;
   std::size_t next_number_ = 0;
   ScenarioInput input_;
 };

@@ -20,6 +20,7 @@ using RecordedRequest = std::vector<std::string>;
 
 struct InputRecord {
   std::size_t number = 0;  // The inputs of all applications are numbered together.
+  IoChannel channel;
   client::ProducerRecord record;
   std::string text{};  // The URL, the statement or the command, with its placeholders filled in.
   bool is_damaged = false;  // A fault has derived it from the input `number` (bad_records.h).

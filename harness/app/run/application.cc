@@ -4,6 +4,7 @@
 #include <functional>
 #include "harness/app/check/coalescing.h"
 #include "harness/app/io/requests.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/run/feeder.h"
 
 namespace faultline::harness {
@@ -26,12 +27,12 @@ std::vector<std::unique_ptr<BrokerClient>> clients_of(
 Application::Application(ApplicationContext& context,
                          std::span<const std::unique_ptr<MessageBroker>> brokers,
                          const Expectation& expectation, std::vector<InputRecord> input,
-                         bool is_first, ApplicationHooks hooks)
+                         ApplicationHooks hooks)
     : context_(context),
       expectation_(expectation),
       program_(expectation.program),
       input_(std::move(input)),
-      is_first_(is_first),
+
       hooks_(std::move(hooks)),
       trace_(expectation.identity),
       brokers_(clients_of(brokers, program_, trace_)),
@@ -40,9 +41,10 @@ Application::Application(ApplicationContext& context,
                    update_trace();
                    return has_work_left(trace_, expectation_, now());
                  }),
-      feeder_(context.run.add_node(is_first ? "input" : "input." + program_.name,
+      feeder_(context.run.add_node(helper_node(context.run.scenario, "input", program_),
                                    [this](Env& env) { feed(env); })),
-      output_(context, program_, trace_, brokers_, instances_, is_first ? "" : "." + program_.name,
+      output_(context, program_, trace_, brokers_, instances_,
+              helper_node(context.run.scenario, "", program_),
               [this](WrittenRecord record, Receipt receipt) {
                 const FedRecord as_input{std::move(receipt), record.value, record.at,
                                          trace_.identity.input_ids().distinct_in(record.value)};
@@ -66,7 +68,7 @@ Application::Application(ApplicationContext& context,
   for (const std::unique_ptr<Input>& of_requests : requests_) inputs_.push_back(of_requests.get());
 
   for (const InputRecord& one : input_) {
-    const auto carries = [&](const auto& broker) { return broker->carries(one.record.topic); };
+    const auto carries = [&](const auto& broker) { return broker->carries(one.channel); };
     if (std::ranges::none_of(brokers_, carries)) trace_.requests.unconfirmed.insert(one.number);
   }
 }
@@ -103,17 +105,20 @@ void Application::feed(Env& env) {
   const Result<> fed = feed_input(env, context_.run, program_, input_, inputs_, trace_, hooks);
   if (!fed && fed.error() != Errc::cancelled) trace_.failure = fed.error();
   is_fed_ = fed.has_value();
-  if (is_fed_ && (is_first_ || !expectation_.has_input)) trace_.input_ended = now();
+  // The input of an application that is downstream ends when those before it are done.
+  const bool has_own_input = expectation_.upstream.size() == 1 &&
+                             fed_channels(context_.run.scenario, program_) == program_.reads;
+  if (is_fed_ && (has_own_input || !expectation_.has_input)) trace_.input_ended = now();
 }
 
 void Application::take_input(const std::string& channel, FedRecord record, const Application* fed) {
   const bool is_relayed = fed != nullptr && expectation_.has_input && program_.reads.empty();
-  const bool is_read =
-      record.is_request() ? fed == this : std::ranges::count(program_.reads, channel) > 0;
+  const bool is_read = record.is_request() ? fed == this : has_item(program_.reads, channel);
   if (fed != nullptr && input_.empty()) trace_.first_part_ended = fed->trace_.first_part_ended;
   if (!is_read && !is_relayed) return;
 
   if (is_relayed) record.receipt = {};
+  record.channel = channel;
   trace_.input.push_back(std::move(record));
 }
 

@@ -31,7 +31,7 @@ class Application {
  public:
   /// Adds the nodes. Requires: the arguments outlive the world's run.
   Application(ApplicationContext& context, std::span<const std::unique_ptr<MessageBroker>> brokers,
-              const Expectation& expectation, std::vector<InputRecord> input, bool is_first,
+              const Expectation& expectation, std::vector<InputRecord> input,
               ApplicationHooks hooks);
   Application(const Application&) = delete;
   Application& operator=(const Application&) = delete;
@@ -78,7 +78,7 @@ class Application {
   const Expectation& expectation_;
   const Program& program_;
   const std::vector<InputRecord> input_;
-  const bool is_first_;  // The input of a later application ends when the earlier ones are done.
+
   const ApplicationHooks hooks_;
 
   AppTrace trace_;

@@ -28,7 +28,7 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
   if (!server) return stream;
 
   std::unique_ptr<Stream> intercepted = intercept_calls(interceptor_, *server, *std::move(stream));
-  if (!is_over_http(server->protocol)) return intercepted;
+  if (!server->kind.is_over_http) return intercepted;
   return gateway_.open(std::move(intercepted));
 }
 

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "harness/app/check/time_skip.h"
-#include "harness/app/records/applications.h"
+#include "harness/app/model/applications.h"
 
 namespace faultline::harness {
 namespace {
@@ -20,16 +20,12 @@ Applications::Applications(Run& run, RunSetting setting, const MakeBrokers& make
       brokers_(make_brokers(dependencies_)),
       context_{run, dependencies_, {}, setting_.dumper, setting_.varies_start},
       compared_(setting_.expectations.size()) {
-  std::vector<const RequestKind*> of_brokers;
-  for (const std::unique_ptr<MessageBroker>& broker : brokers_)
-    std::ranges::copy(broker->request_kinds(), std::back_inserter(of_brokers));
-  context_.interception.kinds = with_server_requests(of_brokers);
   if (ThreadDumper* dumper = setting_.dumper)
     context_.interception.hold_until = std::bind_front(&ThreadDumper::hold_until, dumper);
 
   for (std::size_t index = 0; index < setting_.expectations.size(); ++index)
     applications_.emplace_back(context_, brokers_, setting_.expectations[index],
-                               setting_.input.of_application[index], index == 0, hooks_for(index));
+                               setting_.input.of_application[index], hooks_for(index));
 
   const auto coalesces = [](const Expectation& one) { return one.program.coalesce_timers; };
   if (std::ranges::all_of(setting_.expectations, coalesces)) {
@@ -125,9 +121,10 @@ void Applications::start_workload() {
 }
 
 bool Applications::drive_workload() {
-  Application& only = applications_.front();
-  if (only.expectation().program.input_turns) only.take_turns();
-  return only.expectation().program.input_turns;
+  const auto in_turns = std::ranges::find_if(
+      applications_, [](const Application& one) { return one.expectation().program.input_turns; });
+  if (in_turns != applications_.end()) in_turns->take_turns();
+  return in_turns != applications_.end();
 }
 
 bool Applications::has_recovered() const {
@@ -187,19 +184,37 @@ bool Applications::on_fault(const FaultSpec& fault, const std::string& node) {
   return server != nullptr;
 }
 
-void Applications::on_tick() {
-  bool are_servers_up = dependencies_.are_ready();
-  for (const std::unique_ptr<MessageBroker>& broker : brokers_)
-    are_servers_up = broker->can_serve() && are_servers_up;
-  const std::vector<Nemesis::InForce> faults = run_.faults_in_force();
-  const auto hides_server = [](const Nemesis::InForce& fault) {
-    return fault.kind != FaultKind::pause && fault.kind != FaultKind::throttle;
-  };
-  if (!are_servers_up || std::ranges::any_of(faults, hides_server)) {
-    for (Application& one : applications_) one.trace().add_outage(last_tick_, run_.world.now());
+/// See Outage::server.
+std::set<std::optional<std::string>> Applications::servers_away(
+    std::span<const Nemesis::InForce> faults) {
+  std::set<std::optional<std::string>> away;
+  for (const ProgramNode& server : dependencies_.servers()) {
+    if (!server.is_ready()) away.insert(server.name());
+  }
+  for (const std::unique_ptr<MessageBroker>& broker : brokers_) {
+    if (!broker->can_serve()) away.insert("");
   }
 
-  bool can_serve = are_servers_up && faults.empty();
+  for (const auto& [kind, node, peer] : faults) {
+    if (kind == FaultKind::pause || kind == FaultKind::throttle) continue;
+    std::optional<std::string> server = gives_error(kind) ? std::nullopt : std::optional("");
+    for (const std::string& name : {node, peer}) {
+      if (dependencies_.server_on(name) != nullptr) server = name;
+    }
+    away.insert(server);
+  }
+  return away;
+}
+
+void Applications::on_tick() {
+  const std::vector<Nemesis::InForce> faults = run_.faults_in_force();
+  const std::set<std::optional<std::string>> away = servers_away(faults);
+  for (const std::optional<std::string>& server : away) {
+    for (Application& one : applications_)
+      one.trace().add_outage({last_tick_, run_.world.now(), server});
+  }
+
+  bool can_serve = away.empty() && faults.empty();
   for (const Application& one : applications_)
     can_serve = can_serve && !one.instances().delays_message();
 
@@ -210,8 +225,7 @@ void Applications::on_tick() {
 
   // Such time does not count against the program, so without this limit the run would not end.
   const Time previous = std::exchange(last_tick_, run_.world.now());
-  if (!can_serve && applications_.front().trace().healed)
-    outage_after_healing_ += last_tick_ - previous;
+  if (!can_serve && run_.is_over()) outage_after_healing_ += last_tick_ - previous;
   if (outage_after_healing_ > outage_after_healing_max && !dependency_failure_)
     dependency_failure_ =
         Error(Errc::timed_out,
@@ -323,9 +337,9 @@ void Applications::skip_time(bool can_serve) {
       step > Duration{} && std::ranges::any_of(applications_, &Application::waits_for_time);
   if (!interception.is_skipping) return interception.skipped.notify_all();
   if (!was_skipping) {
-    for (const ProgramNode& node : applications_.front().instances().nodes())
+    for (const std::string& node : run_.topology.programs)
       run_.events.add({"program.skipped",
-                       node.name(),
+                       node,
                        "was idle, so its clock began to run ahead",
                        {about_program()},
                        Weight::detail});

@@ -12,9 +12,6 @@ namespace faultline::harness {
 
 class Applications;
 
-/// Receives what a run is waiting for, once in each simulated second. It may be empty.
-using OnStatus = std::function<void(const std::string& status)>;
-
 /// What a run starts from.
 struct RunSetting {
   const ServerData& servers;
@@ -86,6 +83,7 @@ class Applications {
   Result<> await_begin(Env& env);
   bool has_all_output(std::size_t index);
   void remove_and_keep_files();
+  std::set<std::optional<std::string>> servers_away(std::span<const Nemesis::InForce> faults);
   void skip_time(bool can_serve);
   bool has_recovered() const;
   void coalesce_timers(std::size_t faults_in_force);

@@ -22,7 +22,8 @@ class Feeder {
         program_(program),
         records_(std::move(records)),
         hooks_(hooks),
-        trace_(trace) {
+        trace_(trace),
+        commits_(trace.commits) {
     // A program that groups records by their time should find the same groups in each run.
     const std::size_t group_size = (records_.size() + timestamp_groups - 1) / timestamp_groups;
     for (std::size_t i = 0; i < records_.size(); ++i) {
@@ -31,13 +32,13 @@ class Feeder {
         timestamp = to_unix_ms(run.world.options().wall_start + timestamp_gap * (i / group_size));
     }
 
-    for (const std::string& channel : program.reads) {
+    for (const IoChannel& channel : program.reads) {
       const auto input =
           std::ranges::find_if(inputs, [&](const Input* one) { return one->carries(channel); });
       std::unique_ptr<InputWriter>& writer =
           writers_[static_cast<std::size_t>(input - inputs.begin())];
       if (writer == nullptr) writer = (*input)->open(env);
-      writer_of_[channel] = writer.get();
+      writer_of_[channel.item] = writer.get();
     }
   }
 
@@ -73,7 +74,7 @@ class Feeder {
 
   Result<> await(const InputStep& step) {
     const Time now = run_.world.now();
-    const Time last_commit = trace_.commits.empty() ? began_ : trace_.commits.back().sent;
+    const Time last_commit = commits_.empty() ? began_ : commits_.back().sent;
     switch (step.cue) {
       case InputStep::Cue::pause: {
         const Duration saved = std::min(time_lost_, step.time);
@@ -115,7 +116,8 @@ class Feeder {
   const Program& program_;
   std::vector<InputRecord> records_;
   const FeederHooks& hooks_;
-  AppTrace& trace_;
+  InputTrace& trace_;
+  const std::vector<InputCommit>& commits_;
   std::map<std::size_t, std::unique_ptr<InputWriter>> writers_;  // The key is the input's index.
   std::map<std::string, InputWriter*> writer_of_;                // The key is the channel.
   std::size_t written_ = 0;

@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "harness/app/records/applications.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/records/bad_records.h"
-#include "harness/app/records/channel.h"
 
 namespace faultline::harness {
 
@@ -35,8 +34,8 @@ Result<bool> InputFaults::apply_at(std::size_t index, const FaultSpec& fault,
                                    std::vector<InputRecord>& records, InputWriter& writer) {
   InputRecord copy = records[index];
   const std::string topic = copy.record.topic;
-  const bool is_message =
-      is_topic(topic) || (fault.kind != FaultKind::add_partition && is_queue(scenario_, topic));
+  const bool is_message = copy.channel.is_topic() || (fault.kind != FaultKind::add_partition &&
+                                                      is_queue(scenario_, copy.channel));
   if (!is_message || !copy.recorded.empty() || copy.is_damaged ||
       (!fault.topic.empty() && fault.topic != topic))
     return false;
@@ -52,7 +51,7 @@ Result<bool> InputFaults::apply_at(std::size_t index, const FaultSpec& fault,
     const std::string form = fault.form.empty() ? "malformed" : fault.form;
     std::optional<client::ProducerRecord> bad = damaged(copy.record, form);
     if (!bad || disturbance_.bad_input) return false;
-    copy = {copy.number, *std::move(bad), "", /*is_damaged=*/true};
+    copy = {copy.number, copy.channel, *std::move(bad), "", /*is_damaged=*/true};
     bad_form_ = form;
     disturbance_.bad_input = copy.number;
     disturbance_.affects_key = may_change_state(client::text_of(records[index].record.value), form);

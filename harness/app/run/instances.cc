@@ -1,8 +1,7 @@
 #include "harness/app/run/instances.h"
 
 #include <algorithm>
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/model/applications.h"
 #include "harness/campaign/program_files.h"
 
 namespace faultline::harness {
@@ -102,8 +101,7 @@ void Instances::on_line(const ProgramNode& node, sim::process::Output output,
     trace_.first_confirmations.try_emplace(*id, now(), start);
     if (trace_.confirmed.emplace(start, *std::move(id)).second) trace_.last_confirmation = now();
   }
-  if (output == sim::process::Output::standard &&
-      std::ranges::count(program_.writes, standard_output) > 0)
+  if (output == sim::process::Output::standard && has_item(program_.writes, standard_output))
     trace_.add_written({/*output=*/"", /*key=*/"", std::string(line), now()});
 }
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "harness/app/run/application_network.h"
-#include "harness/app/run/kept_files.h"
 #include "harness/app/run/thread_dumper.h"
+#include "harness/app/trace/kept_files.h"
 
 namespace faultline::harness {
 

@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "harness/app/io/queries.h"
-#include "harness/app/records/applications.h"
-#include "harness/app/records/channel.h"
+#include "harness/app/model/applications.h"
 
 namespace faultline::harness {
 namespace {
@@ -21,19 +20,19 @@ OutputReader::OutputReader(ApplicationContext& context, const Program& program, 
                            const std::vector<std::unique_ptr<BrokerClient>>& brokers,
                            const Instances& instances, const std::string& suffix,
                            OutputStream::OnRecord on_record)
-    : context_(context), trace_(trace) {
-  std::vector<std::string> left = outputs_of(program);
-  std::erase(left, standard_output);
+    : context_(context), trace_(trace), own_(trace) {
+  Channels left = program.outputs();
+  std::erase_if(left, std::mem_fn(&IoChannel::is_printed));
 
   for (const std::unique_ptr<BrokerClient>& broker : brokers) {
-    const auto carries = [&](const std::string& channel) { return broker->carries(channel); };
-    std::vector<std::string> channels;
+    const auto carries = [&](const IoChannel& channel) { return broker->carries(channel); };
+    Channels channels;
     std::ranges::copy_if(left, std::back_inserter(channels), carries);
     if (std::erase_if(left, carries) == 0) continue;
 
     std::unique_ptr<OutputStream> stream = broker->output(channels);
     if (stream == nullptr) {
-      for (const std::string& channel : channels)
+      for (const IoChannel& channel : channels)
         queries_.emplace_back(channel, broker->query(channel));
       continue;
     }
@@ -49,11 +48,11 @@ OutputReader::OutputReader(ApplicationContext& context, const Program& program, 
 
   if (instances.nodes().empty()) queries_.clear();
   if ((left.empty() && queries_.empty()) || instances.nodes().empty()) return;
-  for (const std::string& output : left)
+  for (const IoChannel& output : left)
     queries_.emplace_back(output, query_for(output, context.run.scenario, context.dependencies,
                                             instances.nodes().front()));
   for (const auto& [output, query] : queries_) {
-    const Program* server = program_named(context.run.scenario, IoChannel(output).prefix);
+    const Program* server = program_named(context.run.scenario, output.prefix);
     has_command_ = has_command_ || server == nullptr;
     if (server != nullptr)
       std::ranges::copy(server->nodes(), std::inserter(queried_servers_, queried_servers_.end()));
@@ -68,9 +67,9 @@ void OutputReader::follow_streams() {
 }
 
 void OutputReader::note_stream_ends() {
-  trace_.output_read_until = no_deadline;
+  own_.output_read_until = no_deadline;
   for (const auto& [node, stream] : streams_)
-    trace_.output_read_until = std::min(trace_.output_read_until, stream->read_until());
+    own_.output_read_until = std::min(trace_.output_read_until, stream->read_until());
 }
 
 void OutputReader::run_on_query_node(std::function<void(Env&)> work) {
@@ -86,15 +85,15 @@ void OutputReader::run_on_query_node(std::function<void(Env&)> work) {
 bool OutputReader::read_rows(Env& env) {
   const Time previous_read = std::exchange(queried_at_, now());
   bool has_changed = false;
-  trace_.unreadable_output.reset();
+  own_.unreadable_output.reset();
 
   for (const auto& [output, query] : queries_) {
     Result<std::vector<WrittenRecord>> rows = query->read(env);
-    if (!rows) trace_.unreadable_output = rows.error();
+    if (!rows) own_.unreadable_output = rows.error();
     if (!rows) continue;
 
     estimate_times(*rows, trace_, previous_read, now());
-    if (trace_.replace_written(output, *std::move(rows))) has_changed = true;
+    if (own_.replace_written(output.item, *std::move(rows))) has_changed = true;
   }
   return has_changed;
 }
@@ -153,7 +152,7 @@ void OutputReader::find_generated_columns(const std::set<SequenceColumn>& advanc
     std::set<SequenceColumn> hidden;
     std::ranges::set_difference(*all, advanced, std::inserter(hidden, hidden.end()));
     for (const auto& [output, query] : queries_)
-      trace_.generated[output] = {members_among(*all, output), members_among(hidden, output)};
+      own_.generated[output.item] = {members_among(*all, output), members_among(hidden, output)};
   });
 }
 

@@ -45,9 +45,10 @@ class OutputReader {
   Time last_of(const std::map<std::string, Time>& by_server) const;
 
   ApplicationContext& context_;
-  AppTrace& trace_;
+  const AppTrace& trace_;
+  OutputTrace& own_;
   std::vector<std::pair<sim::NodeId, std::unique_ptr<OutputStream>>> streams_;
-  std::vector<std::pair<std::string, std::unique_ptr<OutputQuery>>> queries_;
+  std::vector<std::pair<IoChannel, std::unique_ptr<OutputQuery>>> queries_;
   sim::NodeId query_node_ = sim::no_node;
   std::set<std::string> queried_servers_;
   bool has_command_ = false;  // No request shows when the output of a command changes.

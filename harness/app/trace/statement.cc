@@ -22,8 +22,7 @@ std::string statement_of(const ServerCall& call) {
   if (call.kind == &request_kinds::tcp) return {};
 
   // The command and the key of Redis, or the method and the path, precede the values.
-  const bool is_sql =
-      call.kind == &request_kinds::sql_write || call.kind == &request_kinds::sql_commit;
+  const bool is_sql = harness::is_sql(*call.kind) && call.kind->purpose == Purpose::write;
   const std::size_t end =
       is_sql ? call.text.find_first_of("('") : call.text.find(' ', call.text.find(' ') + 1);
   std::string statement = call.server;

@@ -6,7 +6,7 @@
 
 namespace faultline::harness {
 
-void AppTrace::add_written(WrittenRecord record) {
+void OutputTrace::add_written(WrittenRecord record) {
   for (checkers::OutputRecord& identified : identity.of_record(record)) {
     output.push_back(std::move(identified));
     output_times.push_back(record.at);
@@ -14,7 +14,8 @@ void AppTrace::add_written(WrittenRecord record) {
   written.push_back(std::move(record));
 }
 
-bool AppTrace::replace_written(const std::string& of_output, std::vector<WrittenRecord> records) {
+bool OutputTrace::replace_written(const std::string& of_output,
+                                  std::vector<WrittenRecord> records) {
   std::multimap<std::pair<std::string, std::string>, Time> earlier;
   for (const WrittenRecord& record : written) {
     if (record.output == of_output) earlier.insert({{record.key, record.value}, record.at});
@@ -35,7 +36,7 @@ bool AppTrace::replace_written(const std::string& of_output, std::vector<Written
   return true;
 }
 
-void AppTrace::identify_anew(const Identity& other) {
+void OutputTrace::identify_anew(const Identity& other) {
   identity = other;
   ++output_revision;
   output_times.clear();
@@ -44,14 +45,37 @@ void AppTrace::identify_anew(const Identity& other) {
   ENSURE(output.size() == output_times.size());
 }
 
-void AppTrace::add_outage(Time from, Time to) {
-  if (outages.empty() || outages.back().second < from) outages.emplace_back(from, to);
-  outages.back().second = to;
+void RunTrace::add_outage(Outage outage) {
+  ENSURE(outage.from <= outage.to);
+  const auto last =
+      std::ranges::find(outages.rbegin(), outages.rend(), outage.server, &Outage::server);
+  if (last == outages.rend() || last->to < outage.from) return outages.push_back(std::move(outage));
+  last->to = outage.to;
 }
 
-bool AppTrace::has_outage_between(Time from, Time to) const {
-  return std::ranges::any_of(
-      outages, [&](const auto& outage) { return outage.first <= to && from <= outage.second; });
+std::size_t AppTrace::start_at(Time at) const {
+  const auto later = std::ranges::upper_bound(starts, at, {}, &ProgramStart::began);
+  return static_cast<std::size_t>(std::max<std::ptrdiff_t>(later - starts.begin() - 1, 0));
+}
+
+const FedRecord* AppTrace::source_of(const checkers::OutputRecord& record) const {
+  for (const FedRecord& fed : input) {
+    if (!record.inputs.empty() && std::ranges::count(fed.inputs, record.inputs.back()) > 0)
+      return &fed;
+  }
+
+  const auto same_letter = [](unsigned char a, unsigned char b) {
+    return std::tolower(a) == std::tolower(b);
+  };
+  const FedRecord* source = nullptr;
+  for (const FedRecord& fed : input) {
+    const bool is_quoted =
+        !fed.value.empty() && !std::ranges::search(record.id, fed.value, same_letter).empty();
+    // Prefer the last matching input, because an output cannot be written before all inputs that it
+    // quotes. Also prefer longer values, because "record-1" is a substring of "record-12".
+    if (is_quoted && (source == nullptr || fed.value.size() >= source->value.size())) source = &fed;
+  }
+  return source;
 }
 
 Time AppTrace::last_activity() const {

@@ -54,7 +54,7 @@ class ProgramsSystem final : public System {
     for (std::size_t i = 0; i < spec.programs.size(); ++i) {
       const Program& one = spec.programs[i];
       const std::string path = item_path("program", i);
-      if (ApplicationKeys(one) != ApplicationKeys() || one.built_in != BuiltIn::none)
+      if (ApplicationKeys(one) != ApplicationKeys() || !one.built_in.empty())
         problems.add(
             path,
             "applications and built-in servers belong in a scenario without system = \"programs\"");

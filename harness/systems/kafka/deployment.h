@@ -21,7 +21,7 @@ class KafkaDeployment : public Deployment {
  public:
   /// Requires: `deployment` belongs to a Kafka scenario.
   static KafkaDeployment& of(Deployment& deployment) {
-    return dynamic_cast<KafkaDeployment&>(deployment);
+    return dynamic_cast<KafkaDeployment&>(deployment.of_servers());
   }
 
   /// Reports the errors of servers that no fault explains. check() does that too.

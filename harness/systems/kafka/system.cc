@@ -39,10 +39,6 @@ Result<std::vector<std::string>> KafkaSystem::fit_to_real_servers(Scenario& scen
 
 std::unique_ptr<Deployment> KafkaSystem::deploy(Run& run) const { return deploy_brokers(run); }
 
-void KafkaSystem::check_programs(const Scenario& /*scenario*/, Problems& problems) const {
-  problems.add("program", "only the program `faultline` runs applications");
-}
-
 void KafkaSystem::resolve_paths(Scenario& scenario, const std::string& folder) const {
   for (Property& property : spec_of(scenario).properties) {
     if (property.command.words.empty() || property.directory.starts_with('/')) continue;

@@ -46,11 +46,6 @@ class KafkaSystem : public System {
   std::vector<reports::Row> conditions(const Scenario& scenario) const override;
   std::vector<reports::Row> setup_rows(const Scenario& sampled) const override;
   const Explainer* explainer() const override;
-
- private:
-  /// Checks a scenario that has a [[program]]. Only the subclass in harness/app
-  /// can run one.
-  virtual void check_programs(const Scenario& scenario, Problems& problems) const;
 };
 
 /// Returns the instance that programs and tests share.

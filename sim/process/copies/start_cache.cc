@@ -58,6 +58,7 @@ bool use_copies(bool is_on) {
   return std::exchange(StartCache::get().is_on, is_on);
 }
 
+bool uses_copies() { return StartCache::get().is_on; }
 bool has_any_copy_failed() { return StartCache::get().has_any_copy_failed; }
 
 StartCounts take_start_counts() { return std::exchange(StartCache::get().counts, {}); }

@@ -352,8 +352,8 @@ class SpecChecker {
 
 void KafkaSystem::check(const Scenario& scenario, Problems& problems) const {
   SpecChecker(scenario, problems).run();
-  if (!spec_of(scenario).programs.empty() && problems.all_was_read())
-    check_programs(scenario, problems);
+  if (!spec_of(scenario).programs.empty() && scenario.system == this)
+    problems.add("program", "only the program `faultline` runs applications");
 }
 
 }  // namespace faultline::harness

@@ -1,9 +1,8 @@
 // Tests the cause that follows from the history of a record.
-#include "harness/app/explain/cause.h"
+#include "harness/app/explain/follower.h"
 
 #include "base/text.h"
 #include "catch2.h"
-#include "harness/app/explain/mistakes.h"
 #include "traces.h"
 
 namespace faultline::harness {

@@ -1,8 +1,7 @@
 // A client library is blamed only if the requests show that it has broken the protocol.
-#include "harness/app/explain/library_errors.h"
+#include "harness/app/servers/kafka/library_errors.h"
 
 #include "catch2.h"
-#include "harness/app/explain/mistakes.h"
 
 namespace faultline::harness {
 namespace {

@@ -4,7 +4,7 @@
 #include "catch2.h"
 #include "harness/app/plan/broker_faults.h"
 #include "harness/app/plan/explorer.h"
-#include "harness/app/sequels.h"
+#include "harness/app/search/sequels.h"
 #include "traces.h"
 
 namespace faultline::harness {

@@ -1,9 +1,9 @@
 // Tests the parsers for protocols other than Kafka's, and the built-in HTTP servers.
 
 #include "catch2.h"
-#include "harness/app/dependencies/mock_server.h"
-#include "harness/app/dependencies/schema_registry.h"
 #include "harness/app/protocols/wire_protocol.h"
+#include "harness/app/servers/http/mock_server.h"
+#include "harness/app/servers/schema-registry/schema_registry.h"
 
 namespace faultline::harness {
 

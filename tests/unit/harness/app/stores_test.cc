@@ -6,7 +6,7 @@
 #include "harness/app/protocols/http_reader.h"
 #include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/records/json.h"
-#include "harness/programs/mongodb/message.h"
+#include "harness/app/servers/mongodb/message.h"
 
 namespace faultline::harness {
 namespace {

@@ -4,12 +4,12 @@
 #include <set>
 
 #include "catch2.h"
-#include "harness/app/kafka/broker_faults.h"
-#include "harness/app/kafka/request_probes.h"
+#include "harness/app/model/applications.h"
 #include "harness/app/plan/explorer.h"
 #include "harness/app/plan/retarget.h"
-#include "harness/app/records/applications.h"
-#include "harness/app/sequels.h"
+#include "harness/app/search/sequels.h"
+#include "harness/app/servers/kafka/broker_faults.h"
+#include "harness/app/servers/kafka/request_probes.h"
 #include "harness/app/system.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/strategies.h"
@@ -123,7 +123,7 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
 
 /// Returns the planned runs, their sequels, and some of the runs that the explorer derives.
 std::vector<PlannedRun> runs_of(const FaultPlan& plan, RandomStream& random) {
-  const FaultSetting& setting = plan.settings.front();
+  const FaultSetting& setting = plan.sole_setting();
   const std::vector<Behaviour> usual = behaviours_in(setting.baseline, setting.program.name);
   Explorer explorer(plan);
   std::vector<PlannedRun> runs;
@@ -154,8 +154,7 @@ void check_failure(const Scenario& sampled, std::span<const Baseline> baselines,
   check_written(saved);
   check_shrunk(saved, random);
 
-  const std::vector<Scenario> moved =
-      retarget(saved, baselines, with_server_requests(kafka_request_kinds()));
+  const std::vector<Scenario> moved = retarget(saved, baselines, all_request_kinds());
   if (!moved.empty()) check_written(one_of(moved, random));
 }
 
@@ -167,8 +166,7 @@ FaultPlan plan_of(const Scenario& fault_free, const std::vector<Baseline>& basel
   for (const CategoryInfo& kind : fault_categories()) {
     if (!kind.is_combination()) categories.push_back(kind.category);
   }
-  const bool has_irregular =
-      takes_irregular_input(fault_free) && !settings.front().program.real_time;
+  const bool has_irregular = takes_irregular_input(fault_free) && !sole_setting().program.real_time;
   return plan_faults(settings, has_irregular ? &baselines.front() : nullptr, categories);
 }
 

@@ -1,0 +1,13 @@
+// Puts the requests of a run into words, whichever log has them. Pure.
+#pragma once
+
+#include "harness/app/trace/server_log.h"
+
+namespace faultline::harness {
+
+LoggedRequest logged(const AppTrace& seen, const ServerCall& call);
+
+/// Returns the requests of each broker's log, and then the calls that are not idle.
+std::vector<LoggedRequest> requests_in(const AppTrace& seen);
+
+}  // namespace faultline::harness

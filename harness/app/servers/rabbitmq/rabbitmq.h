@@ -1,0 +1,13 @@
+// The parts that wire.cc and client.cc give to server.cc.
+#pragma once
+
+#include "harness/app/queues/queue_rules.h"
+
+namespace faultline::harness {
+
+std::unique_ptr<WireProtocol> make_amqp_protocol(bool has_queues);
+/// Returns whether the encoded properties of a message have the delivery mode 2.
+bool is_persistent_in_amqp(std::string_view properties);
+Result<std::unique_ptr<QueueConnection>> connect_to_rabbitmq(const Url& url);
+
+}  // namespace faultline::harness
