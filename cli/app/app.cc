@@ -19,6 +19,7 @@
 #include "cli/testing/why.h"
 #include "harness/app/explain/rules.h"
 #include "harness/app/model/applications.h"
+#include "harness/app/plan/control_runs.h"
 #include "harness/app/plan/retarget.h"
 #include "harness/app/system.h"
 #include "harness/campaign/files.h"
@@ -225,7 +226,7 @@ class AppTest {
     if (!options_.shard.empty()) add_plan(result_.identity, plan);
     plan.keep_only(shard);
     if (!options_.save.empty()) {
-      const std::string saved = harness::write_scenario(plan.random);
+      const std::string saved = harness::write_scenario(with_control_runs(plan.random));
       harness::keep_public(saved);
       TRY(harness::save_text(options_.save, saved));
     }
@@ -300,11 +301,16 @@ class AppTest {
     if (failure.kind == loses_records)
       return fail_without_faults(options_.guarantee + " is broken", harness::program_rules::lost,
                                  failure.text);
+    if (failure.kind == duplicates_records)
+      return fail_without_faults(options_.guarantee + " is broken",
+                                 harness::program_rules::duplicated, failure.text);
     if (failure.kind == crashed && is_failure(result_.program, harness::Warning::crash))
       return fail_without_faults("failed", harness::program_rules::crashed, failure.text);
 
-    const bool is_vacuous = failure.kind == tested_nothing;
-    const std::string verdict = is_vacuous ? "tested nothing" : "cannot test";
+    std::pair<std::string, ExitCode> result{"cannot test", ExitCode::usage};
+    if (failure.kind == tested_nothing) result = {"tested nothing", ExitCode::vacuous};
+    if (failure.kind == possible_race) result = {"possible race", ExitCode::no_verdict};
+    const auto& [verdict, code] = result;
     fmt::print(stderr, "{}: {}\n", coloured(stderr, Colour::red, verdict), failure.text);
     fmt::print(stderr, "{}", reports::rows_text(stale_reports()));
     if (options_.json)
@@ -314,8 +320,7 @@ class AppTest {
     const reports::TestCase only{.name = "without faults",
                                  .status = reports::TestCase::Status::error,
                                  .message = failure.text};
-    return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(),
-                   is_vacuous ? ExitCode::vacuous : ExitCode::usage);
+    return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), code);
   }
 
   ExitCode fail_without_faults(const std::string& verdict, std::string_view rule,

@@ -232,6 +232,12 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
           {"dead letters", "an input that reaches '" + output.item + "' is expected nowhere else"});
   }
   const AppSearch& search = result.search;
+  std::vector<std::string> excuses;
+  for (const auto& [excuse, count] : search.excuses)
+    excuses.push_back(fmt::format("{} {}", count, excuse));
+  if (!excuses.empty())
+    items.push_back({"excused", fmt::format("differences from the baseline: {} (excuses.md)",
+                                            fmt::join(excuses, ", "))});
   if (search.has_outlasting_retries)
     items.push_back(
         {"retries", "it still retried after 1 h, so no fault has outlasted its retries"});
@@ -412,10 +418,11 @@ harness::SearchVerdict AppResult::verdict() const {
 void print_verdict(std::FILE* to, const AppResult& result) {
   const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
   fmt::print(to, "{}: {}\n", coloured(to, colour, verdict_of(result)), summary_of(result));
-  if (!result.finding.cause.empty())
-    fmt::print(to, "{}",
-               reports::rows_text(std::vector<reports::Row>{{"cause", result.finding.cause}}));
-  fmt::print(to, "\n");
+  std::vector<reports::Row> rows{{"cause", result.finding.cause},
+                                 {"first error", result.finding.error_line}};
+  std::erase_if(rows, [](const reports::Row& row) { return row.text.empty(); });
+  fmt::print(to, "{}\n", reports::rows_text(rows));
+
   for (const harness::Baseline& baseline : result.prepared->baselines) {
     if (const std::string crashes = harness::crashes_in(baseline.trace); !crashes.empty())
       fmt::print(to, "Warning: {}\n\n", crashes);
@@ -478,6 +485,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"rare_runs_left", search.rare_left},
       {"behaviours", search.behaviours},
       {"last_new_behaviour_in_run", search.last_new_run},
+      {"excuses", search.excuses},
       {"untried", untried_kinds(search)},
       {"unmet_assertions", unmet_assertions(result)},
       {"wall_seconds", result.seconds}};
@@ -506,6 +514,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                      {"text", finding.text()},
                      {"impact", finding.impact},
                      {"cause", finding.cause},
+                     {"first_error_line", finding.error_line},
                      {"mistake", finding.mistake},
                      {"fix", finding.fix},
                      {"application", subject_of(result).name},

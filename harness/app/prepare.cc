@@ -7,11 +7,14 @@
 
 #include "harness/app/check/baselines.h"
 #include "harness/app/check/catch_up.h"
+#include "harness/app/check/controls.h"
 #include "harness/app/dependencies/setup.h"
 #include "harness/app/deployment.h"
 #include "harness/app/model/applications.h"
+#include "harness/app/plan/control_runs.h"
 #include "harness/app/plan/fault_plan.h"
 #include "harness/app/queues/recorded_input.h"
+#include "harness/faults/words.h"
 
 namespace faultline::harness {
 namespace {
@@ -113,20 +116,66 @@ RunSetting drafted_from(RunSetting setting, const Traces& traces) {
   return setting;
 }
 
+/// Slower input reaches the program in different batches.
+Scenario with_slower_input(Scenario scenario) {
+  for (Program& program : programs_of(scenario)) {
+    if (program.input_time) *program.input_time *= 2;
+  }
+  return scenario;
+}
+
+/// Chooses how the two are compared, and checks that they agree then.
+BaselineCheck compare(const Program& program, AppTrace& first, AppTrace& second) {
+  choose_comparisons(program, first, second);
+  if (program.guarantee == checkers::Guarantee::at_least_once)
+    drop_chance_duplicates(first, second);
+  return check_agreement(program, first, second);
+}
+
+/// Varies one thing at a time. Returns those that alone change the output of the application at
+/// `index`, or nothing if it cannot be run so. `draft` is the setting of the second baseline.
+std::optional<Variations> variations_that_matter(const Scenario& fault_free,
+                                                 const RunSetting& draft, std::size_t index) {
+  OrFailure<Traces> usual = run_baseline(fault_free, draft);
+  if (!usual) return std::nullopt;
+  const auto differs = [&](OrFailure<Traces> other) {
+    AppTrace same = (*usual)[index];
+    return other && !compare(draft.expectations[index].program, (*other)[index], same);
+  };
+
+  RunSetting restarted = draft;
+  restarted.varies_start = true;
+  RunSetting untimed = draft;
+  for (Expectation& expectation : untimed.expectations) expectation.timing = {};
+  return Variations{.date = differs(run_baseline(fault_free, draft, baseline_seed, other_date)),
+                    .start = differs(run_baseline(fault_free, restarted)),
+                    .schedule = differs(run_baseline(fault_free, draft, baseline_seed + 1)) ||
+                                differs(run_baseline(with_slower_input(fault_free), untimed))};
+}
+
+BaselineFailure explain_difference(BaselineFailure failure, const Scenario& fault_free,
+                                   const RunSetting& draft, std::size_t index) {
+  const Program& program = draft.expectations[index].program;
+  const Variations found = variations_that_matter(fault_free, draft, index).value_or(Variations());
+  if (program.count == 1 || found.date || found.start)
+    return with_variations(std::move(failure), found, false);
+
+  Scenario alone = fault_free;
+  std::ranges::find(programs_of(alone), program.name, &Program::name)->count = 1;
+  return with_variations(std::move(failure), found,
+                         variations_that_matter(alone, draft, index) == Variations());
+}
+
 /// Runs two baselines that differ in all that may differ: seed, date, pace, process ids and
 /// sequences.
 OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
                                                   const RunSetting& setting,
                                                   bool& has_other_behaviour) {
-  Scenario slower = fault_free;  // Slower input reaches the program in different batches.
-  for (Program& program : programs_of(slower)) {
-    if (program.input_time) *program.input_time *= 2;
-  }
-
   has_other_behaviour = true;
   RunSetting shifted = setting;
   shifted.varies_start = true;
-  Traces first = TRY(run_baseline(slower, shifted, baseline_seed + 1, other_date));
+  Traces first =
+      TRY(run_baseline(with_slower_input(fault_free), shifted, baseline_seed + 1, other_date));
   has_other_behaviour = false;
   TRY(check_each(setting, [&](std::size_t index) {
     return check_identities(setting.expectations[index].program, first[index]);
@@ -139,12 +188,13 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
   TRY(check_each(setting, [&](std::size_t index) -> BaselineCheck {
     const Program& program = setting.expectations[index].program;
     has_other_behaviour = first[index].written.size() != second[index].written.size();
-    if (program.confirms.empty()) {
-      choose_comparisons(program, first[index], second[index]);
-      if (program.guarantee == checkers::Guarantee::at_least_once)
-        drop_chance_duplicates(first[index], second[index]);
-      TRY(check_agreement(program, first[index], second[index]));
-    }
+    const BaselineCheck agreed =
+        program.confirms.empty() ? compare(program, first[index], second[index]) : BaselineCheck();
+    // The runs may also differ by their sequences, and then the caller tries again without that.
+    const bool is_last_attempt = !has_other_behaviour || !setting.advances_sequences;
+    if (!agreed && !agreed.error().advice.empty() && is_last_attempt)
+      return explain_difference(agreed.error(), fault_free, draft, index);
+    TRY(agreed);
 
     Expectation expectation = expect_again(draft.expectations[index], second[index]);
     if (program.guarantee != checkers::Guarantee::last_value && program.confirms.empty())
@@ -258,6 +308,26 @@ OrFailure<Prepared> prepare_turns(Scenario fault_free, Prepared plain, const OnS
   return plain;
 }
 
+/// Returns `plain` with the members that its control runs change.
+Prepared prepare_controls(const Scenario& fault_free, Prepared plain, const OnStatus& on_status) {
+  RunSetting setting = plain.setting();
+  setting.on_status = on_status;
+  for (std::size_t index = 0; index < plain.baselines.size(); ++index) {
+    const Expectation& usual = setting.expectations[index];
+    for (const auto& [event, run] :
+         control_runs({fault_free, usual.program, *usual.baseline, usual})) {
+      run_applications(sample(scenario_of(run, fault_free), run.seed), setting, {},
+                       [&](Run&, const RunEnd& end) {
+                         for (std::size_t each = 0; each < end.applications.size() && !end.failure;
+                              ++each)
+                           learn_from_control(end.applications[each].trace, event,
+                                              plain.baselines[each].expectation);
+                       });
+    }
+  }
+  return plain;
+}
+
 const OrFailure<Prepared>& cached(const Scenario& fault_free,
                                   const std::function<OrFailure<Prepared>()>& make) {
   auto& all = prepared_so_far();
@@ -316,15 +386,22 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
 
   Scenario of_plain_input = fault_free;
   for (Program& program : programs_of(of_plain_input))
-    program.input_transactions = program.input_gaps = program.input_turns = false;
-
+    program.input_transactions = program.input_gaps = program.input_turns = program.control_runs =
+        false;
   const OrFailure<Prepared>& plain =
       cached(of_plain_input, [&] { return prepare_plain_input(of_plain_input, on_status); });
   if (!plain || of_plain_input == fault_free) return plain;
+
+  // The other baselines begin with the plain expectations, and so keep what the control runs show.
+  const bool has_controls = std::ranges::any_of(programs_of(fault_free), &Program::control_runs);
+  const Scenario controlled = has_controls ? with_control_runs(of_plain_input) : of_plain_input;
+  const OrFailure<Prepared>& base =
+      cached(controlled, [&] { return prepare_controls(of_plain_input, *plain, on_status); });
+  if (sole_application(fault_free) == nullptr || controlled == fault_free) return base;
   return cached(fault_free, [&] {
     return sole_application(fault_free)->input_turns
-               ? prepare_turns(fault_free, *plain, on_status)
-               : prepare_irregular_input(fault_free, *plain, on_status);
+               ? prepare_turns(fault_free, *base, on_status)
+               : prepare_irregular_input(fault_free, *base, on_status);
   });
 }
 

@@ -114,6 +114,8 @@ struct ApplicationKeys {
   bool input_turns = false;
   /// While nothing moves after a fault, timers fire late (app/check/coalescing.h).
   bool coalesce_timers = false;
+  /// The baselines include runs that show which members may change (app/check/controls.h).
+  bool control_runs = false;
   bool share_restarts = false;  // See MachineOptions::shares_restarts.
 
   std::int64_t spare = 0;  // These further instances start only at an `add_instance` fault.

@@ -35,12 +35,10 @@ CatchUp catch_up_of(const AppTrace& trace, const Expectation& expectation, Time 
   if (!has_all_output(applications, 0)) return {};
   if (pending_surplus(trace, expectation, now)) return {State::watching};
 
-  const Excuses excuses = excuses_of(applications, 0);
-  const Difference difference = difference_of(trace, expectation, excuses);
-  const bool is_right =
-      difference.doubts.empty() && !difference.records.breaks(expectation.program.guarantee);
-  return {is_right ? State::done : State::failed, difference.records.duplicated.size(),
-          excuses.dead_letters};
+  const FailedInputs failed = failed_inputs_of(applications, 0);
+  const Difference difference = difference_of(trace, expectation, failed);
+  return {difference.is_clean() ? State::done : State::failed, difference.duplicates(),
+          failed.dead_letters};
 }
 
 std::string_view obstacle_to_turns(const Baseline& baseline) {
@@ -58,10 +56,7 @@ std::string_view difference_in_turns(const AppTrace& trace, const Expectation& e
   if (ends != std::ssize(expectation.turns)) return "it then waits for further input";
   if (!warnings_during(trace, {}).empty()) return "it then causes a warning without any fault";
 
-  const Difference difference = difference_of(trace, expectation, {});
-  const bool is_same =
-      difference.doubts.empty() && !difference.records.breaks(expectation.program.guarantee);
-  return is_same ? "" : "it then has other output";
+  return difference_of(trace, expectation, {}).is_clean() ? "" : "it then has other output";
 }
 
 Duration longest_time_of_turns(const Expectation& expectation, std::int64_t turns) {

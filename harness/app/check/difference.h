@@ -1,4 +1,4 @@
-// Compares the output of a run with its expectation. Pure.
+// Gives each mismatch of a run its excuse, if it has one. No mismatch is removed. Pure.
 //
 // The program must process each input from a broker, and each request that succeeded. A request
 // that failed or timed out is optional, unless it has reached one of the outputs: then it must
@@ -6,7 +6,7 @@
 #pragma once
 
 #include <span>
-#include "harness/app/trace/expectation.h"
+#include "harness/app/check/mismatch.h"
 
 namespace faultline::harness {
 
@@ -16,9 +16,9 @@ struct TracedApp {
   const Expectation& expectation;
 };
 
-/// The reasons why output may be missing from a run.
-struct Excuses {
-  std::set<std::size_t> inputs;
+/// The inputs that need not reach the output in this run.
+struct FailedInputs {
+  std::map<std::size_t, Excuse> inputs;
   std::size_t unconfirmed = 0;   // The requests that did not succeed and reached no output.
   std::size_t dead_letters = 0;  // The number of dead letters that the baseline does not have.
   std::size_t dead_letters_without_id = 0;
@@ -26,44 +26,36 @@ struct Excuses {
   /// dead-letter outputs. Their inputs are in `inputs` too.
   std::set<std::string> undeclared;
 
-  bool operator==(const Excuses&) const = default;
+  std::size_t count() const { return unconfirmed + dead_letters; }
 };
 
-/// Collects the excuses of the application at `index`, and of those upstream of it.
-Excuses excuses_of(std::span<const TracedApp> applications, std::size_t index);
+/// Collects those of the application at `index`, and of the ones upstream of it.
+FailedInputs failed_inputs_of(std::span<const TracedApp> applications, std::size_t index);
 
-/// A reason why the comparison of a run cannot decide.
-struct Doubt {
-  enum class Kind : std::uint8_t {
-    failed_input,      // A value differs, and another input has failed or is a dead letter.
-    untraced_records,  // Records of `subject` without ids are missing, and so are some inputs.
-    undeclared_dead_letter,  // The inputs of missing records are in the output `subject`.
-    unset_time,              // The member `subject` has a time, and is null in the baseline.
-    aborted_input,           // The program reads aborted records, whose number faults change.
-    stopped_by_library,      // See ClientFacts.
-  };
+/// A reason why a run has no verdict: an excuse for which is_doubt() holds, and its subject.
+using Doubt = std::pair<Excuse, std::string>;
 
-  Kind kind;
-  std::string subject{};
-
-  /// Returns whether an option of the test can remove the doubt.
-  bool needs_option() const {
-    return kind == Kind::undeclared_dead_letter || kind == Kind::unset_time ||
-           kind == Kind::untraced_records;
-  }
-  auto operator<=>(const Doubt&) const = default;
-};
+/// Returns whether an option of the test can remove the doubt.
+inline bool needs_option(Excuse doubt) {
+  return doubt == Excuse::undeclared_dead_letter || doubt == Excuse::unset_time ||
+         doubt == Excuse::untraced_records;
+}
 
 struct Difference {
-  std::vector<checkers::OutputRecord> required;  // `records.lost` has indices into this list.
-  checkers::OutputDifference records;            // Its other indices are into AppTrace::output.
-  std::set<Doubt> doubts;                        // What they cover is not in `records`.
-  /// A disturbance may explain some differences, although nothing shows that it does.
-  bool is_partial = false;
+  std::vector<Mismatch> mismatches;
+
+  /// Returns those of this kind that have no excuse.
+  std::vector<const Mismatch*> failures(Mismatch::Kind kind) const;
+  bool has_failure() const;
+  std::size_t count(Excuse excuse) const;
+  /// Returns the number of second copies that the guarantee allows or forbids.
+  std::size_t duplicates() const;
+  std::set<Doubt> doubts() const;
+  bool is_clean() const { return !has_failure() && doubts().empty(); }
 };
 
 Difference difference_of(const AppTrace& trace, const Expectation& expectation,
-                         const Excuses& excuses);
+                         const FailedInputs& failed);
 
 /// Returns whether more work of the application at `index` could not bring its output closer to the
 /// expectation. An undeclared output excuses nothing here, because it may be a retry topic.

@@ -36,26 +36,25 @@ bool has_input_left(const TracedApp& application) {
          (!expectation.acknowledges_all() && has_no_output_after_bad_input(trace));
 }
 
-/// A restart would deliver the unacknowledged input again, so its output is late and not lost.
-/// Returns the number of such records.
-std::size_t set_late_records_aside(const AppTrace& trace, bool may_be_lost, Difference& difference,
-                                   checkers::Guarantee guarantee) {
+/// A restart would deliver the unacknowledged input again, so its output is late and not lost. The
+/// output of acknowledged input may still come too, unless the program has had the settle time.
+void excuse_late_records(const AppTrace& trace, bool has_settled, checkers::Guarantee guarantee,
+                         Difference& difference) {
   std::set<std::size_t> acknowledged;
   for (const FedRecord& record : trace.input) {
     if (record.is_acknowledged) acknowledged.insert(record.inputs.begin(), record.inputs.end());
   }
 
-  const bool is_last_value = guarantee == checkers::Guarantee::last_value;
-  const auto is_late = [&](std::size_t index) {
-    const std::vector<std::size_t>& inputs = difference.required[index].inputs;
-    if (is_last_value || inputs.empty() || !acknowledged.contains(inputs.back())) return true;
-    difference.is_partial = difference.is_partial || !may_be_lost;
-    return !may_be_lost;
-  };
-  const std::size_t late = std::erase_if(difference.records.lost, is_late);
-  difference.records.wrong_last.clear();
-  if (is_last_value) difference.records.unexpected.clear();
-  return late;
+  for (Mismatch& one : difference.mismatches) {
+    const bool is_last_value = guarantee == checkers::Guarantee::last_value;
+    if (one.excuse || !(one.expected || is_last_value)) continue;
+    const std::vector<std::size_t>& inputs = one.record().inputs;
+    if (is_last_value || inputs.empty() || !acknowledged.contains(inputs.back())) {
+      one.excuse = Excuse::late;
+    } else if (!has_settled) {
+      one.excuse = Excuse::untraced;
+    }
+  }
 }
 
 std::vector<Warning> warnings_in(const AppTrace& trace, const Expectation& expectation,
@@ -93,46 +92,45 @@ AppVerdict check(std::span<const TracedApp> applications, std::size_t index) {
   ENSURE(!expectation.is_baseline() && trace.output.size() == trace.output_times.size());
 
   AppVerdict verdict;
-  verdict.excuses = excuses_of(applications, index);
-  verdict.difference = difference_of(trace, expectation, verdict.excuses);
+  verdict.failed = failed_inputs_of(applications, index);
+  verdict.difference = difference_of(trace, expectation, verdict.failed);
   verdict.has_settled = has_settled(trace, expectation, trace.ended);
-  const std::size_t missing = verdict.difference.records.lost.size();
-
+  const std::size_t mismatches = verdict.difference.mismatches.size();
   const std::optional<Pending> left =
       pending(trace, expectation, has_all_output(applications, index), trace.ended);
   verdict.is_stuck = (left && left->is_stall()) || fails_each_request(trace);
   if (trace.disturbance.is_any()) {
     const auto waits = [&](std::size_t upstream) { return has_input_left(applications[upstream]); };
-    const checkers::OutputDifference& records = verdict.difference.records;
-    const bool differs =
-        !records.lost.empty() || !records.wrong_last.empty() || !records.unexpected.empty();
-    verdict.is_stuck = verdict.is_stuck || !has_consumed_input(trace, expectation) ||
-                       (differs && std::ranges::any_of(expectation.upstream, waits));
+    verdict.is_stuck =
+        verdict.is_stuck || !has_consumed_input(trace, expectation) ||
+        (verdict.difference.has_failure() && std::ranges::any_of(expectation.upstream, waits));
     verdict.is_blocked = verdict.is_stuck && !trace.client.is_stopped_by_library;
   }
   verdict.is_stall = !trace.client.is_stopped_by_library && !trace.disturbance.is_any() &&
                      (verdict.is_stuck || has_waited_for_healing(trace, expectation));
-  if (verdict.is_stuck) {
-    verdict.late =
-        set_late_records_aside(trace, verdict.has_settled, verdict.difference, program.guarantee);
-    if (trace.client.is_stopped_by_library)
-      verdict.difference.doubts.insert(
-          {Doubt::Kind::stopped_by_library, std::string(trace.client.library_bug)});
-  }
+  if (verdict.is_stuck)
+    excuse_late_records(trace, verdict.has_settled, program.guarantee, verdict.difference);
+
+  verdict.doubts = verdict.difference.doubts();
+  if (verdict.is_stuck && trace.client.is_stopped_by_library)
+    verdict.doubts.emplace(Excuse::stopped_by_library, trace.client.library_bug);
+  if (!expectation.output_from_aborted.empty()) verdict.doubts.emplace(Excuse::aborted_input, "");
   verdict.warnings = warnings_in(trace, expectation, verdict);
 
   const bool is_broken =
-      verdict.is_stall || verdict.difference.records.breaks(program.guarantee) ||
+      verdict.is_stall || verdict.difference.has_failure() ||
       std::ranges::any_of(trace.assertions,
                           [](const auto& one) { return one.second.has_failed; }) ||
       std::ranges::any_of(verdict.warnings, [&](Warning one) { return is_failure(program, one); });
-  if (!verdict.difference.doubts.empty()) verdict.outcome = AppOutcome::inconclusive;
+  if (!verdict.doubts.empty()) verdict.outcome = AppOutcome::inconclusive;
   if (is_broken) verdict.outcome = AppOutcome::broken;
 
-  // Each required record is found, lost or late, and "held" means that all of them were found,
-  // or still wait in a blocked partition.
-  ENSURE(missing == verdict.difference.records.lost.size() + verdict.late);
-  ENSURE(verdict.outcome != AppOutcome::held || missing == 0 || verdict.is_blocked);
+  // No mismatch is dropped, and "held" means that each has an excuse which is no doubt. A late
+  // record is one only behind a blocked input.
+  ENSURE(verdict.difference.mismatches.size() == mismatches);
+  ENSURE(verdict.outcome != AppOutcome::held || verdict.difference.is_clean());
+  ENSURE(verdict.outcome != AppOutcome::held || verdict.difference.count(Excuse::late) == 0 ||
+         verdict.is_blocked);
   return verdict;
 }
 

@@ -16,11 +16,9 @@ inline constexpr Duration recovery_time = 70s;
 
 struct AppVerdict {
   AppOutcome outcome = AppOutcome::held;
-  Excuses excuses;
+  FailedInputs failed;
   Difference difference;
-  /// The missing records that are not in `difference`, because the program has stalled before them.
-  std::size_t late = 0;
-
+  std::set<Doubt> doubts;
   bool is_stall = false;    // The program has stalled, for good or for longer than it may.
   bool is_stuck = false;    // It still had work when the run ended, whoever is to blame.
   bool is_blocked = false;  // It is stuck after a Disturbance, which is no stall.

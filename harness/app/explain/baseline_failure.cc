@@ -14,7 +14,7 @@
 namespace faultline::harness {
 namespace {
 
-using Kind = BaselineFailure::Kind;
+using Reason = BaselineFailure::Kind;
 
 std::string last_words_of(const ProgramStart& start) {
   const std::string refused =
@@ -157,26 +157,45 @@ BaselineCheck check_traceable(const Program& program, const AppTrace& seen) {
 
   const auto has_id = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
   if (seen.output.empty() || std::ranges::any_of(seen.output, has_id)) return {};
-  return BaselineFailure(Kind::cannot_test,
+  return BaselineFailure(Reason::cannot_test,
                          "no record of the output has the id of its request, as " +
                              quoted_bytes(seen.output.front().id) +
                              " shows. Put {{id}}, {{uuid}} or {{number}} into a part of "
                              "--input-template that the output keeps");
 }
 
+/// Returns the id with a 0 for each part that has a digit: "event-0" for "event-17".
+std::string form_of(std::string id) {
+  RE2::GlobalReplace(&id, R"(\w*\d\w*)", "0");
+  return id;
+}
+
+// The pattern may also match a line that confirms nothing, such as a summary. So a missing record
+// is a loss only if another confirmation of its form has its record.
 BaselineCheck check_confirmations(const AppTrace& seen) {
   std::set<std::string_view> written;
   for (const checkers::OutputRecord& record : seen.output) written.insert(record.id);
+  std::set<std::string> forms;
+  std::vector<std::string> missing;
   for (const auto& [start, id] : seen.confirmed) {
-    if (written.contains(id)) continue;
-    return BaselineFailure(
-        Kind::cannot_test,
-        fmt::format(
-            "in the fault-free baseline, the program confirms {}, and no record has that id: the "
-            "first one has {}. Let the group of --confirms and --id find the same text",
-            quoted_bytes(id), quoted_bytes(seen.output.front().id)));
+    if (written.contains(id)) forms.insert(form_of(id));
+    if (!written.contains(id)) missing.push_back(id);
   }
-  return {};
+  if (missing.empty()) return {};
+
+  const auto has_usual_form = [&](const std::string& id) { return forms.contains(form_of(id)); };
+  if (const auto lost = std::ranges::find_if(missing, has_usual_form); lost != missing.end())
+    return BaselineFailure(
+        Reason::loses_records,
+        fmt::format(
+            "without any fault, {} of {} confirmed records never reached the output, such as {}.{}",
+            std::ranges::count_if(missing, has_usual_form), seen.confirmed.size(),
+            quoted_bytes(*lost), last_words_of(seen.starts.back())));
+  return BaselineFailure(
+      Reason::cannot_test,
+      fmt::format("in the fault-free baseline, the program confirms {}, and no record has that id: "
+                  "the first one has {}. Let the group of --confirms and --id find the same text",
+                  quoted_bytes(missing.front()), quoted_bytes(seen.output.front().id)));
 }
 
 std::string advice_on_difference(const Program& program) {
@@ -201,7 +220,7 @@ BaselineCheck check_same_inputs(const Program& program, const AppTrace& first,
                                   std::back_inserter(lost));
     if (lost.empty()) continue;
     return BaselineFailure(
-        Kind::loses_records,
+        Reason::loses_records,
         fmt::format(
             "without any fault, the program loses records. One fault-free run has output for "
             "{} that another has none for, such as {}. The two runs differ only in timing.{}",
@@ -222,37 +241,75 @@ BaselineCheck check_same_output(const Program& program, const AppTrace& first,
   if (!difference.breaks(strictest)) return {};
   for (const AppTrace* seen : {&first, &second}) {
     if (const std::string crashes = crashes_in(*seen); !crashes.empty())
-      return BaselineFailure(Kind::crashed, crashes);
+      return BaselineFailure(Reason::crashed, crashes);
   }
 
   TRY(check_same_inputs(program, first, second));
 
-  std::string what =
-      "the records of one key come in different orders; leave out --ordered, or use --partitions 1";
-  const std::string advice = advice_on_difference(program);
+  // Nothing is missing or unexpected then, so one run has a second copy of an input's record.
+  for (const auto& [with, without] : {std::pair(&second, &first), {&first, &second}}) {
+    const checkers::OutputDifference copies =
+        compare_output({strictest, false, without->output, without->output}, with->output);
+    if (is_last_value || !copies.lost.empty() || !copies.unexpected.empty() ||
+        copies.duplicated.empty())
+      continue;
+    const checkers::OutputRecord& copy = with->output[copies.duplicated.front()];
+    if (copy.inputs.empty() || program.guarantee != strictest) continue;
+    return BaselineFailure(
+        Reason::duplicates_records,
+        fmt::format("without any fault, the program duplicates records. One fault-free run has {} "
+                    "more often than another. The two runs differ only in timing",
+                    quoted_bytes(copy.id)));
+  }
+
+  BaselineFailure failure(Reason::cannot_test, "two fault-free runs give different output: ");
+  failure.advice = advice_on_difference(program);
   if (!difference.wrong_last.empty()) {
-    what = fmt::format(
-        "the key {} ends with different values. If a value has a time or a random part, leave it "
-        "out with --ignore",
-        quoted_bytes(second.output[difference.wrong_last.front()].key));
+    const checkers::OutputRecord& last = second.output[difference.wrong_last.front()];
+    const auto other = std::ranges::find_if(
+        first.output.rbegin(), first.output.rend(),
+        [&](const auto& one) { return one.topic == last.topic && one.key == last.key; });
+    failure.text += fmt::format("{} ends with different values, {} and {}",
+                                last.key.empty() ? program.output(last.topic).in_words()
+                                                 : "the key " + quoted_bytes(last.key),
+                                quoted_bytes(other->id), quoted_bytes(last.id));
+    failure.advice = "If a value has a time or a random part, leave it out with --ignore";
   } else if (!difference.lost.empty()) {
-    const std::string other =
-        difference.unexpected.empty()
-            ? ""
-            : ", and only the second " +
-                  quoted_bytes(second.output[difference.unexpected.front()].id);
-    what = fmt::format("only the first has {}{}. {}",
-                       quoted_bytes(first.output[difference.lost.front()].id), other, advice);
+    failure.text += "only the first has " + quoted_bytes(first.output[difference.lost.front()].id);
+    if (!difference.unexpected.empty())
+      failure.text +=
+          ", and only the second " + quoted_bytes(second.output[difference.unexpected.front()].id);
   } else if (difference.reordered.empty()) {
     const std::size_t extra = difference.unexpected.empty() ? difference.duplicated.front()
                                                             : difference.unexpected.front();
-    what = fmt::format("the second has {} more often. {}", quoted_bytes(second.output[extra].id),
-                       advice);
+    failure.text +=
+        fmt::format("the second has {} more often", quoted_bytes(second.output[extra].id));
+  } else {
+    failure.text += "the records of one key come in different orders";
+    failure.advice = "If that is right, leave out --ordered, or use --partitions 1";
   }
-  return BaselineFailure(Kind::cannot_test, "two fault-free runs give different output: " + what);
+  return failure;
 }
 
 }  // namespace
+
+BaselineFailure with_variations(BaselineFailure failure, const Variations& found,
+                                bool is_steady_alone) {
+  if (is_steady_alone)
+    return {Reason::possible_race,
+            failure.text +
+                ". With one instance they agree, and neither the date nor the program's random "
+                "numbers change the result. So it depends on the schedule of the instances. If "
+                "they read, change and write the same data, make that one atomic step, or give all "
+                "input for it the same partition"};
+
+  std::vector<std::string> causes;
+  if (found.date) causes.emplace_back("the date");
+  if (found.start) causes.emplace_back("the process id or the random numbers");
+  if (found.schedule) causes.emplace_back("the timing of its input and its threads");
+  if (!causes.empty()) failure.text += ". It changes with " + listed(causes);
+  return {failure.kind, failure.text + ". " + failure.advice};
+}
 
 void missing_value(const BaselineFailure& failure, const char* file, int line) {
   faultline::missing_value(Error(Errc::invalid_argument, failure.text), file, line);
@@ -270,7 +327,7 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
 
   if (const std::set<std::string>& unreadable = seen.interference.unreadable; !unreadable.empty())
     return BaselineFailure(
-        Kind::cannot_test,
+        Reason::cannot_test,
         fmt::format(
             "the program talks to {}, which Faultline cannot read. docs/applications/reference.md "
             "lists the protocols that it reads, all without TLS",
@@ -284,9 +341,9 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
     const bool got_plain_input =
         is_empty && program.input.empty() && program.input_template.empty() && !seen.input.empty();
     if (!obstacles.empty())
-      return BaselineFailure(Kind::crashed, crashes + "\n" + obstacles.substr(1));
+      return BaselineFailure(Reason::crashed, crashes + "\n" + obstacles.substr(1));
     return BaselineFailure(
-        Kind::crashed,
+        Reason::crashed,
         crashes + (got_plain_input
                        ? "\nIf it needs JSON or another format, use --input or --input-template."
                        : ""));
@@ -294,21 +351,21 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
 
   const std::string details = obstacles + last_words_of(seen.starts.back());
   if (fails_requests)
-    return BaselineFailure(Kind::cannot_test,
+    return BaselineFailure(Reason::cannot_test,
                            fmt::format("in the fault-free baseline, the input {}.{}",
                                        seen.requests.last_failure, details));
   if (seen.unreadable_output)
     return BaselineFailure(
-        Kind::cannot_test,
+        Reason::cannot_test,
         seen.unreadable_output->detail + (obstacles.empty() ? "" : "\n" + obstacles.substr(1)));
   if (const std::string hint = is_empty ? hint_from_logs(program, seen, true) : ""; !hint.empty())
     return BaselineFailure(
-        Kind::cannot_test,
+        Reason::cannot_test,
         fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",
                     channels_text(program.writes), hint, details));
   if (is_empty) {
     return BaselineFailure(
-        Kind::tested_nothing,
+        Reason::tested_nothing,
         fmt::format(
             "in the fault-free baseline, the program wrote nothing to {}.{}{}{}{}",
             channels_text(program.writes), interference,
@@ -317,7 +374,7 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   }
   if (!seen.client.unread_queues.empty()) {
     return BaselineFailure(
-        Kind::cannot_test,
+        Reason::cannot_test,
         fmt::format(
             "in the fault-free baseline, the program never fetched from {}, so it loses the "
             "input there. If that is intended, change --reads or --partitions.{}",
@@ -325,7 +382,7 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   }
   if (work_left.empty()) return {};
   return BaselineFailure(
-      Kind::cannot_test,
+      Reason::cannot_test,
       fmt::format("in the fault-free baseline, the program {}.{}", work_left, details));
 }
 
@@ -337,7 +394,7 @@ BaselineCheck check_identities(const Program& program, const AppTrace& seen) {
       !program.id.empty() && program.guarantee != checkers::Guarantee::last_value;
   if (counts_ids && seen.output.size() > 1 && std::ranges::all_of(seen.output, has_first_id)) {
     return BaselineFailure(
-        Kind::cannot_test,
+        Reason::cannot_test,
         "--id gives all records the identity " + quoted_bytes(seen.output.front().id) +
             ". A JSON pointer begins with /, and a pattern needs a group around what differs");
   }

@@ -9,7 +9,14 @@
 namespace faultline::harness {
 
 struct BaselineFailure {
-  enum class Kind : std::uint8_t { cannot_test, crashed, tested_nothing, loses_records };
+  enum class Kind : std::uint8_t {
+    cannot_test,
+    crashed,
+    tested_nothing,
+    loses_records,
+    duplicates_records,
+    possible_race
+  };
 
   BaselineFailure() = default;
   BaselineFailure(Kind its_kind, std::string message) : kind(its_kind), text(std::move(message)) {}
@@ -18,7 +25,22 @@ struct BaselineFailure {
 
   Kind kind = Kind::cannot_test;
   std::string text;
+  std::string advice;  // Only if two baselines differ. with_variations() adds it to the text.
 };
+
+/// What alone makes the output differ.
+struct Variations {
+  bool date = false;
+  bool start = false;     // The program's process ids and random bytes.
+  bool schedule = false;  // The seed, or the pace of the input.
+
+  bool operator==(const Variations&) const = default;
+};
+
+/// `is_steady_alone` says that the program has several instances, and no variation changes the
+/// output of a single one.
+BaselineFailure with_variations(BaselineFailure failure, const Variations& found,
+                                bool is_steady_alone);
 
 [[noreturn]] void missing_value(const BaselineFailure& failure, const char* file, int line);
 

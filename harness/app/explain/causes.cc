@@ -203,9 +203,12 @@ FoundCause first_match(std::span<const Cause> rows, Symptom symptom, const Steps
         (slash < row.pattern.size() && !Matcher(row.pattern.substr(slash + 1), baseline).match()))
       continue;
 
-    Explanation found{.fix = row.mistake == Mistake::of_library
-                                 ? matcher.matched.front().second->fix
-                                 : fix_for(row.mistake, run, baseline)};
+    Explanation found;
+    if (row.mistake == Mistake::of_library) {
+      found.fix = matcher.matched.front().second->fix;
+    } else if (row.mistake != Mistake::none) {
+      found.fix = fix_for(row.mistake, run, baseline);
+    }
     if (found.fix == nullptr && row.mistake != Mistake::none) continue;
 
     std::string rest;

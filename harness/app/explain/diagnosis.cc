@@ -19,8 +19,10 @@ namespace {
 
 using checkers::Guarantee;
 using checkers::OutputRecord;
+using Kind = Mismatch::Kind;
+using Failures = std::vector<const Mismatch*>;
 
-constexpr std::size_t missing_bytes_shown = 200;
+constexpr std::size_t changed_bytes_shown = 120;
 
 class VerdictReporter {
  public:
@@ -32,8 +34,9 @@ class VerdictReporter {
         program_(expectation_.program),
         seen_(all[index].trace),
         verdict_(check(all, index)),
-        required_(verdict_.difference.required),
-        difference_(verdict_.difference.records) {}
+        difference_(verdict_.difference),
+        expected_(program_.confirms.empty() ? expectation_.records.size()
+                                            : seen_.confirmed.size()) {}
 
   void add_operations() {
     std::vector<reports::Operation>& operations = run_.result.operations;
@@ -51,23 +54,24 @@ class VerdictReporter {
     // show how long the program waited.
     run_.result.service.emplace();
     run_.count(program_rules::runs);
-    run_.count(program_rules::output, required_.size());
+    run_.count(program_rules::output, expected_);
     add_counts();
 
     if (verdict_.is_stall) report_stall();
     report_missing();
+    report_changed();
     report_surplus();
     report_disorder();
     report_assertions();
     report_warnings();
 
-    for (const Doubt& doubt : verdict_.difference.doubts) {
+    for (const Doubt& doubt : verdict_.doubts) {
       result_.doubts.push_back(where() + doubt_text(doubt));
-      result_.needs_option = result_.needs_option || doubt.needs_option();
+      result_.needs_option = result_.needs_option || needs_option(doubt.first);
       run_.result.exemptions.push_back({"the whole output", result_.doubts.back()});
     }
     result_.has_settled = result_.has_settled || verdict_.has_settled;
-    result_.is_partial = result_.is_partial || verdict_.difference.is_partial;
+    result_.is_partial = result_.is_partial || difference_.count(Excuse::untraced) > 0;
     if (result_.outcome != AppOutcome::broken && verdict_.outcome != AppOutcome::held)
       result_.outcome = verdict_.outcome;
     if (has_failed_ && run_.keeps_trace())
@@ -76,7 +80,7 @@ class VerdictReporter {
   }
 
  private:
-  bool forbids_surplus() const { return program_.guarantee != Guarantee::at_least_once; }
+  std::size_t count_of(Kind kind) const { return difference_.failures(kind).size(); }
   bool is_last_value() const { return program_.guarantee == Guarantee::last_value; }
   std::string where() const { return is_one_of_several_ ? "in " + program_.name + ", " : ""; }
 
@@ -86,19 +90,25 @@ class VerdictReporter {
       if (is_always_shown || metric.count > 0) count(metric);
     };
     RecordCounts& counts = result_.counts;
-    add(counts.expected, {"records_expected", "records expected", required_.size()});
-    add(counts.lost, {"records_lost", "lost", difference_.lost.size()});
-    add(counts.duplicated, {"records_duplicated", "duplicated", difference_.duplicated.size()});
+    add(counts.expected, {"records_expected", "records expected", expected_});
+    add(counts.lost, {"records_lost", "lost", count_of(Kind::absent)});
+    add(counts.duplicated, {"records_duplicated", "duplicated", difference_.duplicates()});
     add(counts.wrong,
-        {"records_wrong", "wrong",
-         difference_.wrong_last.size() + (forbids_surplus() ? difference_.unexpected.size() : 0)});
-    add(counts.reordered, {"records_reordered", "reordered", difference_.reordered.size()});
+        {"records_wrong", "wrong", count_of(Kind::changed) + count_of(Kind::unexpected)});
+    add(counts.reordered, {"records_reordered", "reordered", count_of(Kind::reordered)});
+    result_.has_changed_value = result_.has_changed_value || count_of(Kind::changed) > 0;
+    for (const Mismatch& one : difference_.mismatches) {
+      const bool names_members = one.excuse == Excuse::delay || one.excuse == Excuse::redelivery;
+      if (one.excuse)
+        ++result_.excuses[std::string(name_of(*one.excuse)) +
+                          (names_members ? ":" + one.subject : "")];
+    }
+
     count({"program_starts", "starts of the program", seen_.starts.size()});
-    add(counts.dead_letters, {"dead_letters", "dead letters", verdict_.excuses.dead_letters},
-        false);
+    add(counts.dead_letters, {"dead_letters", "dead letters", verdict_.failed.dead_letters}, false);
     if (!program_.reads.empty())
       add(counts.failed_requests,
-          {"requests_failed", "failed requests", verdict_.excuses.unconfirmed}, false);
+          {"requests_failed", "failed requests", verdict_.failed.unconfirmed}, false);
   }
 
   // Returns the given explanation, which blames the program. If the broker is the suspect, returns
@@ -111,16 +121,16 @@ class VerdictReporter {
 
   std::string share_of(std::size_t records) const {
     if (is_last_value()) return counted(static_cast<std::int64_t>(records), "key");
-    return fmt::format("{} of {} {}records", records, required_.size(),
+    return fmt::format("{} of {} {}records", records, expected_,
                        program_.confirms.empty() ? "" : "confirmed ");
   }
 
   void report_disorder() {
-    if (difference_.reordered.empty()) return;
-    const OutputRecord& late = seen_.output[difference_.reordered.front()];
+    const Failures late = difference_.failures(Kind::reordered);
+    if (late.empty()) return;
     report(program_rules::reordered,
-           share_of(difference_.reordered.size()) + " came after later records of their keys",
-           explained(&late, follower().explain_disorder(late)));
+           share_of(late.size()) + " came after later records of their keys",
+           explained(late[0]->written, follower().explain_disorder(*late[0]->written)));
   }
 
   void report_stall() {
@@ -131,86 +141,77 @@ class VerdictReporter {
                     explain_standstill(seen_));
 
     std::string impact = standstill_text(seen_.skipped.between(seen_.last_progress, seen_.ended));
-    if (const std::size_t missing = verdict_.late + difference_.lost.size(); missing > 0)
+    const auto is_missing = [](const Mismatch& one) {
+      return one.kind == Kind::absent &&
+             (!one.excuse || one.excuse == Excuse::late || one.excuse == Excuse::untraced);
+    };
+    if (const auto missing =
+            static_cast<std::size_t>(std::ranges::count_if(difference_.mismatches, is_missing)))
       impact += ", and has not written " + share_of(missing);
     report(program_rules::stalled, impact, explained(nullptr, explain_stall(seen_)));
   }
 
-  /// Describes the unexpected record that may have replaced a missing one.
-  std::optional<std::string> other_form_of(const OutputRecord& missing) const {
-    std::optional<std::string> text;
-    for (const std::size_t index : difference_.unexpected) {
-      // Unexpected printed lines are often just log messages.
-      const OutputRecord& other = seen_.output[index];
-      if (other.topic != missing.topic || other.topic.empty()) continue;
-      if (!other.inputs.empty() && other.inputs == missing.inputs)
-        return fmt::format(
-            "the output has {} instead of {}. Only if that difference does not matter, leave it "
-            "out with --ignore, or select the relevant part with --id",
-            quoted_bytes(other.id, missing_bytes_shown),
-            quoted_bytes(missing.id, missing_bytes_shown));
-      if (!text && !is_last_value())
-        text = fmt::format(
-            "it wrote others instead, such as {}. If those are the same records, select their "
-            "identifying part with --id. If they are sums, use --guarantee last-value",
-            quoted_bytes(other.id));
-    }
-    return text;
+  void report_missing() {
+    const Failures lost = difference_.failures(Kind::absent);
+    if (lost.empty()) return;
+    const OutputRecord& first = *lost[0]->expected;
+    Explanation explanation = follower().explain_loss(first);
+
+    // A record without an id may be there in another form. Unexpected printed lines are often just
+    // log messages.
+    const auto other = std::ranges::find_if(difference_.mismatches, [&](const Mismatch& one) {
+      return one.kind == Kind::unexpected && one.written->topic == first.topic;
+    });
+    if (explanation.fix == nullptr && other != difference_.mismatches.end() &&
+        first.inputs.empty() && !first.topic.empty() && !is_last_value())
+      explanation.text = fmt::format(
+          "it wrote others instead, such as {}. If those are the same records, select their "
+          "identifying part with --id. If they are sums, use --guarantee last-value",
+          quoted_bytes(other->written->id));
+
+    report(program_rules::lost,
+           fmt::format(
+               "{} never reached {}", share_of(lost.size()),
+               program_.confirms.empty() ? outputs_text(lost) : channels_text(program_.writes)),
+           explained(&first, explanation));
   }
 
-  void report_missing() {
-    if (!difference_.lost.empty()) {
-      const OutputRecord& first = required_[difference_.lost.front()];
-      Explanation explanation = follower().explain_loss(first);
-      // A record that looks lost may be there in another form, unless its history has a cause.
-      if (explanation.fix == nullptr) {
-        if (std::optional<std::string> other = other_form_of(first)) explanation.text = *other;
-      }
-
-      const std::string outputs = program_.confirms.empty()
-                                      ? outputs_text(required_, difference_.lost)
-                                      : channels_text(program_.writes);
-      report(program_rules::lost,
-             fmt::format("{} never reached {}", share_of(difference_.lost.size()), outputs),
-             explained(&first, explanation));
-    }
-
-    if (difference_.wrong_last.empty()) return;
-    const OutputRecord& wrong = seen_.output[difference_.wrong_last.front()];
-    const auto has_its_key = [&](const OutputRecord& one) {
-      return one.topic == wrong.topic && one.key == wrong.key;
-    };
-    const OutputRecord& right = *std::find_if(required_.rbegin(), required_.rend(), has_its_key);
+  void report_changed() {
+    const Failures changed = difference_.failures(Kind::changed);
+    if (changed.empty()) return;
+    const Mismatch& first = *changed[0];
+    const std::string members = first.members.contains(std::string(whole_value))
+                                    ? ""
+                                    : " in " + listed({first.members.begin(), first.members.end()});
+    const std::string key = is_last_value() ? quoted_bytes(first.written->key) + " with " : "";
     report(program_rules::wrong_value,
-           fmt::format("{} ended with a wrong value, such as {} with {} instead of {}",
-                       share_of(difference_.wrong_last.size()), quoted_bytes(wrong.key),
-                       quoted_bytes(wrong.id), quoted_bytes(right.id)),
-           explained(&wrong, follower().explain_wrong(wrong)));
+           fmt::format("{} {} a wrong value{}, such as {}{} instead of {}",
+                       share_of(changed.size()), is_last_value() ? "ended with" : "had", members,
+                       key, quoted_bytes(first.written->id, changed_bytes_shown),
+                       quoted_bytes(first.expected->id, changed_bytes_shown)),
+           explained(first.written, follower().explain_wrong(*first.written)));
   }
 
   void report_surplus() {
-    if (!forbids_surplus()) return;
-    if (!difference_.duplicated.empty()) {
-      const OutputRecord& copy = seen_.output[difference_.duplicated.front()];
+    if (const Failures copies = difference_.failures(Kind::duplicated); !copies.empty())
       report(program_rules::duplicated,
-             fmt::format("{} reached {} twice", share_of(difference_.duplicated.size()),
-                         outputs_text(seen_.output, difference_.duplicated)),
-             explained(&copy, follower().explain_duplicate(copy)));
-    }
+             fmt::format("{} reached {} twice", share_of(copies.size()), outputs_text(copies)),
+             explained(copies[0]->written, follower().explain_duplicate(*copies[0]->written)));
 
-    if (difference_.unexpected.empty()) return;
-    const OutputRecord& extra = seen_.output[difference_.unexpected.front()];
+    const Failures unexpected = difference_.failures(Kind::unexpected);
+    if (unexpected.empty()) return;
+    const OutputRecord& extra = *unexpected[0]->written;
     const bool is_row = std::ranges::any_of(seen_.written, [&](const WrittenRecord& one) {
       return one.is_row && one.output == extra.topic;
     });
     std::string noun = is_last_value() ? "key" : "record";
     if (is_row) noun = "row";
-    report(program_rules::unexpected,
-           fmt::format("{} has {} that the baseline does not have, such as {}",
-                       program_.output(extra.topic).in_words(),
-                       counted(std::ssize(difference_.unexpected), noun),
-                       quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
-           explained(&extra, follower().explain_wrong(extra)));
+    report(
+        program_rules::unexpected,
+        fmt::format("{} has {} that the baseline does not have, such as {}",
+                    program_.output(extra.topic).in_words(), counted(std::ssize(unexpected), noun),
+                    quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
+        explained(&extra, follower().explain_wrong(extra)));
   }
 
   void report_warnings() {
@@ -246,11 +247,10 @@ class VerdictReporter {
     known->count += metric.count;
   }
 
-  std::string outputs_text(const std::vector<OutputRecord>& records,
-                           const std::vector<std::size_t>& indices) const {
+  std::string outputs_text(const Failures& failures) const {
     std::set<std::string> outputs;
-    for (const std::size_t index : indices)
-      outputs.insert(program_.output(records[index].topic).in_words());
+    for (const Mismatch* one : failures)
+      outputs.insert(program_.output(one->record().topic).in_words());
     return listed({outputs.begin(), outputs.end()});
   }
 
@@ -273,6 +273,15 @@ class VerdictReporter {
     return first != nullptr ? std::optional(operation_of_.at(first->id)) : std::nullopt;
   }
 
+  std::string first_error_line() const {
+    for (const ErrorLine& line : seen_.error_lines) {
+      if (line.follows_fault &&
+          std::ranges::count(expectation_.baseline->error_lines, line.form, &ErrorLine::form) == 0)
+        return line.text;
+    }
+    return {};
+  }
+
   std::optional<DecisiveRequest> decisive_request(const Explanation& explanation) const {
     const auto found = std::ranges::find(requests_, explanation.decisive, &LoggedRequest::id);
     if (found == requests_.end() || found->kind == nullptr) return std::nullopt;
@@ -284,7 +293,7 @@ class VerdictReporter {
     const Fix fix = explanation.fix != nullptr ? *explanation.fix : Fix();
     const AppFinding& found = result_.findings.emplace_back(
         AppFinding{std::string(rule), where() + impact, explanation.text, std::string(fix.id),
-                   program_.name, text_of(fix, seen_.libraries)});
+                   program_.name, text_of(fix, seen_.libraries), first_error_line()});
     checkers::Finding finding{
         .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
 
@@ -310,8 +319,8 @@ class VerdictReporter {
   const Program& program_;
   const AppTrace& seen_;
   const AppVerdict verdict_;
-  const std::vector<OutputRecord>& required_;
-  const checkers::OutputDifference& difference_;
+  const Difference& difference_;
+  const std::size_t expected_;
   const std::vector<LoggedRequest> requests_ = requests_in(seen_);
   std::map<RequestId, std::uint32_t> operation_of_;
   std::optional<RecordFollower> follower_;

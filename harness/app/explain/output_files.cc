@@ -57,22 +57,15 @@ void add_output_files(ProgramEvidence& evidence, const AppTrace& seen,
 
   const auto expected = values_in(*expectation.baseline);
   const auto written = values_in(seen);
-  const checkers::OutputDifference& records = difference.records;
-  for (const std::size_t index : records.lost)
-    add('-', "missing", expected, difference.required[index]);
-  std::map<std::pair<std::string_view, std::string_view>, const checkers::OutputRecord*>
-      last_of_key;
-  for (const checkers::OutputRecord& record : difference.required)
-    last_of_key[{record.topic, record.key}] = &record;
-  for (const std::size_t index : records.wrong_last) {
-    const checkers::OutputRecord& wrong = seen.output[index];
-    add('-', "expected", expected, *last_of_key.at({wrong.topic, wrong.key}));
-    add('+', "wrong", written, wrong);
+  for (const Mismatch& one : difference.mismatches) {
+    using enum Mismatch::Kind;
+    if (one.kind == reordered || (one.excuse && one.excuse != Excuse::at_least_once)) continue;
+    if (one.expected)
+      add('-', one.kind == absent ? "missing" : "expected", expected, *one.expected);
+    if (one.kind == changed) add('+', "wrong", written, *one.written);
+    if (one.is_extra())
+      add('+', one.kind == duplicated ? "twice" : "unexpected", written, *one.written);
   }
-  for (const std::size_t index : records.duplicated) add('+', "twice", written, seen.output[index]);
-  for (const std::size_t index : records.unexpected)
-    add('+', "unexpected", written, seen.output[index]);
-
   if (evidence.changes.empty()) return;  // The failure is a stall or a warning.
   evidence.files = {{"expected.txt", lines_of(*expectation.baseline)},
                     {"output.txt", lines_of(seen)},

@@ -11,7 +11,9 @@ std::span<const checkers::Rule> program_rules::all() {
       {lost, safety, "program",
        "under faults the program writes every record that it writes without them", source},
       {wrong_value, safety, "program",
-       "under faults each key ends with the same value as without faults", source},
+       "under faults each record, or the last one of each key, has the same values as without "
+       "faults",
+       source},
       {duplicated, safety, "program",
        "under faults the program writes no record more often than without them", source},
       {unexpected, safety, "program",

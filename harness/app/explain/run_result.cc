@@ -10,16 +10,18 @@ namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, at, previous,
                                    is_recovery)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix,
+                                   error_line)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
-                                   is_partial, behaviours, premature_commits, longest_hold,
-                                   first_exit, last_restores, assertions, injected, starts, hash,
-                                   was_preempted, diverges, difference, diverges_from_copy,
-                                   took_shortcut, was_batched, was_coalesced, warnings_before_rest,
-                                   alone_because, failing_batch)
+                                   is_partial, excuses, has_changed_value, behaviours,
+                                   premature_commits, longest_hold, first_exit, last_restores,
+                                   assertions, injected, starts, hash, was_preempted, diverges,
+                                   difference, diverges_from_copy, took_shortcut, was_batched,
+                                   was_coalesced, warnings_before_rest, alone_because,
+                                   failing_batch)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.

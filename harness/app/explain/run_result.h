@@ -19,6 +19,7 @@ struct AppFinding {
   std::string mistake{};
   std::string application{};
   std::string fix{};
+  std::string error_line{};  // The program's first after a fault that the baseline does not have.
 
   std::string text() const { return cause.empty() ? impact : impact + ": " + cause; }
 };
@@ -42,10 +43,13 @@ struct AppRunResult {
   RecordCounts counts{};
   std::vector<Warning> warnings{};
   std::vector<std::string> doubts{};  // Each says why the run is inconclusive.
-  bool needs_option = false;          // See Doubt::needs_option().
+  bool needs_option = false;          // See the function of that name.
   bool has_settled = false;
   bool has_stalled_until_healing = false;
-  bool is_partial = false;  // See Difference.
+  bool is_partial = false;  // See Excuse::untraced.
+  /// The number of mismatches with each excuse. After its name, a key may have ':' and the members.
+  std::map<std::string, std::uint64_t> excuses{};
+  bool has_changed_value = false;  // A control run might excuse its failure.
 
   // What the search learns from the run.
   std::vector<Behaviour> behaviours{};

@@ -83,29 +83,30 @@ std::string standstill_text(Duration length) {
 }
 
 std::string doubt_text(const Doubt& doubt) {
-  switch (doubt.kind) {
-    case Doubt::Kind::failed_input:
+  const auto& [kind, subject] = doubt;
+  switch (kind) {
+    case Excuse::failed_input:
       return "an input failed or became a dead letter, so the right values of other records are "
              "not known";
-    case Doubt::Kind::untraced_records:
+    case Excuse::untraced_records:
       return fmt::format(
           "inputs failed or became dead letters, and more records than that are missing from {}. "
           "To tell whose they are, let each input and its records contain an id such as order-17",
-          IoChannel(doubt.subject).in_words());
-    case Doubt::Kind::undeclared_dead_letter:
+          IoChannel(subject).in_words());
+    case Excuse::undeclared_dead_letter:
       return fmt::format(
           "records went to '{}', which stays empty in the baseline. If it holds dead letters, name "
           "it with --dead-letter. Otherwise leave it out of --writes",
-          doubt.subject);
-    case Doubt::Kind::unset_time:
+          subject);
+    case Excuse::unset_time:
       return fmt::format(
           "{} has a time where the baseline has null. If that does not matter, pass --ignore {}",
-          doubt.subject, shell_quote(doubt.subject));
-    case Doubt::Kind::aborted_input:
+          subject, shell_quote(subject));
+    case Excuse::aborted_input:
       return "the program reads aborted records, so extra output could not be told from theirs";
-    case Doubt::Kind::stopped_by_library: break;
+    default: break;
   }
-  return doubt.subject + ". No program can avoid that";
+  return subject + ". No program can avoid that";
 }
 
 }  // namespace faultline::harness

@@ -15,6 +15,7 @@ constexpr Duration http_input_timeout = 30s;
 constexpr Duration start_time_max = 60s;
 constexpr int starting_attempts = 12;
 constexpr Duration connect_interval = 100ms;
+constexpr Duration outage_tick = 100ms;  // The run notes an outage this often.
 constexpr Duration pause_after_failure_max = 60s;
 constexpr std::size_t input_bytes_shown = 200;
 constexpr Duration first_request_timeout = 60s;
@@ -82,8 +83,10 @@ class RequestWriter : public InputWriter {
                                 target_.expectation.refused.contains(input.number);
     const bool is_failing =
         !failure.empty() && !(may_be_refused && requests.refused.contains(input.number));
-    requests.is_waiting = is_failing;
-    requests.failed_in_row = is_failing ? requests.failed_in_row + 1 : 0;
+    const bool had_outage = std::ranges::any_of(
+        trace.outages, [&](const Outage& one) { return one.to + outage_tick >= call.sent; });
+    requests.is_waiting = is_failing && !had_outage;
+    requests.failed_in_row = requests.is_waiting ? requests.failed_in_row + 1 : 0;
     requests.last_failure = failure.empty() ? "" : fmt::format("'{}' {}", call.text, failure);
     pause_ =
         is_failing ? std::clamp<Duration>(2 * pause_, 500ms, pause_after_failure_max) : Duration{};

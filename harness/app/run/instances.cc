@@ -1,5 +1,6 @@
 #include "harness/app/run/instances.h"
 
+#include <re2/re2.h>
 #include <algorithm>
 #include "harness/app/model/applications.h"
 #include "harness/campaign/program_files.h"
@@ -101,8 +102,27 @@ void Instances::on_line(const ProgramNode& node, sim::process::Output output,
     trace_.first_confirmations.try_emplace(*id, now(), start);
     if (trace_.confirmed.emplace(start, *std::move(id)).second) trace_.last_confirmation = now();
   }
+  note_error(line);
   if (output == sim::process::Output::standard && has_item(program_.writes, standard_output))
     trace_.add_written({/*output=*/"", /*key=*/"", std::string(line), now()});
+}
+
+// The source lines of a stack trace are indented.
+void Instances::note_error(std::string_view line) {
+  constexpr std::size_t lines_max = 100;
+  constexpr std::size_t line_bytes_max = 200;
+  static const RE2 error(R"((Error|Exception)\b|\b(?i:error|fatal|panic|failed)\b|^%[0-3]\|)",
+                         RE2::Latin1);
+  std::vector<ErrorLine>& known = trace_.error_lines;
+  if (known.size() == lines_max || line.starts_with(' ') || line.starts_with('\t') ||
+      !RE2::PartialMatch({line.data(), line.size()}, error))
+    return;
+
+  ErrorLine found{one_line(line, line_bytes_max), one_line(line, line_bytes_max),
+                  context_.run.faults_begun() > 0};
+  RE2::GlobalReplace(&found.form, R"(\w*\d\w*)", "");
+  if (std::ranges::count(known, found.form, &ErrorLine::form) == 0)
+    known.push_back(std::move(found));
 }
 
 void Instances::take_assertions(const ProgramNode& node) {

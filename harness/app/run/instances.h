@@ -69,6 +69,7 @@ class Instances {
   Result<sim::process::Exit> run_process(Env& env, const std::string& node,
                                          const ProgramHooks::RunProcess& run);
   void on_line(const ProgramNode& node, sim::process::Output output, std::string_view line);
+  void note_error(std::string_view line);
   void take_assertions(const ProgramNode& node);
   void add_instance(const FaultSpec& fault);
   void hide_names(const ProgramNode& node, Duration length);

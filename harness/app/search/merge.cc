@@ -114,6 +114,9 @@ JsonValue merged(const Shards& shards) {
       for (const char* name : {"runs", "required", "required_made", "failures", "inconclusive"})
         row[name] = count_in(row, name) + count_in(kind.value(), name);
     }
+    for (const auto& excuse : member(result, "excuses").items())
+      sums["excuses"][excuse.key()] = count_in(sums["excuses"], excuse.key()) +
+                                      count_in(member(result, "excuses"), excuse.key());
     for (const JsonValue& one : member(result, "warnings")) warnings.insert(plain_text_of(one));
     for (const JsonValue& one : member(result, "unchecked")) unchecked.insert(plain_text_of(one));
   }

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "harness/app/model/applications.h"
+#include "harness/app/plan/control_runs.h"
 #include "harness/app/search/sequels.h"
 #include "harness/app/search/worker.h"
 
@@ -334,7 +335,7 @@ class AppSearcher {
     first_failed_job_ = std::min(first_failed_job_.value_or(job), job);
     if (!options_.budget) finished_.insert(job);
     if (!is_over() || is_in_baseline_ || last.starts.copied > 0)
-      options_.on_failure(last.findings.front(), true);
+      options_.on_failure(last.findings.front(), !last.has_changed_value);
   }
 
   void finish(std::size_t job) {
@@ -459,6 +460,39 @@ class AppSearcher {
   std::string batching_obstacle_;
 };
 
+/// The control runs cost as much as several faults, so they are made only for a changed value.
+/// Returns: whether they excuse the failure. Otherwise the search gets the run that has them.
+bool is_excused_by_controls(AppSearch& search, const AppSearchOptions& options) {
+  FailedRun& worst = *search.worst;
+  worst.scenario = with_control_runs(worst.scenario);
+  AppRunResult again =
+      options.runner
+          .run(worst.scenario, worst.seed, kept_of(options, worst.number),
+               [&](const std::string& status) {
+                 options.on_progress({search.runs, 0, std::nullopt, "a control run: " + status});
+               })
+          .whole;
+  if (!again.has_failed()) return true;
+
+  again.failing_batch = worst.result.failing_batch;
+  worst.result = std::move(again);
+  return false;
+}
+
+Runner with_control_runs(Runner runner) {
+  runner.run = [run = runner.run](const Scenario& scenario, auto&&... rest) {
+    return run(harness::with_control_runs(scenario), rest...);
+  };
+  runner.repeat = [repeat = runner.repeat](const Scenario& scenario, auto&&... rest) {
+    repeat(harness::with_control_runs(scenario), rest...);
+  };
+  runner.baseline = [baseline = runner.baseline](const Scenario& scenario,
+                                                 const OnStatus& on_status) {
+    return baseline(harness::with_control_runs(scenario), on_status);
+  };
+  return runner;
+}
+
 /// A program must not be blamed for its copy, so the failure that is reported is repeated cold.
 bool is_caused_by_copy(AppSearch& search, const AppSearchOptions& options) {
   if (!search.worst || search.is_interrupted() || search.worst->result.starts.copied == 0)
@@ -490,11 +524,13 @@ EarlyRuns search_beside(const std::function<void(const OnStatus&)>& baselines,
   return AppSearcher(draft, options, none, options.seconds()).run_beside(baselines);
 }
 
-// Each new attempt does without one shortcut, and has only what is left of the budget.
+// Each new attempt has the control runs, or does without one shortcut. It has only what is left of
+// the budget.
 AppSearch search_app(const FaultPlan& plan, AppSearchOptions options, EarlyRuns early) {
   const double started = options.seconds();
   bool has_bad_coalescing = false;
   bool has_bad_copy = false;
+  bool has_controls = false;
   for (;; early.clear()) {
     AppSearcher searcher(plan, options, early, started);
     searcher.run();
@@ -506,6 +542,15 @@ AppSearch search_app(const FaultPlan& plan, AppSearchOptions options, EarlyRuns 
     }
 
     AppSearch search = searcher.sum_up();
+    if (search.worst && has_controls)
+      search.worst->scenario = with_control_runs(search.worst->scenario);
+    if (search.worst && search.worst->result.has_changed_value &&
+        search.stop != StopReason::bad_copy && !options.in_real_time && !has_controls &&
+        is_excused_by_controls(search, options)) {
+      has_controls = true;
+      options.runner = with_control_runs(options.runner);
+      continue;
+    }
     if (search.stop == StopReason::bad_copy || is_caused_by_copy(search, options)) {
       ENSURE(!has_bad_copy);
       has_bad_copy = true;

@@ -134,6 +134,7 @@ void SearchSummary::add_result(const PlannedRun& planned, const AppRunResult& ru
   KindResult& kind = row_of(planned);
   add_run(kind, run);
   if (run.has_settled) ++search_.settled_runs;
+  for (const auto& [excuse, count] : run.excuses) search_.excuses[excuse] += count;
   if (run.has_failed()) return;
 
   for (const std::string& doubt : run.doubts) ++search_.doubts[doubt];

@@ -25,7 +25,7 @@ struct KindResult {
   std::uint64_t runs = 0;  // The runs in which all faults were injected, and the failed ones.
   std::uint64_t failures = 0;
   std::uint64_t inconclusive = 0;
-  std::uint64_t partial = 0;  // See Difference::is_partial.
+  std::uint64_t partial = 0;  // See Excuse::untraced.
   /// The required runs in which the program never sent the request that a fault waited for.
   std::uint64_t missed = 0;
   bool has_missed_settling = false;  // That happened in the run that waits for late duplicates.
@@ -84,7 +84,8 @@ struct AppSearch {
   std::string batching_obstacle{};  // Why the program cannot be tested in batches, if it cannot.
   /// Why runs were inconclusive, each with the number of runs.
   std::map<std::string, std::uint64_t> doubts{};
-  bool needs_option = false;                 // See Doubt::needs_option().
+  bool needs_option = false;                       // See the function of that name.
+  std::map<std::string, std::uint64_t> excuses{};  // The sums of AppRunResult::excuses.
   std::set<std::string> blocking_records{};  // The forms of the bad records that blocked its input.
   /// Maps the message of each assertion to whether some run has met the assertion.
   std::map<std::string, bool> assertions{};

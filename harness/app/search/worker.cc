@@ -224,6 +224,7 @@ class SearchWorker {
     result.doubts = whole.doubts;
     result.needs_option = whole.needs_option;
     result.is_partial = whole.is_partial;
+    result.excuses = whole.excuses;
     result.starts = whole.starts;
   }
 

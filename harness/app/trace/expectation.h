@@ -2,6 +2,7 @@
 // from the baselines (check/baselines.h), and does not change during a run.
 #pragma once
 
+#include "harness/app/trace/excuse.h"
 #include "harness/app/trace/trace.h"
 
 namespace faultline::harness {
@@ -49,6 +50,8 @@ struct Expectation {
 
   InputProgress progress{};    // How far the program gets with its input.
   std::size_t batch_size = 0;  // The most input records that it holds back, or 0.
+  /// The members that a control run has changed, by their output and name (check/controls.h).
+  std::map<std::pair<std::string, std::string>, Excuse> varying{};
   bool exits = false;
   bool is_endless = false;  // It is a producer that never stops confirming records.
 

@@ -68,7 +68,9 @@ struct InputProgress {
 
 /// The input that the harness sends as requests, statements or commands.
 struct RequestProgress {
-  bool is_waiting = false;  // A request is in progress, or the last one has failed.
+  /// A request is in progress, or the last one has failed. A failure during an outage counts
+  /// neither here nor in the next member, because the program has rightly refused that request.
+  bool is_waiting = false;
   std::size_t failed_in_row = 0;
   std::string last_failure;           // What happened to the last request, if it did not succeed.
   std::set<std::size_t> refused;      // The inputs that received a non-success status below 500.
@@ -141,12 +143,20 @@ struct ProgressTrace {
   Duration longest_backlog_time{};  // The longest time for which some input was always waiting.
 };
 
+/// The first line of its form in which the program has reported an error.
+struct ErrorLine {
+  std::string text;
+  std::string form;  // The text without its numbers.
+  bool follows_fault = false;
+};
+
 /// Instances writes this part (run/instances.h).
 struct ProcessTrace {
   std::deque<ProgramStart> starts;
   bool was_preempted = false;  // See MachineNotes for this member and the next.
   std::uint64_t start_calls = 0;
   Assertions assertions;
+  std::vector<ErrorLine> error_lines;
   /// The records that the program has confirmed. Each entry holds an index into `starts` and the
   /// record's id.
   std::set<std::pair<std::size_t, std::string>> confirmed;
