@@ -46,6 +46,10 @@ CHECKED = (
     "etc/zoo.cfg",
 )
 
+# `init` reads other people's Compose files, whose tools and start-up scripts belong to no server.
+APP_CORE = r"harness/(programs|app(?!/servers/|/project/(compose|images)))/.*\.(h|cc)"
+OTHER_SERVER_NAMES = {"amqp", "jet ?stream", "mysql", "mongo", "postgresql", "rabbit"}
+
 # The program prints these pages.
 GENERATED = ("docs/broker/settings.md", "docs/internals/system-calls.md")
 
@@ -272,6 +276,20 @@ def unused_functions(tree):
             yield path, number, f"{name}() is never called"
 
 
+def servers_in_core(tree):
+    """What `app` knows of a server belongs to that server's folder. A comment may name one."""
+    folders = {path.split("/")[3] for path in tree if re.match(r"harness/app/servers/.+/", path)}
+    names = "|".join(sorted(folders - {"http", "tcp"} | OTHER_SERVER_NAMES)).replace("-", ".")
+    for path, text in tree.items():
+        if not re.fullmatch(APP_CORE, path):
+            continue
+        for number, line in enumerate(text.splitlines(), 1):
+            code = re.sub(r"(^|\s)//.*", "", line)
+            words = re.sub(r"_|(?<=[a-z])(?=[A-Z])", " ", code).lower()
+            if found := re.search(rf"\b({names})\b", words):
+                yield path, number, f"'{found[0]}' is a server; put this into its ServerKind"
+
+
 def anchors_of(text):
     headings = (
         line.lstrip("#").strip().lower() for _, line in prose_of(text) if line.startswith("#")
@@ -328,6 +346,7 @@ CHECKS = (
     crowded_folders,
     types_defined_twice,
     unused_functions,
+    servers_in_core,
     broken_references,
     broken_fences,
 )
@@ -340,6 +359,8 @@ def self_test():
         "lib/a.toml": f"a = {{ {long} = 1 }}\nb = '{long}'",
         "lib/a_test.cc": f'auto a = R"(\n{long})";',
         "docs/fences.md": "1. a\n   ```c++\n   a ~~~\n   ```\n````\n```sh\n````\n~~~\n```\n~~~\n",
+        "harness/app/servers/nats/a.cc": "// A.\nint nats;",
+        "harness/app/a.cc": "// NATS.\nint gnats;  // Of NATS.",
         "lib/a.h": "// See docs/a.md.\nint used();\nclass A {\n  int industrial() const;\n};\n",
         "lib/a.cc": (
             "int used() { return A().industrial(); }\n"
@@ -370,6 +391,8 @@ def self_test():
                 "lib/b.cc": "int unused() { return 0; }",
             },
         ),
+        (servers_in_core, {"harness/app/check/b.cc": "// B.\nbool is_nats;"}),
+        (servers_in_core, {"harness/programs/b.cc": '// B.\nauto b = "amqp://b";'}),
         (broken_references, {"docs/b.md": "[b](c.md)"}),
         (broken_references, {"docs/b.md": "[b](a.md#c)"}),
         (broken_references, {"docs/b.md": "`lib/b.h`"}),

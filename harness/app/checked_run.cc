@@ -158,7 +158,7 @@ void check_repetition(const Scenario& scenario, std::uint64_t seed, AppRunResult
   sim::process::use_copies(had_copies);
 }
 
-Runner real_runner() {
+SearchRunner real_runner() {
   const auto baseline = [](const Scenario& fault_free,
                            const OnStatus& on_status) -> Result<const Baseline*> {
     const auto& prepared =

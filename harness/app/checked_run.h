@@ -16,6 +16,6 @@ void check_repetition(const Scenario& scenario, std::uint64_t seed, AppRunResult
                       const KeptFiles& kept, const OnStatus& on_status);
 
 /// Returns the runner that makes real runs, in worker processes.
-Runner real_runner();
+SearchRunner real_runner();
 
 }  // namespace faultline::harness

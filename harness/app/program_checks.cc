@@ -216,7 +216,7 @@ class ProgramChecker {
             "the input is either a file or generated");
     require(program_.enqueue.empty() ||
                 (program_.reads.size() == 1 && is_queue(scenario_, program_.reads.front())),
-            "enqueue", "name the one queue that the command fills, such as --reads redis:celery");
+            "enqueue", "name the one queue that the command fills, with --reads SERVER:QUEUE");
     require(!program_.input_transactions || takes_irregular_input(scenario_), "input_transactions",
             "this setting needs one application, which reads only topics");
     require(!program_.input_gaps || takes_irregular_input(scenario_), "input_gaps",

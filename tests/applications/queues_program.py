@@ -7,6 +7,7 @@ import unittest
 
 import unprivileged
 from app_program import NO_FAILURE, PROGRAM, PYTHON, InFolder
+from contract import FOLDERS
 
 SCRIPT = pathlib.Path(__file__).resolve().with_name("queue_worker.py")
 WORKER = ("--records", 24, "--settle", "1m", "--", PYTHON, SCRIPT)
@@ -38,6 +39,7 @@ class Queues(InFolder):
     def test_a_queue_mixes_with_a_topic(self):
         self.app(NO_FAILURE, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
 
+    @unittest.skipUnless("nats" in FOLDERS, "this build has no NATS")
     def test_a_core_subscription_loses_messages(self):
         options = ("--with", "nats", "--reads", "nats:orders", "--writes", "-")
         result = self.app(1, *options, *KILLS, *WORKER, "nats")

@@ -75,6 +75,9 @@ set_tests_properties(generated_sample PROPERTIES SKIP_RETURN_CODE 77)
 
 program_test(services_sample applications/services_program.py
   -k doubles_a_write -k dead_letter -k assertions -k half_close)
+program_test(server_contract applications/contract.py kafka redis nats http schema-registry)
+slow_test(slow_server_contract applications/contract.py postgres mariadb zookeeper tcp)
+program_test(verdicts_program applications/verdicts_program.py)
 program_test(queues_program applications/queues_program.py)
 program_test(project_program applications/project_program.py)
 program_test(results_sample applications/results_program.py -k ctrl_c -k two_checkouts)

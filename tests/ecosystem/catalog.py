@@ -344,6 +344,14 @@ TESTS = {
         )
         for name, store in real_services.STORES.items()
     },
+    **{
+        f"contract-{name}": EcosystemTest(
+            partial(real_services.keeps_contract, name),
+            f"`faultline app` keeps the contract of `tests/applications/contract.py` with {name}",
+            nodes=(),
+        )
+        for name in ("rabbitmq", *real_services.STORES)
+    },
     "service-debezium": EcosystemTest(
         real_services.debezium,
         "Debezium brings each row of PostgreSQL into its topic, through kills and restarts",

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 from unittest import mock
 
-from applications import queues, services
+from applications import contract, queues, services
 from applications.mistakes import app, found_no_failure
 from bench.versus.java import KAFKA_VERSION, fetch_jars
 from ecosystem.fixture import HOME, Unavailable, expect, prepare
@@ -87,17 +87,33 @@ def both_versions_on_queue(name, program, folder):
     return compare_versions(program, folder, example.faulty, example.fixed, example.mistake)
 
 
-def both_versions_on_store(name, program, folder):
-    store = STORES[name]
-    servers = HOME / f"conda-{name}"
+def install_store(name, folder):
+    """Returns: a context in which the server is found. Its clients are in `folder`/venv."""
+    servers, packages = HOME / f"conda-{name}", STORES[name].packages
     if not (servers / "bin").exists():
-        prepare("micromamba", "create", "-y", "-p", servers, "-c", "conda-forge", *store.packages)
+        prepare("micromamba", "create", "-y", "-p", servers, "-c", "conda-forge", *packages)
     shutil.copytree(STORE_EXAMPLES, folder, dirs_exist_ok=True)
     prepare(sys.executable, "-m", "venv", folder / "venv")
     prepare(folder / "venv/bin/pip", "install", "-r", folder / "requirements.txt")
+    return mock.patch.dict(os.environ, CONDA_PREFIX=str(servers))
 
+
+def keeps_contract(name, program, folder):
+    if name in STORES:
+        with install_store(name, folder):
+            problem = contract.check(program, folder, name, folder / "venv/bin/python")
+    elif shutil.which("rabbitmq-server"):
+        problem = contract.check(program, folder, name)
+    else:
+        raise Unavailable("RabbitMQ is missing: sudo apt install rabbitmq-server python3-pika")
+    expect(not problem, problem)
+    return "the early ack is found and replayed, and the correct program holds"
+
+
+def both_versions_on_store(name, program, folder):
+    store = STORES[name]
     fixed = ("--reads", "orders", *store.options, "--", "venv/bin/python", f"to_{name}.py")
-    with mock.patch.dict(os.environ, CONDA_PREFIX=str(servers)):
+    with install_store(name, folder):
         return compare_versions(program, folder, (*fixed, "--faulty"), fixed, store.mistake)
 
 

@@ -8,6 +8,7 @@
 #include "harness/app/records/comparison.h"
 #include "harness/app/records/input_line.h"
 #include "harness/app/records/rows.h"
+#include "harness/app/servers/kafka/wire_log.h"
 #include "harness/app/servers/schema-registry/schema_registry.h"
 #include "harness/campaign/secret_mask.h"
 
@@ -25,29 +26,30 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   const std::string halves[] = {std::string(text.substr(0, size / 2)),
                                 std::string(text.substr(size / 2))};
-  for (const auto& [protocol, name] : names_of(harness::Protocol{})) {
-    const std::unique_ptr<harness::WireProtocol> wire =
-        protocol == harness::Protocol::redis ? harness::make_redis_protocol(size % 2 == 0)
-                                             : make_wire_protocol(protocol);
-    if (protocol == harness::Protocol::amqp) (void)wire->read_requests({"AMQP\0\0\x09\x01", 8});
-    harness::QueueLog log(protocol, "server-0", {"in"}, identity);
-    log.add({"in", "a"});
+  for (const harness::ServerKind* kind : harness::server_kinds()) {
+    if (kind->make_wire == nullptr) continue;
+    const bool has_queues = kind->queues != nullptr && (!kind->has_statements || size % 2 == 0);
+    const std::unique_ptr<harness::WireProtocol> wire = kind->make_wire(has_queues);
+    if (kind->protocol == "amqp") (void)wire->read_requests({"AMQP\0\0\x09\x01", 8});
+    harness::Program server;
+    server.protocol = kind->protocol;
+    std::optional<harness::QueueLog> log;
+    if (has_queues) log.emplace(server, std::set<std::string>{"in"}, identity).add({"in", "a"});
     const auto follow = [&](const auto& messages) {
       for (const auto& message : messages) {
-        for (const harness::QueueEvent& event : message.events) log.take(event, {});
+        for (const harness::QueueEvent& event : message.events) log.value().take(event, {});
       }
     };
     for (const bool is_swapped : {false, true}) {
       follow(wire->read_requests(halves[is_swapped ? 1 : 0]));
       follow(wire->read_responses(halves[is_swapped ? 0 : 1]));
     }
-    log.end_connection({});
+    if (log) log->end_connection({});
 
     // A fault replaces a bulk request, and then its response.
-    const std::vector<harness::WireRequest> last =
-        make_wire_protocol(protocol)->read_requests(text);
+    const std::vector<harness::WireRequest> last = kind->make_wire(false)->read_requests(text);
     if (last.size() != 1 || last.front().items.empty()) continue;
-    const std::unique_ptr<harness::WireProtocol> refusing = make_wire_protocol(protocol);
+    const std::unique_ptr<harness::WireProtocol> refusing = kind->make_wire(false);
     (void)refusing->read_requests(text);
     if (!refusing->refusing_request({0}, "").empty()) (void)refusing->refusing_response(text);
   }

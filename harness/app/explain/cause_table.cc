@@ -4,10 +4,10 @@
 
 namespace faultline::harness {
 
-std::span<const Cause> cause_table() {
+std::span<const CauseRow> cause_table() {
   using enum Mistake;
   using enum Symptom;
-  static constexpr Cause rows[] = {
+  static constexpr CauseRow rows[] = {
       // A record was written, and is missing all the same.
       {loss, "transient-output", "declared-of_input written+publish restarted-of_input",
        transient_output, "it {0}, and {it} was gone after {2}"},

@@ -154,7 +154,7 @@ std::string replaced(std::string text, const std::map<std::string, std::string>&
   return text;
 }
 
-std::string sentence_of(const Cause& row, const Matcher& matcher, const Steps& run,
+std::string sentence_of(const CauseRow& row, const Matcher& matcher, const Steps& run,
                         const CauseWords& given, const std::string& rest) {
   std::map<std::string, std::string> words{{"it", given.it},
                                            {"output", given.output},
@@ -193,9 +193,9 @@ std::string first_difference_in(const Steps& run, const Steps& baseline, const C
       words.it, step_in(both.run), step_in(both.baseline));
 }
 
-FoundCause first_match(std::span<const Cause> rows, Symptom symptom, const Steps& run,
+FoundCause first_match(std::span<const CauseRow> rows, Symptom symptom, const Steps& run,
                        const Steps& baseline, const CauseWords& words) {
-  for (const Cause& row : rows) {
+  for (const CauseRow& row : rows) {
     const std::size_t slash = std::min(row.pattern.find('/'), row.pattern.size());
     if (row.symptom != symptom) continue;
     Matcher matcher(row.pattern.substr(0, slash), run);

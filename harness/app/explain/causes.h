@@ -19,7 +19,7 @@ namespace faultline::harness {
 
 enum class Symptom : std::uint8_t { loss, duplicate, disorder, wrong_value, stall, blocked };
 
-struct Cause {
+struct CauseRow {
   Symptom symptom;
   std::string_view name;
   std::string_view pattern;
@@ -30,7 +30,7 @@ struct Cause {
   std::string_view text;
 };
 
-std::span<const Cause> cause_table();
+std::span<const CauseRow> cause_table();
 
 /// The fixes that hold for any server.
 std::span<const Fix> general_fixes();
@@ -43,7 +43,7 @@ struct CauseWords {
 };
 
 struct FoundCause {
-  const Cause* row = nullptr;  // Null if no row matches.
+  const CauseRow* row = nullptr;  // Null if no row matches.
   Explanation explanation{};
 };
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "harness/app/model/server_kind.h"
 #include "harness/app/prepare.h"
 #include "harness/app/project/observation.h"
 #include "harness/app/project/repository.h"
@@ -294,10 +295,12 @@ class ProgramWatcher {
     if (!sample.needs_registry) return;
 
     const std::vector<std::string> servers = draft_.active("with");
-    const auto is_registry = [](const std::string& one) {
-      return one.starts_with("schema-registry");
-    };
-    if (std::ranges::none_of(servers, is_registry)) draft_.add("with", {"schema-registry"});
+    for (const ServerKind* kind : server_kinds()) {
+      const auto has_it = [kind](const std::string& one) { return one.starts_with(kind->name); };
+      if (RE2::FullMatch(sample.file.filename().string(), kind->setup_files) &&
+          std::ranges::none_of(servers, has_it))
+        draft_.add("with", {std::string(kind->name)});
+    }
     draft_.add("setup", {sample.file, registration});
   }
 

@@ -1,3 +1,4 @@
+// The part of `faultline NAME-client` that is the same for all queue servers.
 #include "harness/app/model/queue_client.h"
 
 #include <fmt/format.h>

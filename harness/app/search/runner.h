@@ -1,4 +1,4 @@
-// Runner is all that a search does to the machine. A test gives it one that runs nothing.
+// SearchRunner is all that a search does to the machine. A test gives it one that runs nothing.
 #pragma once
 
 #include "harness/app/explain/run_result.h"
@@ -22,7 +22,7 @@ struct CheckedRun {
   std::vector<TurnResult> turns;  // The turns that have begun. The index is the turn.
 };
 
-struct Runner {
+struct SearchRunner {
   /// These two are run_and_check() and check_repetition() of ../checked_run.h.
   std::function<CheckedRun(const Scenario& scenario, std::uint64_t seed, const KeptFiles& kept,
                            const OnStatus& on_status)>

@@ -436,7 +436,7 @@ class AppSearcher {
 
   // These members never change.
   const AppSearchOptions& options_;
-  const Runner& runner_;
+  const SearchRunner& runner_;
   const FaultPlan& plan_;
   const EarlyRuns& early_;
   const double started_;  // The budget counts from then.
@@ -479,7 +479,7 @@ bool is_excused_by_controls(AppSearch& search, const AppSearchOptions& options) 
   return false;
 }
 
-Runner with_control_runs(Runner runner) {
+SearchRunner with_control_runs(SearchRunner runner) {
   runner.run = [run = runner.run](const Scenario& scenario, auto&&... rest) {
     return run(harness::with_control_runs(scenario), rest...);
   };

@@ -31,7 +31,7 @@ struct AppSearchOptions {
   bool batches_faults = true;
   bool coalesces_timers = true;
   KeptFiles kept{};  // Each run gets a folder below `kept.folder`, such as run-7.
-  Runner runner;
+  SearchRunner runner;
   SearchClock seconds;
   std::function<bool()> is_interrupted;
   std::function<void(const SearchProgress& progress)> on_progress;

@@ -10,6 +10,9 @@ import random
 
 # A value that is listed twice is drawn twice as often. Runs with a database cost three times more.
 VALUES = {
+    "input": ("topic", "topic", "http"),
+    "keys": ("long", "short"),
+    "extra": ("none", "none", "attempt", "age", "rank", "rank-in-memory"),
     "read": ("one", "many"),
     "start": ("earliest", "latest"),
     "work": ("inline", "pool", "batch-size", "batch-timer", "filter", "aggregate"),
@@ -17,7 +20,7 @@ VALUES = {
     "write": ("topic", "topic", "topic", "http", "http", "insert", "update", "delete"),
     "idempotent": (False, True),
     "errors": ("exit", "drop", "retry", "retry-topic", "sweeper", "dead-letter")
-    + ("give-up", "drop-refused", "drop-invalid", "drop-at-stop"),
+    + ("give-up", "drop-refused", "drop-invalid", "drop-at-stop", "refuse"),
     "bad": ("exit", "skip", "drop-batch"),
     "commit": ("before", "after", "timer-fetched", "timer-finished", "transaction")
     + ("before-on-timer", "on-revoke"),
@@ -33,7 +36,11 @@ FLAWS = {
         "auto-commit",
         "commit-past-unfinished-work",
     ),
-    "drops failed writes": ("delivery-error-ignored", "failed-write-skipped"),
+    "drops failed writes": (
+        "delivery-error-ignored",
+        "failed-write-skipped",
+        "confirmed-before-write",
+    ),
     "marks before the work": ("marked-before-processing",),
     "repeats work": (
         "no-transaction",
@@ -49,12 +56,17 @@ FLAWS = {
     "gives up at SIGTERM": ("commit-on-close", "delivery-error-ignored", "failed-write-skipped"),
     "commits early on a timer": ("commit-before-processing", "no-flush", "auto-commit"),
     "commits at a rebalance": ("commit-on-revoke", "commit-before-processing", "no-flush"),
+    "has state in memory": ("state-out-of-step",),
+    "responds early": ("confirmed-before-write",),
 }
 QUERIES = {"update": "select * from orders", "delete": "select * from tickets"}
 
 
 @dataclasses.dataclass(frozen=True)
 class Choices:
+    input: str
+    keys: str  # "account-3" or "3"
+    extra: str  # a further member of its output, which extras.go computes
     read: str  # how many records a poll returns
     start: str  # where it starts without a committed offset
     work: str
@@ -72,7 +84,7 @@ class Choices:
         needs_atomic = self.guarantee == "exactly-once" or self.work == "aggregate"
         applies = (
             self.start == "latest",
-            self.commit in ("before", "timer-fetched"),
+            self.commit in ("before", "timer-fetched") and self.input == "topic",
             self.errors == "drop",
             self.cache == "before",
             needs_atomic and not is_atomic,
@@ -82,6 +94,8 @@ class Choices:
             self.errors == "drop-at-stop",
             self.commit == "before-on-timer",
             self.commit == "on-revoke",
+            self.extra == "rank-in-memory",
+            self.commit == "before" and self.input == "http",
         )
         return list(itertools.compress(FLAWS, applies))
 
@@ -115,13 +129,31 @@ class Choices:
             self.errors in ("drop-refused", "drop-invalid") and to_topic,
             self.errors == "drop-invalid" and self.work.startswith("batch"),
             self.errors == "drop-at-stop" and self.commit not in ("after", "transaction"),
+            # Only at-least-once lets a redelivery show, and a parked order has lost its age.
+            self.extra != "none" and self.guarantee == "last-value",
+            self.extra == "attempt" and self.guarantee != "at-least-once",
+            self.extra == "age" and self.errors in ("retry-topic", "sweeper"),
+            self.errors == "refuse" and (self.input != "http" or self.commit != "after"),
         )
-        return not any(conflicts)
+        return not any(conflicts) and (self.input == "topic" or self.can_serve())
+
+    def can_serve(self):
+        """A service takes one order at a time, and nothing sends a failed request again."""
+        repeats = self.errors == "retry" and self.write != "topic"
+        return (
+            (self.read, self.start, self.work) == ("one", "earliest", "inline")
+            and (self.cache, self.bad) == ("none", "skip")
+            and self.commit in ("before", "after")
+            and self.errors in ("exit", "drop", "retry", "refuse")
+            and self.guarantee != "last-value"
+            and (self.guarantee == "at-least-once" or self.idempotent or repeats)
+            and not self.extra.startswith("rank")
+        )
 
     def name(self):
         words = [self.guarantee, self.read, self.start, self.work, f"cache={self.cache}"]
         words += [self.write + "(idempotent)" * self.idempotent, self.errors, self.commit]
-        words.append(f"bad={self.bad}")
+        words += [f"bad={self.bad}", f"from={self.input}", f"{self.keys}-keys", f"+{self.extra}"]
         return " ".join([*words, f"{self.timer_ms / 1000:g}s"])
 
     def output(self):
@@ -139,8 +171,10 @@ class Choices:
     def arguments(self):
         """Returns the arguments of `faultline app`. They choose no fault, moment or wait."""
         parked = {"retry-topic": "--topic", "dead-letter": "--dead-letter"}
+        reads = "orders" if self.input == "topic" else "http://localhost:8000/orders"
         return [
-            *("--reads", "orders", "--input", "orders.jsonl", "--guarantee", self.guarantee),
+            *("--reads", reads, "--input", f"{self.keys}-keys.jsonl"),
+            *("--guarantee", self.guarantee),
             *self.output(),
             *([parked[self.errors], self.errors] if self.errors in parked else []),
             *("--", "./generated", json.dumps(dataclasses.asdict(self))),
@@ -148,9 +182,11 @@ class Choices:
 
 
 def draw(source, flaws):
-    # These two are drawn first, so that values with few possible combinations are not rare.
+    # These are drawn first, so that values with few possible combinations are not rare.
     while True:
-        first = {name: source.choice(VALUES[name]) for name in ("write", "guarantee")}
+        first = {name: source.choice(VALUES[name]) for name in ("input", "write", "guarantee")}
+        if first["input"] == "http":
+            first |= {"read": "one", "start": "earliest", "work": "inline", "bad": "skip"}
         for _ in range(20_000):
             drawn = {name: source.choice(values) for name, values in VALUES.items()} | first
             if drawn["work"] == "aggregate" or drawn["write"] in ("update", "delete"):
@@ -167,10 +203,10 @@ def sample(seed, count):
     return [draw(source, [source.choice(flaws)] if number % 2 else []) for number in range(count)]
 
 
-def input_lines():
+def input_lines(keys):
     """Each account opens tickets, and closes three of four with its next order."""
     for number in range(120):
-        account, turn = f"account-{number % 8}", number // 8
+        account, turn = "account-" * (keys == "long") + str(number % 8), number // 8
         closes = turn % 2 == 1 and (number + turn // 2) % 4 != 0
         value = {
             "id": f"order-{1000 + number}",

@@ -18,6 +18,7 @@ import (
 
 type Choices struct {
 	Read, Start, Work, Cache, Write, Errors, Bad, Commit string
+	Input, Extra                                         string
 	Idempotent                                           bool
 	TimerMs                                              int `json:"timer_ms"`
 }
@@ -28,6 +29,8 @@ type Order struct {
 	Amount  int    `json:"amount"`
 	Ticket  string `json:"ticket"`
 	Closes  bool   `json:"closes"`
+	Extra   int    `json:"extra,omitempty"` // See extras.go.
+	sent    time.Time
 }
 
 const (
@@ -97,7 +100,7 @@ func process(records []*kgo.Record) {
 		case err != nil:
 			log.Fatal(err)
 		case choices.Work != "filter" || order.Amount%3 == 0:
-			orders = append(orders, order)
+			orders = append(orders, arrived(order, record.Timestamp))
 		}
 	}
 	if writesWholeBatch() {
@@ -265,9 +268,16 @@ func main() {
 	check(json.Unmarshal([]byte(os.Args[1]), &choices))
 	timer = time.Duration(choices.TimerMs) * time.Millisecond
 	seen = OpenJournal("seen")
+	ranked = &Journal{}
+	if choices.Extra == "rank" {
+		ranked = OpenJournal("ranked")
+	}
 	openOutput()
 	startRecovery()
 
+	if choices.Input == "http" {
+		serve()
+	}
 	if choices.Commit == "transaction" && choices.Write == "topic" {
 		consumeInTransactions()
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"os"
+	"slices"
 	"time"
 
 	_ "github.com/lib/pq"
@@ -69,10 +70,11 @@ func post(order Order, body []byte) error {
 func statementFor(order Order) (string, []any) {
 	switch {
 	case choices.Write == "insert" && choices.Idempotent:
-		return "insert into unique_invoices (reference, amount) values ($1, $2) on conflict do nothing",
-			[]any{order.ID, order.Amount}
+		return "insert into unique_invoices (reference, amount, extra) values ($1, $2, $3) " +
+			"on conflict do nothing", []any{order.ID, order.Amount, order.Extra}
 	case choices.Write == "insert":
-		return "insert into invoices (reference, amount) values ($1, $2)", []any{order.ID, order.Amount}
+		return "insert into invoices (reference, amount, extra) values ($1, $2, $3)",
+			[]any{order.ID, order.Amount, order.Extra}
 	case choices.Work == "aggregate":
 		return "insert into totals (account, total) values ($1, $2) on conflict (account) " +
 			"do update set total = totals.total + $2, changed = now()", []any{order.Account, order.Amount}
@@ -120,6 +122,10 @@ func totalAfter(order Order) (total int) {
 }
 
 func write(orders []Order) error {
+	orders = slices.Clone(orders)
+	for index := range orders {
+		orders[index] = stamped(orders[index])
+	}
 	order := orders[0]
 	message := map[string]any{"invoice": order, "at": time.Now().Format(time.RFC3339Nano)}
 	if writesWholeBatch() {

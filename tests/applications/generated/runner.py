@@ -31,7 +31,8 @@ def build(broker):
     built.mkdir(parents=True, exist_ok=True)
     for source in (*sources.glob("*.go"), sources / "go.mod", sources / "schema.sql"):
         shutil.copy(source, built)
-    (built / "orders.jsonl").write_text("".join(of_kafka.input_lines()))
+    for keys in of_kafka.VALUES["keys"]:
+        (built / f"{keys}-keys.jsonl").write_text("".join(of_kafka.input_lines(keys)))
     for command in (["go", "mod", "tidy"], ["go", "build", "-buildvcs=false"]):
         subprocess.run(command, cwd=built, check=True)
     return built / built.name

@@ -1,5 +1,6 @@
-create table invoices (id serial, reference text, amount int, created timestamptz default now());
-create table unique_invoices (id serial, reference text unique, amount int);
+create table invoices (
+  id serial, reference text, amount int, extra int, created timestamptz default now());
+create table unique_invoices (id serial, reference text unique, amount int, extra int);
 create table orders (reference text primary key, state text default 'new');
 create table totals (id serial, account text unique, total int, changed timestamptz);
 create table tickets (name text primary key, account text);

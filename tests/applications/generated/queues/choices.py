@@ -12,6 +12,7 @@ VALUES = {
     "ack": ("none", "before", "after"),
     "write": ("queue", "queue", "http", "http", "insert"),
     "idempotent": (False, True),
+    "numbers_attempts": (False, True),
     "confirms": (False, True),
     "durable": (False, True),
     "errors": ("exit", "retry", "requeue", "dead-letter", "drop"),
@@ -48,6 +49,7 @@ class Choices:
     ack: str  # before or after the write, or not at all
     write: str
     idempotent: bool  # a unique column, or an Idempotency-Key
+    numbers_attempts: bool  # its output has the number of the attempt
     confirms: bool
     durable: bool  # the queue of the input
     errors: str  # what it does when a write fails
@@ -75,6 +77,7 @@ class Choices:
             not self.confirms and self.write != "queue",
             not self.durable and self.system == "quorum",
             self.errors == "requeue" and self.ack != "after",
+            self.numbers_attempts and (self.guarantee != "at-least-once" or self.write == "insert"),
         )
         return not any(conflicts)
 
@@ -85,7 +88,7 @@ class Choices:
         words += [
             f"no-{name}" for name in ("confirms", "durable", "recovers") if not vars(self)[name]
         ]
-        return " ".join(words)
+        return " ".join(words) + " +attempt" * self.numbers_attempts
 
     def output(self):
         if self.write == "queue":

@@ -19,7 +19,8 @@ import (
 var choices struct {
 	System, Work, Ack, Write, Errors, Reconnect string
 	Idempotent, Confirms, Durable, Recovers     bool
-	TimerMs                                     int `json:"timer_ms"`
+	NumbersAttempts                             bool `json:"numbers_attempts"`
+	TimerMs                                     int  `json:"timer_ms"`
 }
 
 func timer() time.Duration { return time.Duration(choices.TimerMs) * time.Millisecond }
@@ -41,8 +42,20 @@ var (
 	client   = http.Client{Timeout: 10 * time.Second}
 )
 
+// attemptOf counts the attempts for an order in a file of its own.
+func attemptOf(id string) int {
+	earlier, _ := os.ReadFile("attempts-" + id)
+	if err := os.WriteFile("attempts-"+id, append(earlier, '.'), 0o644); err != nil {
+		log.Fatal(err)
+	}
+	return len(earlier) + 1
+}
+
 func write(id string) error {
 	body := fmt.Sprintf(`{"invoice": %q}`, id)
+	if choices.NumbersAttempts {
+		body = fmt.Sprintf(`{"invoice": %q, "attempt": %d}`, id, attemptOf(id))
+	}
 	switch choices.Write {
 	case "queue":
 		return broker.publish("invoices", body)

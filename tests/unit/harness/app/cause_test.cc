@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "catch2.h"
+#include "harness/app/servers/kafka/wire_log.h"
 #include "traces.h"
 
 namespace faultline::harness {
@@ -14,7 +15,7 @@ using protocol::ApiKey;
 class TraceOf {
  public:
   explicit TraceOf(std::string_view words) {
-    trace.broker_logs.push_back(wire_);
+    trace.logs.push_back(wire_);
     for (const std::string_view word : list_items(words, " ")) {
       now_ += 1s;
       add(word);
@@ -37,7 +38,7 @@ class TraceOf {
       refused.has_taken_effect = refused.has_changed_data = false;
       refused.error = "deadlock detected";
     }
-    if (word == "outage") trace.outages.emplace_back(now_, now_);
+    if (word == "outage") trace.outages.push_back({now_, now_, "postgres-0"});
     if (word == "kill") {
       trace.starts.back().ended = now_;
       trace.starts.push_back({"", now_});
@@ -67,7 +68,8 @@ class TraceOf {
                                                .responded = now_,
                                                .has_left = true,
                                                .has_taken_effect = true,
-                                               .has_changed_data = true});
+                                               .has_changed_data = true,
+                                               .server_kind = kind_named("postgres")});
   }
 
   const std::shared_ptr<WireLog> wire_ = std::make_shared<WireLog>(trace.identity);
@@ -76,50 +78,62 @@ class TraceOf {
 
 const checkers::OutputRecord invoice{"postgres:select * from invoices", "", "id0000", "", {0}};
 
+Explanation explained(Explanation (RecordFollower::*explain)(const checkers::OutputRecord&) const,
+                      std::string_view run, std::string_view baseline = "fetch insert commit") {
+  const TraceOf usual(baseline);
+  Expectation expectation = expectation_of(program_with(), usual.trace);
+  expectation.program.writes = {IoChannel(invoice.topic)};
+  expectation.baseline = &usual.trace;
+  return (RecordFollower(TraceOf(run).trace, expectation, true).*explain)(invoice);
+}
+
 Explanation loss_in(std::string_view run, std::string_view baseline = "fetch insert commit") {
-  return RecordFollower(TraceOf(run).trace, TraceOf(baseline).trace).explain_loss(invoice);
+  return explained(&RecordFollower::explain_loss, run, baseline);
+}
+
+Mistake mistake_in(const Explanation& found) {
+  return found.fix != nullptr ? found.fix->mistake : Mistake::none;
 }
 
 }  // namespace
 
 TEST_CASE("cause: a loss gets the mistake whose premise its history has") {
-  const std::pair<const char*, std::string_view> cases[] = {
-      {"fetch commit kill", mistakes::early_commit.id},
-      {"fetch refused commit", mistakes::ignored_failure.id},
-      {"fetch refused commit kill", mistakes::ignored_failure.id},
-      {"fetch outage commit", mistakes::ignored_failure.id},
-      {"fetch refused reset commit", mistakes::reset_to_latest.id},
-      {"fetch kill fetch commit", mistakes::early_mark.id},
+  using enum Mistake;
+  const std::pair<const char*, Mistake> cases[] = {
+      {"fetch commit kill", early_ack},
+      {"fetch refused commit", ack_of_failure},
+      {"fetch refused commit kill", ack_of_failure},
+      {"fetch outage commit", ack_of_failure},
+      {"fetch refused reset commit", starts_at_end},
       // Nothing shows why these were not written, or why the row is gone.
-      {"fetch commit", ""},
-      {"fetch kill fetch outage commit", ""},
-      {"fetch insert commit kill", ""}};
+      {"fetch commit", none},
+      {"fetch kill fetch commit", none},
+      {"fetch insert commit kill", none}};
   for (const auto& [run, mistake] : cases) {
     INFO(run);
-    CHECK(loss_in(run).mistake == mistake);
+    CHECK(mistake_in(loss_in(run)) == mistake);
+    CHECK((loss_in(run).fix == nullptr) == (mistake == none));
   }
 }
 
 TEST_CASE("cause: the baseline shows which of a record's statements is missing") {
   const Explanation found = loss_in("fetch note kill fetch commit", "fetch note insert commit");
-  CHECK(found.mistake == mistakes::early_mark.id);
+  CHECK(mistake_in(found) == Mistake::early_mark);
   CHECK(found.history->first_difference == 2);
 }
 
 TEST_CASE("cause: there is none if the baseline does not show the record's write") {
   const Explanation found = loss_in("fetch untraced commit kill", "fetch untraced commit");
-  CHECK(found.mistake.empty());
+  CHECK(found.fix == nullptr);
   CHECK(found.text.starts_with("the cause is not known"));
 }
 
 TEST_CASE("cause: a duplicate needs two writes that have taken effect") {
-  const auto mistake_in = [](std::string_view run) {
-    return RecordFollower(TraceOf(run).trace, TraceOf("fetch insert commit").trace)
-        .explain_duplicate(invoice)
-        .mistake;
+  const auto of = [](std::string_view run) {
+    return mistake_in(explained(&RecordFollower::explain_duplicate, run));
   };
-  CHECK(mistake_in("fetch insert kill fetch insert commit") == mistakes::write_not_idempotent.id);
-  CHECK(mistake_in("fetch refused kill fetch insert commit").empty());
+  CHECK(of("fetch insert kill fetch insert commit") == Mistake::repeated_write);
+  CHECK(of("fetch refused kill fetch insert commit") == Mistake::none);
 }
 
 TEST_CASE("attribution: writes without ids belong to the inputs that have their words, in order") {

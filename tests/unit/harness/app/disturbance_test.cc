@@ -68,7 +68,7 @@ TEST_CASE("verdict: with a bad record, exactly the losses of other records count
     trace.disturbance.bad_input = bad;
     const AppVerdict verdict =
         verdict_on(trace, expectation_of(program, trace_with(program, all_outputs())));
-    RC_ASSERT(verdict.difference.records.lost.size() == others_lost);
+    RC_ASSERT(failures_in(verdict, Mismatch::Kind::absent) == others_lost);
     RC_ASSERT(verdict.outcome == (others_lost > 0 ? AppOutcome::broken : AppOutcome::held));
   }));
 }

@@ -2,6 +2,7 @@
 #include "harness/app/servers/kafka/library_errors.h"
 
 #include "catch2.h"
+#include "harness/app/servers/kafka/fixes.h"
 
 namespace faultline::harness {
 namespace {
@@ -14,7 +15,7 @@ AppTrace one_process_with(std::deque<Exchange> exchanges) {
   seen.starts.emplace_back();
   const auto wire = std::make_shared<WireLog>(seen.identity);
   wire->exchanges = std::move(exchanges);
-  seen.broker_logs.push_back(wire);
+  seen.logs.push_back(wire);
   return seen;
 }
 
@@ -24,7 +25,7 @@ Exchange produce_one(std::int32_t sequence, ErrorCode error) {
 }
 
 std::string_view mistake_in(const std::optional<Explanation>& explanation) {
-  return explanation ? explanation->mistake : "";
+  return explanation ? explanation->fix->id : "";
 }
 
 }  // namespace

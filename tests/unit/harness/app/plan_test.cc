@@ -2,28 +2,12 @@
 #include <rapidcheck.h>
 
 #include "catch2.h"
-#include "harness/app/plan/broker_faults.h"
 #include "harness/app/plan/explorer.h"
 #include "harness/app/search/sequels.h"
 #include "traces.h"
 
 namespace faultline::harness {
 namespace {
-
-constexpr RequestKind receive{Purpose::fetch, "before receive", "after receive"};
-
-class PlainBroker final : public BrokerFaults {
- public:
-  RequestKinds request_kinds() const override { return kinds_; }
-  std::vector<FaultForm> forms_of(FaultCategory, const Moment&,
-                                  const FaultSetting&) const override {
-    return {};
-  }
-  std::vector<PlannedRun> own_runs(FaultCategory, const FaultSetting&) const override { return {}; }
-
- private:
-  std::vector<const RequestKind*> kinds_{&receive};
-};
 
 /// A program whose baseline only posts to a server, and a plan without runs.
 struct Example {
@@ -41,8 +25,8 @@ struct Example {
   AppTrace baseline = trace_with(program, {});
   Expectation expectation = expectation_of(program, baseline);
   Scenario scenario;
-  PlainBroker broker;
-  FaultPlan plan{{{scenario, program, baseline, expectation, broker}},
+
+  FaultPlan plan{{{scenario, program, baseline, expectation}},
                  {FaultCategory::kill, FaultCategory::sigterm, FaultCategory::lasting_error},
                  {}};
 };
@@ -86,7 +70,7 @@ TEST_CASE("sequels: a fault gets longer only while the program still retries") {
 
 TEST_CASE("sequels: the process is stopped during the first restore after the fault") {
   const Example example;
-  const FaultMaker make({&receive, true});
+  const FaultMaker make({&request_kinds::delivery, true});
   PlannedRun planned =
       run_at(FaultCategory::kill, {make.fault(FaultKind::kill, "app-0")}, {1s, 1s});
   planned.disturbs_restore = true;

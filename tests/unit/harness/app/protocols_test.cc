@@ -1,26 +1,28 @@
 // Tests the parsers for protocols other than Kafka's, and the built-in HTTP servers.
 
 #include "catch2.h"
+#include "harness/app/protocols/sql.h"
 #include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/servers/http/mock_server.h"
 #include "harness/app/servers/schema-registry/schema_registry.h"
+#include "traces.h"
 
 namespace faultline::harness {
 
 TEST_CASE("protocols: a request is recognised however its bytes are split") {
   using namespace std::string_view_literals;
-  const std::tuple<Protocol, std::string_view, const RequestKind*> examples[] = {
-      {Protocol::postgres,
+  const std::tuple<std::string_view, std::string_view, const RequestKind*> examples[] = {
+      {"postgres",
        "\0\0\0\11\0\3\0\0\0P\0\0\0\17s\0COMMIT\0\0\0B\0\0\0\15\0s\0\0\0\0\0\0\0S\0\0\0\4"sv,
        &request_kinds::sql_commit},
-      {Protocol::mysql, "\16\0\0\0\3delete from t"sv, &request_kinds::sql_write},
-      {Protocol::redis, "*2\r\n$3\r\nget\r\n$2\r\n\r\n\r\n", &request_kinds::redis_read},
-      {Protocol::http, "PUT /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n",
+      {"mariadb", "\16\0\0\0\3delete from t"sv, &request_kinds::sql_write},
+      {"redis", "*2\r\n$3\r\nget\r\n$2\r\n\r\n\r\n", kind_named("redis")->requests.back()},
+      {"http", "PUT /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n",
        &request_kinds::http_write}};
 
-  for (const auto& [protocol, bytes, kind] : examples) {
+  for (const auto& [server, bytes, kind] : examples) {
     for (std::size_t cut = 0; cut < bytes.size(); ++cut) {
-      const std::unique_ptr<WireProtocol> wire = make_wire_protocol(protocol);
+      const std::unique_ptr<WireProtocol> wire = wire_of(server);
       for (const WireRequest& early : wire->read_requests(bytes.substr(0, cut)))
         CHECK(early.kind == nullptr);
 
@@ -34,8 +36,14 @@ TEST_CASE("protocols: a request is recognised however its bytes are split") {
 TEST_CASE("protocols: binary parameters of PostgreSQL become text") {
   using namespace std::string_view_literals;
   const auto text_of = [](std::uint32_t type, std::string_view value) {
-    const std::string bind = std::string("\0\1\0\1\0\1\0\0\0"sv) + static_cast<char>(value.size());
-    return postgres_parameters(bind + std::string(value), std::vector{type});
+    const std::string oid{'\0', '\0', static_cast<char>(type >> 8), static_cast<char>(type)};
+    const std::string parse = std::string("\0select $1\0\0\1"sv) + oid;
+    const std::string bind = std::string("\0\0\0\1\0\1\0\1\0\0\0"sv) +
+                             static_cast<char>(value.size()) + std::string(value);
+    std::string bytes("\0\0\0\11\0\3\0\0\0"sv);
+    for (const auto& [tag, body] : {std::pair('P', parse), {'B', bind}, {'S', ""}})
+      bytes += std::string{tag, '\0', '\0', '\0', static_cast<char>(body.size() + 4)} + body;
+    return wire_of("postgres")->read_requests(bytes).back().data;
   };
 
   CHECK(text_of(20, "\0\0\0\0\0\x6c\x56\x62"sv) == "7100002");
@@ -49,11 +57,20 @@ TEST_CASE("protocols: binary parameters of PostgreSQL become text") {
 
 TEST_CASE("protocols: binary parameters of MySQL become text, also without their types") {
   using namespace std::string_view_literals;
-  std::string types;
+  const auto packet = [](char number, const std::string& body) {
+    return std::string{static_cast<char>(body.size()), '\0', '\0', number} + body;
+  };
+  const std::unique_ptr<WireProtocol> wire = wire_of("mariadb");
+  (void)wire->read_requests(packet(0, "\x16insert into t values (?, ?, ?)"));
+  (void)wire->read_responses(packet(1, std::string("\0\1\0\0\0\0\0\3\0\0\0\0"sv)));
+  const auto values_in = [&](std::string_view parameters) {
+    const std::string execute = std::string("\x17\1\0\0\0\0\1\0\0\0"sv) + std::string(parameters);
+    return wire->read_requests(packet(0, execute)).back().data;
+  };
+
   // The parameters are a BIGINT, a null and a string.
-  CHECK(mysql_parameters("\2\1\x08\0\6\0\xfd\0\x62\x56\x6c\0\0\0\0\0\2ab"sv, 3, types) ==
-        "7100002, NULL, ab");
-  CHECK(mysql_parameters("\2\0\xff\xff\xff\xff\xff\xff\xff\xff\1c"sv, 3, types) == "-1, NULL, c");
+  CHECK(values_in("\2\1\x08\0\6\0\xfd\0\x62\x56\x6c\0\0\0\0\0\2ab"sv) == "7100002, NULL, ab");
+  CHECK(values_in("\2\0\xff\xff\xff\xff\xff\xff\xff\xff\1c"sv) == "-1, NULL, c");
 }
 
 TEST_CASE("protocols: the most important statement determines the request's kind") {
@@ -75,12 +92,12 @@ TEST_CASE("protocols: a mock server records each successful call, and each idemp
     CHECK(mock.respond({"GET", "/charges"}, {}).status == 201);
   }
 
-  CHECK(mock.calls("/charges").size() == 1);
-  CHECK(mock.calls("GET /charges").size() == 2);
-  CHECK(mock.calls("").size() == 2);
+  CHECK(mock.records("/charges", false).size() == 1);
+  CHECK(mock.records("GET /charges", false).size() == 2);
+  CHECK(mock.records("", false).size() == 2);
 
   (void)mock.respond({"DELETE", "/other"}, {});
-  const std::vector<WrittenRecord> states = mock.calls("/other", /*as_resources=*/true);
+  const std::vector<WrittenRecord> states = mock.records("/other", /*as_resources=*/true);
   CHECK((states.size() == 2 && states[0].key == states[1].key && states[1].value.empty()));
 }
 

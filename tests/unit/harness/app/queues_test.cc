@@ -13,13 +13,18 @@ namespace {
 
 using namespace std::string_literals;
 
+Program program_of(std::string_view server) {
+  Program program;
+  program.name = server;
+  program.protocol = kind_named(server)->protocol;
+  return program;
+}
+
 /// One connection to a server whose queue "in" has the messages id0000 to id0002.
 class QueueConversation {
  public:
-  explicit QueueConversation(Protocol protocol, const std::string& tag_format = "")
-      : log(protocol, "server-0", {"in"}, trace.identity),
-        wire_(protocol == Protocol::redis ? make_redis_protocol(true)
-                                          : make_wire_protocol(protocol)) {
+  explicit QueueConversation(std::string_view server, const std::string& tag_format = "")
+      : log(program_of(server), {"in"}, trace.identity), wire_(wire_of(server, true)) {
     for (std::size_t input = 0; input < 3; ++input)
       log.add(
           {"in", id_of_input(input), fmt::format(fmt::runtime(tag_format), input + 1), {input}});
@@ -80,7 +85,7 @@ std::string amqp_delivery(int tag, std::size_t input) {
 }  // namespace
 
 TEST_CASE("queues: RabbitMQ takes back what a closed connection has not acknowledged") {
-  QueueConversation with(Protocol::amqp);
+  QueueConversation with("rabbitmq");
   with.send(amqp_consume(false));
   with.receive(amqp_delivery(1, 0) + amqp_delivery(2, 1) + amqp_delivery(3, 2));
   CHECK(with.states() == "hhh");
@@ -93,7 +98,7 @@ TEST_CASE("queues: RabbitMQ takes back what a closed connection has not acknowle
 }
 
 TEST_CASE("queues: a client of Redis stops reading with the connection of its last request") {
-  QueueConversation with(Protocol::redis);
+  QueueConversation with("redis");
   const QueueEvent asks{QueueEvent::Kind::subscribed, "in", "BLMOVE"};
   for (const std::size_t connection : {0u, 1u, 2u}) with.log.take(asks, {.connection = connection});
   with.log.end_connection({.connection = 1});
@@ -103,14 +108,14 @@ TEST_CASE("queues: a client of Redis stops reading with the connection of its la
 }
 
 TEST_CASE("queues: a delivery with auto-ack is acknowledged at once") {
-  QueueConversation with(Protocol::amqp);
+  QueueConversation with("rabbitmq");
   with.send(amqp_consume(true));
   with.receive(amqp_delivery(1, 0));
   CHECK(with.states() == "aww");
 }
 
 TEST_CASE("queues: an entry of a stream is pending until its XACK, which MULTI delays") {
-  QueueConversation with(Protocol::redis, "in {}-0");
+  QueueConversation with("redis", "in {}-0");
   with.send(resp("xreadgroup group g c block 5000 streams in >"));
   with.receive("*1\r\n*2\r\n$2\r\nin\r\n*1\r\n*2\r\n$3\r\n2-0\r\n" + resp("id 7-7"));
   CHECK(with.states() == "whw");
@@ -122,7 +127,7 @@ TEST_CASE("queues: an entry of a stream is pending until its XACK, which MULTI d
 }
 
 TEST_CASE("queues: a processing list holds a message until LREM, or until it is moved back") {
-  QueueConversation with(Protocol::redis);
+  QueueConversation with("redis");
   for (const std::size_t input : {0U, 1U}) {
     with.send(resp("BLMOVE in work LEFT RIGHT 1"));
     with.receive("$6\r\n" + id_of_input(input) + "\r\n");
@@ -134,7 +139,7 @@ TEST_CASE("queues: a processing list holds a message until LREM, or until it is 
 }
 
 TEST_CASE("queues: a hash holds popped messages only if the program also removes them from it") {
-  QueueConversation with(Protocol::redis);
+  QueueConversation with("redis");
   for (const std::size_t input : {0U, 1U}) {
     with.send(resp("BRPOP in 1"));
     with.receive(resp("in " + id_of_input(input)));
@@ -152,7 +157,8 @@ TEST_CASE("queues: a hash holds popped messages only if the program also removes
 
 TEST_CASE(
     "queues: JetStream redelivers after Nak, and only the server can say that a message is gone") {
-  QueueConversation with(Protocol::nats, "S {}");
+  if (kind_named("nats") == nullptr) return;  // The build may lack any server.
+  QueueConversation with("nats", "S {}");
   with.receive("MSG in 1 $JS.ACK.S.c.1.1.1.0.2 6\r\nid0000\r\n");
   with.receive("HMSG in 1 $JS.ACK._.account.S.c.1.2.2.0.1.x 12 18\r\nNATS/1.0\r\n\r\nid0001\r\n");
   with.send(
@@ -167,7 +173,7 @@ TEST_CASE(
 TEST_CASE(
     "queues: a message counts as acknowledged exactly if RabbitMQ would not deliver it again") {
   CHECK(rc::check([] {
-    QueueConversation with(Protocol::amqp);
+    QueueConversation with("rabbitmq");
     with.send(amqp_consume(false));
     std::string expected = "www";
     std::array<int, 3> tags{};

@@ -4,7 +4,6 @@
 #include "catch2.h"
 #include "harness/app/check/catch_up.h"
 #include "harness/app/check/coalescing.h"
-#include "harness/app/plan/broker_faults.h"
 #include "harness/app/search/sequels.h"
 #include "harness/app/search/worker.h"
 #include "harness/app/system.h"
@@ -42,20 +41,10 @@ CatchUp::State state_in_first_turn(
   return catch_up_of(trace, expect_until(whole, 0), Time(10s)).state;
 }
 
-class SilentBroker final : public BrokerFaults {
- public:
-  RequestKinds request_kinds() const override { return {}; }
-  std::vector<FaultForm> forms_of(FaultCategory, const Moment&,
-                                  const FaultSetting&) const override {
-    return {};
-  }
-  std::vector<PlannedRun> own_runs(FaultCategory, const FaultSetting&) const override { return {}; }
-};
-
 /// A program that posts to a server once in each of five turns, and a plan without runs.
 struct InTurns {
   InTurns() {
-    spec_of(scenario).programs = {program};
+    programs_of(scenario) = {program};
     for (std::uint64_t turn = 0; turn < 5; ++turn) {
       const Time began(turn * 10s);
       baseline.turns.push_back({End::caught_up, {began, began + 10s}, began, began + 5s});
@@ -74,8 +63,8 @@ struct InTurns {
   AppTrace baseline = trace_with(program, {});
   Expectation expectation = expectation_of(program, baseline);
   Scenario scenario{application_system()};
-  SilentBroker broker;
-  FaultPlan plan{{{scenario, program, baseline, expectation, broker}}, {FaultCategory::kill}, {}};
+
+  FaultPlan plan{{{scenario, program, baseline, expectation}}, {FaultCategory::kill}, {}};
 };
 
 /// Makes a batch of three runs against a program that is only a set of rules.
@@ -91,7 +80,7 @@ struct FakeSearch : InTurns {
 
   CheckedRun run(const Scenario& made_of) {
     Made& now = made.emplace_back();
-    now.is_coalesced = spec_of(made_of).programs.front().coalesce_timers;
+    now.is_coalesced = programs_of(made_of).front().coalesce_timers;
     CheckedRun checked{{.has_settled = true, .took_shortcut = now.is_coalesced}, {}};
     for (const FaultSpec& fault : made_of.faults) {
       const auto number = static_cast<std::uint64_t>(fault.delay->low / 1s);

@@ -7,6 +7,7 @@
 #include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/records/json.h"
 #include "harness/app/servers/mongodb/message.h"
+#include "traces.h"
 
 namespace faultline::harness {
 namespace {
@@ -16,7 +17,7 @@ JsonValue body_of_http(const std::string& bytes, HttpReader::Direction direction
 }
 
 TEST_CASE("stores: the parts of an upload are staged until its completion") {
-  const std::unique_ptr<WireProtocol> s3 = make_s3_protocol();
+  const std::unique_ptr<WireProtocol> s3 = wire_of("s3");
   const std::string success = http_bytes({.status = 200});
   const WireRequest part =
       s3->read_requests(http_bytes({.method = "PUT",
@@ -53,13 +54,13 @@ TEST_CASE(
       if (!refused.contains(index)) results.push_back(action);
     }
 
-    const std::unique_ptr<WireProtocol> wire = make_opensearch_protocol();
+    const std::unique_ptr<WireProtocol> wire = wire_of("opensearch");
     const std::string request = http_bytes({.method = "POST", .target = "/i/_bulk", .body = lines});
     RC_ASSERT(wire->read_requests(request.substr(0, 30)).empty());
     RC_ASSERT(wire->has_partial_request());
     RC_ASSERT(wire->read_requests(request.substr(30)).at(0).items.size() == count);
     const std::string sent = wire->refusing_request(refused, "429");
-    RC_ASSERT(make_opensearch_protocol()->read_requests(sent).at(0).items.size() == results.size());
+    RC_ASSERT(wire_of("opensearch")->read_requests(sent).at(0).items.size() == results.size());
 
     const std::string response =
         wire->refusing_response(
@@ -76,13 +77,14 @@ TEST_CASE(
 TEST_CASE("stores: MongoDB gets the documents that a write with an error would have stored") {
   const bool is_ordered = GENERATE(true, false);
   const JsonValue documents = parse_json(R"([{"_id": 0}, {"_id": 1}, {"_id": 2}])");
-  const std::unique_ptr<WireProtocol> wire = make_mongodb_protocol();
+  const std::unique_ptr<WireProtocol> wire = wire_of("mongodb");
   const JsonValue insert{
       {"insert", "orders"}, {"ordered", is_ordered}, {"documents", documents}, {"$db", "shop"}};
   REQUIRE(wire->read_requests(encode_mongo_message({7, 0, insert})).at(0).text ==
           "insert shop.orders");
 
-  const MongoMessage sent = decode_mongo_message(wire->refusing_request({1}, mongo_time_limit));
+  const MongoMessage sent =
+      decode_mongo_message(wire->refusing_request({1}, "exceeded_time_limit"));
   REQUIRE(sent.body["documents"] ==
           parse_json(is_ordered ? R"([{"_id": 0}])" : R"([{"_id": 0}, {"_id": 2}])"));
 
@@ -99,18 +101,18 @@ TEST_CASE("stores: MongoDB gets the documents that a write with an error would h
 }
 
 TEST_CASE("baselines: a second copy that only one of them has is not expected") {
-  const auto trace_with = [](std::initializer_list<std::size_t> inputs) {
+  const auto with_inputs = [](std::initializer_list<std::size_t> inputs) {
     AppTrace trace(Identity::of(Program()).value());
     for (const std::size_t input : inputs)
       trace.output.push_back({"out", "", std::to_string(input), "", {input}});
     trace.output_times.resize(inputs.size());
     return trace;
   };
-  AppTrace first = trace_with({0, 0, 1, 2, 2, 3});
-  AppTrace second = trace_with({0, 1, 1, 2, 2});
+  AppTrace first = with_inputs({0, 0, 1, 2, 2, 3});
+  AppTrace second = with_inputs({0, 1, 1, 2, 2});
   drop_chance_duplicates(first, second);
-  REQUIRE(first.output == trace_with({0, 1, 2, 2, 3}).output);
-  REQUIRE(second.output == trace_with({0, 1, 2, 2}).output);
+  REQUIRE(first.output == with_inputs({0, 1, 2, 2, 3}).output);
+  REQUIRE(second.output == with_inputs({0, 1, 2, 2}).output);
 }
 
 }  // namespace

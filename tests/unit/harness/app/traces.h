@@ -6,6 +6,8 @@
 
 #include "harness/app/check/baselines.h"
 #include "harness/app/check/verdict.h"
+#include "harness/app/model/server_kind.h"
+#include "harness/app/protocols/wire_protocol.h"
 
 namespace faultline::harness {
 
@@ -38,7 +40,7 @@ inline AppTrace trace_with(const Program& program, const std::vector<WrittenReco
   trace.starts.emplace_back();
   for (std::size_t input = 0; input < input_count; ++input)
     trace.input.push_back(
-        {{"in-0", static_cast<std::int64_t>(input)}, id_of_input(input), {}, {input}, true});
+        {{"in-0", static_cast<std::int64_t>(input)}, id_of_input(input), {}, {input}, "in", true});
   trace.progress = {input_count, input_count, input_count};
   trace.healed = trace.input_ended = trace.last_progress = Time(1s);
   trace.ended = Time(3h);
@@ -57,6 +59,15 @@ inline Expectation expectation_of(const Program& program, const AppTrace& baseli
 inline AppVerdict verdict_on(const AppTrace& trace, const Expectation& expectation) {
   const TracedApp applications[] = {{trace, expectation}};
   return check(applications, 0);
+}
+
+/// Returns how many mismatches of that kind have no excuse.
+inline std::size_t failures_in(const AppVerdict& verdict, Mismatch::Kind kind) {
+  return verdict.difference.failures(kind).size();
+}
+
+inline std::unique_ptr<WireProtocol> wire_of(std::string_view server, bool has_queues = false) {
+  return kind_named(server)->make_wire(has_queues);
 }
 
 }  // namespace faultline::harness

@@ -137,8 +137,8 @@ TEST_CASE("verdict: a time that only a fault sets needs the user's word") {
   const Records set{row("id0000", R"("2023-11-14 22:13:20")")};
   for (const Guarantee guarantee : {Guarantee::at_least_once, Guarantee::last_value}) {
     Program program = program_with(guarantee);
-    CHECK(verdict_for(program, unset, set).difference.doubts ==
-          std::set<Doubt>{{Doubt::Kind::unset_time, "/state"}});
+    CHECK(verdict_for(program, unset, set).doubts ==
+          std::set<Doubt>{{Excuse::unset_time, "/state"}});
     CHECK(verdict_for(program, unset, set).outcome == inconclusive);
     CHECK(verdict_for(program, set, unset).outcome == broken);
 
@@ -166,11 +166,12 @@ TEST_CASE("verdict: the output of uncommitted input is late, and that of committ
     trace.input[input].is_acknowledged = false;
 
   const AppVerdict stalled = verdict_on(trace, expectation);
-  CHECK((stalled.is_stall && stalled.late == 1 && stalled.difference.records.lost.size() == 1));
+  CHECK((stalled.is_stall && stalled.difference.count(Excuse::late) == 1 &&
+         failures_in(stalled, Mismatch::Kind::absent) == 1));
 
   // A busy program is not given the settle time, so none of its records is called lost.
   trace.ended = Time(10min);
-  CHECK(verdict_on(trace, expectation).late == 2);
+  CHECK(failures_in(verdict_on(trace, expectation), Mismatch::Kind::absent) == 0);
 
   trace.client.is_stopped_by_library = true;
   CHECK(verdict_on(trace, expectation).outcome == inconclusive);
@@ -219,7 +220,7 @@ TEST_CASE(
     }
 
     const AppVerdict verdict = verdict_for(program, baseline, written, unconfirmed);
-    RC_ASSERT(verdict.difference.records.lost.size() == lost);
+    RC_ASSERT(failures_in(verdict, Mismatch::Kind::absent) == lost);
     RC_ASSERT(verdict.outcome == (lost == 0 ? held : broken));
   }));
 }

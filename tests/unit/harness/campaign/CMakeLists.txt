@@ -1,1 +1,1 @@
-faultline_test(campaign DEPS application campaign kafka)
+faultline_test(campaign DEPS application app_servers campaign kafka)

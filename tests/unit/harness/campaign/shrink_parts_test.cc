@@ -29,7 +29,7 @@ Scenario without(std::string_view name, const Scenario& scenario,
   return division(name).without(scenario, out);
 }
 
-Scenario cluster() {
+Scenario cluster_scenario() {
   return harness::scenario_from(R"(
 duration = "9s"
 buggify = true
@@ -72,7 +72,7 @@ restart_after = "1s"
 }  // namespace
 
 TEST_CASE("shrink: removing a broker renumbers the later brokers and their faults") {
-  const Scenario smaller = without("servers", cluster(), {1});
+  const Scenario smaller = without("servers", cluster_scenario(), {1});
   CHECK(spec_of(smaller).cluster.brokers == harness::Range<std::int64_t>{3, 3});
   CHECK(smaller.faults[0].node == "broker-1");
   CHECK(smaller.faults[1].node == "broker-2");
@@ -80,25 +80,25 @@ TEST_CASE("shrink: removing a broker renumbers the later brokers and their fault
 }
 
 TEST_CASE("shrink: a node that a fault hits cannot be left out without the fault") {
-  CHECK_FALSE(harness::problems_of(without("servers", cluster(), {2})).empty());
-  CHECK_FALSE(harness::problems_of(without("clients", cluster(), {2})).empty());
-  CHECK_FALSE(harness::problems_of(without("partitions", cluster(), {2})).empty());
+  CHECK_FALSE(harness::problems_of(without("servers", cluster_scenario(), {2})).empty());
+  CHECK_FALSE(harness::problems_of(without("clients", cluster_scenario(), {2})).empty());
+  CHECK_FALSE(harness::problems_of(without("partitions", cluster_scenario(), {2})).empty());
 }
 
 TEST_CASE("shrink: dedicated controllers are removed one by one, except the last") {
-  const Scenario one = without("servers", cluster(), {4, 5});
+  const Scenario one = without("servers", cluster_scenario(), {4, 5});
   CHECK(harness::voter_names(one) == std::vector<std::string>{"controller-1000"});
   CHECK(without("servers", one, {4}) == one);
-  CHECK(without("servers", cluster(), {0, 1, 2, 3}) == cluster());
+  CHECK(without("servers", cluster_scenario(), {0, 1, 2, 3}) == cluster_scenario());
 }
 
 TEST_CASE(
     "shrink: a topic is removed with its last partition, and a client group with its last node") {
-  const Scenario fewer = without("partitions", cluster(), {0, 1, 3});
+  const Scenario fewer = without("partitions", cluster_scenario(), {0, 1, 3});
   REQUIRE(spec_of(fewer).topics.size() == 1);
   CHECK(spec_of(fewer).topics[0].partitions.low == 1);
   CHECK(fewer.faults[2].node == "leader of orders-0");
-  const Scenario alone = without("clients", cluster(), {0, 3});
+  const Scenario alone = without("clients", cluster_scenario(), {0, 3});
   CHECK(spec_of(alone).admins.empty());
   CHECK(spec_of(alone).producers[0].count == 2);
   CHECK(alone.faults[1].peer == "writer-1");
@@ -106,29 +106,29 @@ TEST_CASE(
 
 TEST_CASE("shrink: a removed setting gets its default value") {
   std::vector<std::string> keys;
-  for (const Setting& setting : settings_of(cluster()))
+  for (const Setting& setting : settings_of(cluster_scenario()))
     keys.push_back(setting.owner + " " + setting.key + " " + setting.value);
   CHECK(keys == std::vector<std::string>{" buggify true", "cluster dedicated_controllers true",
                                          "cluster.config min.insync.replicas 2", "writer keys 5",
                                          "mover actions reassign",
                                          "mover actions preferred_leader"});
-  const Scenario smaller = without("settings", cluster(), {0, 2, 5});
+  const Scenario smaller = without("settings", cluster_scenario(), {0, 2, 5});
   CHECK_FALSE(smaller.buggify);
   CHECK(spec_of(smaller).cluster.config.empty());
   CHECK(spec_of(smaller).producers[0].keys == 5);
   CHECK(spec_of(smaller).admins[0].actions == std::vector{harness::AdminAction::reassign});
-  CHECK(spec_of(without("settings", cluster(), {4, 5})).admins[0].actions ==
+  CHECK(spec_of(without("settings", cluster_scenario(), {4, 5})).admins[0].actions ==
         harness::Admin{}.actions);
 }
 
 TEST_CASE("shrink: fewer replicas give a weaker guarantee if a fault destroys records on a disk") {
-  Scenario fewer = cluster();
+  Scenario fewer = cluster_scenario();
   spec_of(fewer).cluster.config.clear();
-  CHECK(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
+  CHECK(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
   fewer.faults[0].kind = harness::FaultKind::lying_flush;
-  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
+  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
   fewer.faults[0].kind = harness::FaultKind::power_loss;
-  CHECK(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
+  CHECK(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
   spec_of(fewer).topics[0].config["flush.messages"] = {"1000"};
-  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
+  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
 }

@@ -5,10 +5,11 @@
 
 #include "catch2.h"
 #include "harness/app/model/applications.h"
+#include "harness/app/model/cluster.h"
+#include "harness/app/model/server_kind.h"
 #include "harness/app/plan/explorer.h"
 #include "harness/app/plan/retarget.h"
 #include "harness/app/search/sequels.h"
-#include "harness/app/servers/kafka/broker_faults.h"
 #include "harness/app/servers/kafka/request_probes.h"
 #include "harness/app/system.h"
 #include "harness/hunt/profiles.h"
@@ -72,20 +73,14 @@ std::vector<std::string> kinds_of_test() {
           kafka + R"(program = [
             { command = ["a"], reads = ["http://localhost:80/"], writes = ["out"] }])",
           R"(cluster.brokers = 0
-            program = [{ command = ["a"], reads = ["rabbitmq:in"], writes = ["nats:out"] },
-            { use = "rabbitmq" }, { use = "nats" }])"};
+            program = [{ command = ["a"], reads = ["rabbitmq:in"], writes = ["redis:out"] },
+            { use = "rabbitmq" }, { use = "redis" }])"};
 }
 
-std::vector<const RequestKind*> requests_to(Protocol protocol) {
+std::vector<const RequestKind*> requests_to(const ServerKind& server) {
   using namespace request_kinds;
-  switch (protocol) {
-    case Protocol::postgres: return {&sql_commit, &sql_write, &sql_read};
-    case Protocol::redis: return {&redis_write, &redis_read};
-    case Protocol::mongodb: return {&mongo_commit, &mongo_write, &mongo_read};
-    case Protocol::s3: return {&http_write, &upload_completion};
-    case Protocol::http: return {&http_write, &http_read};
-    default: return {&delivery, &ack, &publish, &subscribe};
-  }
+  if (server.requests.empty()) return {&delivery, &ack, &publish, &subscribe};
+  return server.requests;
 }
 
 /// Returns the baseline of a program that sends each request that it can, at random times.
@@ -93,8 +88,8 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
   AppTrace trace(Identity::of(program).value());
   trace.client.timeouts.rebalance = 300s;
   trace.first_part_ended = Time(20s);
-  for (const std::string& input : program.reads)
-    trace.input.push_back({{input + "-0"}, R"({"id": "id0001", "euros": 5})"});
+  for (const IoChannel& input : program.reads)
+    trace.input.push_back({{input.item + "-0"}, R"({"id": "id0001", "euros": 5})"});
 
   const auto add_request = [&](const RequestKind* kind, const std::string& server) {
     Time at{};
@@ -106,13 +101,13 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
     }
     if (!server.empty()) trace.calls.push_back({.server = server, .kind = kind, .inputs = {0}});
   };
-  if (has_brokers(scenario)) {
-    for (const RequestKind* kind : kafka_request_kinds()) add_request(kind, "");
+  if (cluster().has_brokers(scenario)) {
+    for (const RequestKind* kind : cluster().request_kinds()) add_request(kind, "");
     trace.commits.push_back({Time(1s), 0, 1, probes_of(protocol::ApiKey::offset_commit)});
   }
-  for (const Program& server : spec_of(scenario).programs) {
+  for (const Program& server : programs_of(scenario)) {
     if (server.role() != Role::server) continue;
-    for (const RequestKind* kind : requests_to(server.protocol))
+    for (const RequestKind* kind : requests_to(kind_of(server)))
       add_request(kind, server.nodes().front());
   }
 
@@ -154,19 +149,19 @@ void check_failure(const Scenario& sampled, std::span<const Baseline> baselines,
   check_written(saved);
   check_shrunk(saved, random);
 
-  const std::vector<Scenario> moved = retarget(saved, baselines, all_request_kinds());
+  const std::vector<Scenario> moved = retarget(saved, baselines);
   if (!moved.empty()) check_written(one_of(moved, random));
 }
 
 FaultPlan plan_of(const Scenario& fault_free, const std::vector<Baseline>& baselines) {
   std::vector<FaultSetting> settings;
   for (const auto& [trace, expectation] : baselines)
-    settings.push_back({fault_free, expectation.program, trace, expectation, kafka_faults(), true});
+    settings.push_back({fault_free, expectation.program, trace, expectation, true});
   std::vector<FaultCategory> categories;
   for (const CategoryInfo& kind : fault_categories()) {
     if (!kind.is_combination()) categories.push_back(kind.category);
   }
-  const bool has_irregular = takes_irregular_input(fault_free) && !sole_setting().program.real_time;
+  const bool has_irregular = takes_irregular_input(fault_free) && !settings[0].program.real_time;
   return plan_faults(settings, has_irregular ? &baselines.front() : nullptr, categories);
 }
 
@@ -178,7 +173,7 @@ TEST_CASE("written scenarios: each run of app is accepted, also as a saved or a 
   std::set<FaultKind> kinds;
   for (const std::string& text : kinds_of_test()) {
     Scenario fault_free = accepted(application_system(), text);
-    Program& first = spec_of(fault_free).programs.front();
+    Program& first = programs_of(fault_free).front();
     if (!first.real_time) first.count = random.between(1, 3);
     std::vector<Baseline> baselines;
     for (const Program* application : applications_of(fault_free))

@@ -1,0 +1,104 @@
+"""Programs on which a verdict or a cause can go wrong. The first argument chooses one."""
+
+import http.server
+import json
+import os
+import socket
+import sys
+import time
+import urllib.request
+
+import confluent_kafka
+import redis
+
+KAFKA = {"bootstrap.servers": "localhost:9092"}
+
+
+def consume(handle):
+    """Prints what `handle` returns, and commits afterwards."""
+    settings = {"group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False}
+    consumer = confluent_kafka.Consumer(KAFKA | settings)
+    consumer.subscribe(["in"])
+    while True:
+        if record := consumer.poll(1):
+            if output := handle(record, record.value().decode()):
+                print(json.dumps(output), flush=True)
+            consumer.commit(record, asynchronous=False)
+
+
+def post(body):
+    urllib.request.urlopen("http://pay:80/charges", body).close()
+
+
+def attempts():
+    def handle(_, order):
+        with open(order, "a") as tries:
+            tries.write(".")
+        post(order.encode())
+        return {"order": order, "attempt": os.path.getsize(order)}
+
+    consume(handle)
+
+
+def durations():
+    def handle(_, order):
+        began = time.monotonic()
+        post(order.encode())
+        return {"order": order, "took": (time.monotonic() - began) // 2}
+
+    consume(handle)
+
+
+def forgets():
+    seen = {}
+
+    def handle(record, order):
+        seen.setdefault(record.partition(), set()).add(order)
+        return {"order": order, "number": len(seen[record.partition()])}
+
+    consume(handle)
+
+
+def confirms_too_much():
+    producer = confluent_kafka.Producer(KAFKA)
+    for number in range(30):
+        if number % 7 != 3:
+            producer.produce("out", f"payment-{number}")
+            producer.flush()
+        print(f"confirmed payment-{number}")
+
+
+def races():
+    store = redis.Redis.from_url(os.environ["REDIS_URL"])
+    while True:
+        if taken := store.blpop("in", 10):
+            total = int(store.get("total") or 0)
+            store.set("total", total + len(socket.gethostname()) + taken[1][-1])
+
+
+def tries_once():
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            try:
+                post(self.rfile.read(int(self.headers["content-length"])))
+                self.send_response(204)
+            except OSError:
+                self.send_response(502)
+            self.end_headers()
+
+    http.server.HTTPServer(("", 8000), Handler).serve_forever()
+
+
+def skips_failures():
+    store = redis.Redis.from_url(os.environ["REDIS_URL"])
+    position = "0"
+    while True:
+        for _, entries in store.xread({"in": position}, block=10_000):
+            for position, fields in entries:
+                try:
+                    post(b" ".join(fields.values()))
+                except OSError as error:
+                    print("could not charge", position, error, file=sys.stderr)
+
+
+globals()[sys.argv[1]]()

@@ -1,0 +1,129 @@
+// Tests that a mismatch is kept with its excuse, and what a control run may excuse.
+#include <rapidcheck.h>
+
+#include <fmt/format.h>
+#include "catch2.h"
+#include "harness/app/check/controls.h"
+#include "traces.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::Guarantee;
+using Kind = Mismatch::Kind;
+using Records = std::vector<WrittenRecord>;
+
+WrittenRecord bill(std::size_t input, int attempt = 1, int cents = 5) {
+  return {"out", "key-" + std::to_string(input),
+          fmt::format(R"({{"order":"{}","attempt":{},"cents":{}}})", id_of_input(input), attempt,
+                      cents)};
+}
+
+/// A broker that has delivered the second input twice.
+class RedeliveringLog final : public ServerLog {
+  void add_steps(const AppTrace&, const FollowedRecord&, const FedRecord* source,
+                 Steps& steps) const override {
+    steps.resize(source->inputs.front() == 1 ? 2 : 1, {Step::Action::received});
+  }
+  void add_stall_steps(const AppTrace&, Time, Steps&) const override {}
+  Hint hint(const Program&, const AppTrace&) const override { return {}; }
+  void add_use(const AppTrace&, ChannelUse&) const override {}
+};
+
+struct Bills {
+  explicit Bills(Guarantee guarantee = Guarantee::at_least_once)
+      : program(program_with(guarantee)) {}
+
+  void learn(Excuse event, const Records& written) {
+    AppTrace control = trace_with(program, written);
+    if (event == Excuse::redelivery) {
+      control.starts.emplace_back();
+      control.logs.push_back(std::make_shared<RedeliveringLog>());
+    }
+    learn_from_control(control, event, expectation);
+  }
+
+  AppOutcome outcome_of(const Records& written) const {
+    return verdict_on(trace_with(program, written), expectation).outcome;
+  }
+
+  Program program;
+  Expectation expectation =
+      expectation_of(program, trace_with(program, {bill(0), bill(1), bill(2)}));
+};
+
+}  // namespace
+
+TEST_CASE("mismatches: each expected record is present, changed or absent, whatever excuses it") {
+  CHECK(rc::check("for any fate of each record", [] {
+    const Program program =
+        program_with(*rc::gen::element(Guarantee::at_least_once, Guarantee::exactly_once));
+    Records usual;
+    Records written;
+    std::map<Kind, std::size_t> wanted;
+    for (std::size_t input = 0; input < input_count; ++input) {
+      usual.push_back(bill(input));
+      const Kind fate = *rc::gen::element(Kind::absent, Kind::changed, Kind::duplicated);
+      if (fate == Kind::changed) written.push_back(bill(input, 2));
+      if (fate == Kind::duplicated) written.insert(written.end(), 2, bill(input));
+      ++wanted[fate];
+    }
+
+    AppTrace trace = trace_with(program, written);
+    if (*rc::gen::arbitrary<bool>()) trace.requests.unconfirmed = {1, 4};
+    if (*rc::gen::arbitrary<bool>()) trace.disturbance.bad_input = 2;
+    const AppVerdict verdict =
+        verdict_on(trace, expectation_of(program, trace_with(program, usual)));
+
+    std::map<Kind, std::size_t> found;
+    for (const Mismatch& one : verdict.difference.mismatches) {
+      ++found[one.kind];
+      if (one.kind == Kind::changed) RC_ASSERT(one.members == std::set<std::string>{"/attempt"});
+    }
+    RC_ASSERT(found == wanted);
+  }));
+}
+
+TEST_CASE("control runs: a redelivery excuses the member that it changes, and no other") {
+  Bills test;
+  const Records again{bill(0), bill(1), bill(2, 3)};
+  CHECK(test.outcome_of(again) == AppOutcome::broken);
+
+  test.learn(Excuse::redelivery, {bill(0), bill(1, 2), bill(2)});
+  CHECK(test.outcome_of(again) == AppOutcome::held);
+  CHECK(test.outcome_of({bill(0), bill(1), bill(2, 3, 0)}) == AppOutcome::broken);
+  CHECK(test.outcome_of({bill(0), bill(1)}) == AppOutcome::broken);
+}
+
+TEST_CASE("control runs: a value that a restart changes in other records is lost state") {
+  Bills test;
+  const Records forgetful{bill(0), bill(1, 1, 0), bill(2, 1, 0)};
+  test.learn(Excuse::redelivery, forgetful);
+  CHECK(test.outcome_of(forgetful) == AppOutcome::broken);
+}
+
+TEST_CASE("control runs: exactly-once and last-value accept a delay, and no redelivery") {
+  const Records changed{bill(0), bill(1, 2), bill(2)};
+  Bills test(GENERATE(Guarantee::exactly_once, Guarantee::last_value));
+  test.learn(Excuse::redelivery, changed);
+  CHECK(test.outcome_of(changed) == AppOutcome::broken);
+  test.learn(Excuse::delay, changed);
+  CHECK(test.outcome_of(changed) == AppOutcome::held);
+}
+
+TEST_CASE("excuses: a key that is a part of a bad record's text is not that record's key") {
+  const Program program = program_with();
+  const auto ids = std::make_shared<InputIds>(identity_of(program).input_ids());
+  for (std::size_t input = 0; input < input_count; ++input)
+    ids->keys[input] = std::to_string(input);
+
+  AppTrace trace = trace_with(program, {bill(2)});
+  trace.identify_anew(Identity::of(program, ids, WallTime(1'700'000'000s)).value());
+  trace.disturbance = {.bad_input = 1, .affects_key = true};
+  const AppVerdict verdict =
+      verdict_on(trace, expectation_of(program, trace_with(program, {bill(0), bill(1), bill(2)})));
+  CHECK(failures_in(verdict, Kind::absent) == 1);
+  CHECK(verdict.difference.count(Excuse::bad_record) == 1);
+}
+
+}  // namespace faultline::harness
