@@ -24,7 +24,6 @@
 #include "harness/app/system.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
-#include "harness/faults/words.h"
 #include "harness/report/report_folder.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -113,8 +112,7 @@ void drop_kinds_without_subject(harness::FaultPlan& plan) {
 
 std::string progress_text(const harness::SearchProgress& progress) {
   std::vector<std::string> parts;
-  if (progress.runs > 0)
-    parts.push_back(harness::counted(static_cast<std::int64_t>(progress.runs), "run"));
+  if (progress.runs > 0) parts.push_back(count_text(progress.runs, "run"));
   if (progress.failures > 0) parts.push_back(fmt::format("{} failed", progress.failures));
   if (progress.seconds_left)
     parts.push_back(fmt::format("about {:.0f} s left", *progress.seconds_left));
@@ -325,9 +323,8 @@ class AppTest {
 
   ExitCode fail_without_faults(const std::string& verdict, std::string_view rule,
                                const std::string& text) const {
-    fmt::print(options_.json ? stderr : stdout, "{}: {}\n",
-               coloured(options_.json ? stderr : stdout, Colour::red, verdict), text);
-    fmt::print(options_.json ? stderr : stdout, "{}", reports::rows_text(stale_reports()));
+    fmt::print(text_file(), "{}: {}\n", coloured(text_file(), Colour::red, verdict), text);
+    fmt::print(text_file(), "{}", reports::rows_text(stale_reports()));
     nlohmann::ordered_json json{
         {"verdict", verdict},        {"exit_code", static_cast<int>(ExitCode::safety_violated)},
         {"violated", true},          {"runs", 0},

@@ -12,7 +12,6 @@
 #include "cli/common/colour.h"
 #include "cli/testing/consent.h"
 #include "harness/app/explain/rules.h"
-#include "harness/faults/words.h"
 #include "harness/scenario/text_values.h"
 #include "reports/explanation_text.h"
 #include "reports/text.h"
@@ -35,10 +34,6 @@ std::string abridged(std::span<const std::string> names, std::size_t columns) {
   return text;
 }
 
-std::string count_text(std::uint64_t count, std::string_view noun) {
-  return harness::counted(static_cast<std::int64_t>(count), noun);
-}
-
 /// Returns the application that has failed, or else the application from the command line.
 const harness::Program& subject_of(const AppResult& result) {
   for (const harness::Baseline& baseline : result.prepared->baselines) {
@@ -47,8 +42,6 @@ const harness::Program& subject_of(const AppResult& result) {
   }
   return result.program;
 }
-
-std::string verdict_of(const AppResult& result) { return result.verdict().words; }
 
 std::string summary_of(const AppResult& result) {
   const AppSearch& search = result.search;
@@ -417,7 +410,7 @@ harness::SearchVerdict AppResult::verdict() const {
 
 void print_verdict(std::FILE* to, const AppResult& result) {
   const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
-  fmt::print(to, "{}: {}\n", coloured(to, colour, verdict_of(result)), summary_of(result));
+  fmt::print(to, "{}: {}\n", coloured(to, colour, result.verdict().words), summary_of(result));
   std::vector<reports::Row> rows{{"cause", result.finding.cause},
                                  {"first error", result.finding.error_line}};
   std::erase_if(rows, [](const reports::Row& row) { return row.text.empty(); });
@@ -466,7 +459,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   const ExitCode status = result.exit_code();
 
   nlohmann::ordered_json json{
-      {"verdict", verdict_of(result)},
+      {"verdict", result.verdict().words},
       {"exit_code", static_cast<int>(status)},
       {"violated", search.worst && status != ExitCode::internal &&
                        search.worst->result.severity != harness::RunResult::Outcome::vacuous},
@@ -549,7 +542,7 @@ std::vector<reports::TestCase> test_cases_of(const AppResult& result) {
   constexpr reports::TestCase::Status error = reports::TestCase::Status::error;
   if (!result.search.worst && result.exit_code() != ExitCode::ok &&
       std::ranges::count(cases, error, &reports::TestCase::status) == 0)
-    cases.push_back({"search", "", error, verdict_of(result), summary_of(result)});
+    cases.push_back({"search", "", error, result.verdict().words, summary_of(result)});
 
   for (const reports::Row& row : unchecked_in(result))
     cases.push_back({.name = row.label + ": " + row.text,

@@ -14,6 +14,7 @@
 #include "harness/app/prepare.h"
 #include "harness/app/search/search.h"
 #include "harness/app/search/verdict.h"
+#include "harness/faults/words.h"
 #include "harness/why/investigate.h"
 
 namespace faultline::cli {
@@ -47,5 +48,9 @@ void print_verdict(std::FILE* to, const AppResult& result);
 void print_ending(std::FILE* to, const AppResult& result);
 nlohmann::ordered_json result_json(const AppResult& result);
 std::vector<reports::TestCase> test_cases_of(const AppResult& result);
+
+inline std::string count_text(std::uint64_t count, std::string_view noun) {
+  return harness::counted(static_cast<std::int64_t>(count), noun);
+}
 
 }  // namespace faultline::cli

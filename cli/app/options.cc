@@ -22,17 +22,20 @@ std::vector<std::string> like_names() { return {"kafka-4", "kafka-3", "faultline
 
 void add_test_options(CLI::App* sub, AppOptions& options) {
   harness::Program& tested = options.tested;
+  const auto add_value = [&](const char* name, auto& value, const char* type,
+                             const std::string& help) {
+    return sub->add_option(name, value, help)->type_name(type);
+  };
   const auto add_repeated = [&](const char* name, std::vector<std::string>& list, const char* type,
                                 const std::string& help) {
-    return sub->add_option(name, list, help)->type_name(type)->allow_extra_args(false);
+    return add_value(name, list, type, help)->allow_extra_args(false);
   };
   const auto add_list = [&](const char* name, std::vector<std::string>& list, const char* type,
                             const std::string& help) {
     return add_repeated(name, list, type, help)->delimiter(',');
   };
 
-  sub->add_option("COMMAND", tested.command, "The command that starts your application, after --")
-      ->type_name("");
+  add_value("COMMAND", tested.command, "", "The command that starts your application, after --");
   add_repeated(
       "--reads", options.reads, "INPUT",
       "The topics that the application reads, separated by commas (omit for a producer).\n"
@@ -60,44 +63,34 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
     warnings += fmt::format("\n  {:<17}{}", name_of(info.warning), info.meaning);
   add_list("--fail-on", options.fail_on, "WARNING",
            "Warnings to treat as failures, separated by commas. Possible values:" + warnings);
-  sub->add_option(
-         "--id", tested.id,
-         "How to identify an output record: a regular expression on its value, a JSON\n"
-         "pointer, `key`, or `input` (the {{id}} of its input record, also in Avro and Protobuf)")
-      ->type_name("WHAT");
+  add_value(
+      "--id", tested.id, "WHAT",
+      "How to identify an output record: a regular expression on its value, a JSON\n"
+      "pointer, `key`, or `input` (the {{id}} of its input record, also in Avro and Protobuf)");
   add_list("--ignore", tested.ignore, "MEMBER",
            "Columns or JSON members that are not compared, such as updated_at or /meta/trace");
-  sub->add_option("--settle", options.settle_ns,
-                  "How long to wait for missing records on the application's clock; default: 2h")
-      ->transform(as_nanoseconds())
-      ->type_name("TIME");
-  sub->add_option("--confirms", tested.confirms,
-                  "For a producer: expect only the records that it logs in a line matching PATTERN")
-      ->type_name("PATTERN");
+  add_value("--settle", options.settle_ns, "TIME",
+            "How long to wait for missing records on the application's clock; default: 2h")
+      ->transform(as_nanoseconds());
+  add_value("--confirms", tested.confirms, "PATTERN",
+            "For a producer: expect only the records that it logs in a line matching PATTERN");
 
-  sub->add_option(
-         "--input", tested.input,
-         "Input records: plain lines, the output of kcat -J, or JSON lines with key, value\n"
-         "and headers (value_base64 etc. for binary data); default: generated")
-      ->type_name("FILE");
-  sub->add_option("--input-template", tested.input_template,
-                  "A template for the generated records, with {{id}}, {{uuid}} or {{number}}")
-      ->type_name("TEXT");
-  sub->add_option("--enqueue", tested.enqueue,
-                  "For a task queue: a command that enqueues a task for each line of its stdin")
-      ->type_name("COMMAND");
-  sub->add_option("--records", tested.records,
-                  "The number of records to generate; default: 120, or 30 for an sh: input")
-      ->check(CLI::Range(1, 100'000))
-      ->type_name("N");
-  sub->add_option("--input-time", options.input_time_ns,
-                  "Spread the input over this time; 0s writes it before the application starts;\n"
-                  "default: before, during and after the faults")
-      ->transform(as_nanoseconds())
-      ->type_name("TIME");
-  sub->add_option("--partitions", options.partitions, "The number of partitions of each topic")
+  add_value("--input", tested.input, "FILE",
+            "Input records: plain lines, the output of kcat -J, or JSON lines with key, value\n"
+            "and headers (value_base64 etc. for binary data); default: generated");
+  add_value("--input-template", tested.input_template, "TEXT",
+            "A template for the generated records, with {{id}}, {{uuid}} or {{number}}");
+  add_value("--enqueue", tested.enqueue, "COMMAND",
+            "For a task queue: a command that enqueues a task for each line of its stdin");
+  add_value("--records", tested.records, "N",
+            "The number of records to generate; default: 120, or 30 for an sh: input")
+      ->check(CLI::Range(1, 100'000));
+  add_value("--input-time", options.input_time_ns, "TIME",
+            "Spread the input over this time; 0s writes it before the application starts;\n"
+            "default: before, during and after the faults")
+      ->transform(as_nanoseconds());
+  add_value("--partitions", options.partitions, "N", "The number of partitions of each topic")
       ->check(CLI::Range(1, 100))
-      ->type_name("N")
       ->capture_default_str();
 
   add_repeated(
@@ -116,32 +109,24 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
            "Make the brokers reachable at this address too");
   sub->add_flag("--tls", tested.tls,
                 "Enable TLS on the brokers; $SSL_CERT_FILE points to their CA certificate");
-  sub->add_option("--tls-ca", tested.tls_ca,
-                  "Like --tls, and place the CA certificate (PEM) at this path")
-      ->type_name("PATH");
-  sub->add_option("--login", options.login,
-                  "Enable SASL PLAIN and SCRAM on the brokers, with these credentials")
-      ->type_name("USER:PASSWORD");
+  add_value("--tls-ca", tested.tls_ca, "PATH",
+            "Like --tls, and place the CA certificate (PEM) at this path");
+  add_value("--login", options.login, "USER:PASSWORD",
+            "Enable SASL PLAIN and SCRAM on the brokers, with these credentials");
 
-  sub->add_option("--name", tested.name, "The application's name in the output")
-      ->type_name("NAME")
+  add_value("--name", tested.name, "NAME", "The application's name in the output")
       ->capture_default_str();
   add_list("--topic", options.topics, "TOPIC", "Create this topic too");
-  sub->add_option("--instances", tested.count,
-                  "The number of instances to run; $INSTANCE has the name of each")
+  add_value("--instances", tested.count, "N",
+            "The number of instances to run; $INSTANCE has the name of each")
       ->check(CLI::Range(1, 16))
-      ->type_name("N")
       ->capture_default_str();
-  sub->add_option("--env", options.environment,
-                  "Set an environment variable for the application. Reports never store the value")
-      ->type_name("NAME=VALUE")
-      ->allow_extra_args(false);
+  add_repeated("--env", options.environment, "NAME=VALUE",
+               "Set an environment variable for the application. Reports never store the value");
 
-  sub->add_option(
-         "--like", options.like,
-         "Simulate the timeouts and failover of this broker: kafka-4, kafka-3 or faultline")
+  add_value("--like", options.like, "NAME",
+            "Simulate the timeouts and failover of this broker: kafka-4, kafka-3 or faultline")
       ->check(CLI::IsMember(like_names()).description(""))
-      ->type_name("NAME")
       ->capture_default_str();
 
   std::string kinds;
@@ -157,24 +142,20 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
                 "The application claims to be idempotent, so also deliver an input twice (repeat)");
   sub->add_flag("--thorough", options.thorough,
                 "Also require the rare runs: more bad records, paths and hour-long faults");
-  sub->add_option("--shard", options.shard,
-                  "Make only the Ith of N parts of the search, such as 2/4, for parallel CI jobs")
-      ->type_name("I/N");
+  add_value("--shard", options.shard, "I/N",
+            "Make only the Ith of N parts of the search, such as 2/4, for parallel CI jobs");
   sub->add_flag("--merge", options.merge,
                 "Run nothing, and merge the --json results of all shards: --merge shard-*.json");
   sub->add_flag("--fatal-faults", options.fatal_faults,
                 "Also inject faults that a correct program need not survive: fatal error codes,\n"
                 "and the loss of the application's files");
-  sub->add_option("--budget", options.budget_ns,
-                  fmt::format("Search for this long; default: the required runs, and {} more",
-                              harness::default_further_runs))
-      ->transform(as_nanoseconds())
-      ->type_name("TIME");
-  sub->add_option(
-         "--runs", options.runs,
-         "Stop after this many runs with faults; with required runs left, that is incomplete")
-      ->check(CLI::PositiveNumber)
-      ->type_name("N");
+  add_value("--budget", options.budget_ns, "TIME",
+            fmt::format("Search for this long; default: the required runs, and {} more",
+                        harness::default_further_runs))
+      ->transform(as_nanoseconds());
+  add_value("--runs", options.runs, "N",
+            "Stop after this many runs with faults; with required runs left, that is incomplete")
+      ->check(CLI::PositiveNumber);
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--no-copies", options.no_copies,
                 "Start the program anew each time, and never from a copy of an earlier start");
@@ -186,18 +167,15 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
                 "Print a row for each kind of fault, and how often copies and batches were used");
   sub->add_flag("--real-time", tested.real_time,
                 "Run in real time on loopback ports, for an application that cannot be simulated");
-  sub->add_option("--out", options.out, "The folder for the report of a failure")
-      ->type_name("DIR")
+  add_value("--out", options.out, "DIR", "The folder for the report of a failure")
       ->capture_default_str();
-  sub->add_option("--save", options.save,
-                  "Save the test as a scenario file, for run, shrink, why and hunt")
-      ->type_name("FILE");
+  add_value("--save", options.save, "FILE",
+            "Save the test as a scenario file, for run, shrink, why and hunt");
   add_repeated("--keep", options.keep, "PATH",
                "Save this file or folder that the application writes, in a folder beside the\n"
                "report. The last part of PATH may have wildcards. Can be repeated");
-  sub->add_option("--keep-from", options.keep_from, "The runs whose files --keep saves")
+  add_value("--keep-from", options.keep_from, "", "The runs whose files --keep saves")
       ->check(CLI::IsMember({"failure", "all"}))
-      ->type_name("")
       ->capture_default_str();
   add_output_options(*sub, options.json, options.ci);
 

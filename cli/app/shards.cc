@@ -2,10 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <array>
-#include <set>
-
 #include "base/text.h"
 #include "cli/common/colour.h"
 #include "harness/app/records/json.h"

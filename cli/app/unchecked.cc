@@ -11,10 +11,6 @@ namespace {
 
 constexpr std::size_t records_for_batches = 20;
 
-std::string runs_text(std::uint64_t runs, std::string_view noun = "run") {
-  return harness::counted(static_cast<std::int64_t>(runs), noun);
-}
-
 void add_of_baseline(const harness::Baseline& baseline, std::vector<reports::Row>& rows) {
   const auto& [trace, expectation] = baseline;
   const harness::Program& program = expectation.program;
@@ -56,14 +52,14 @@ void add_of_baseline(const harness::Baseline& baseline, std::vector<reports::Row
 
 void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& rows) {
   for (const auto& [doubt, runs] : search.doubts)
-    rows.push_back({"inconclusive", fmt::format("in {}, {}", runs_text(runs), doubt)});
+    rows.push_back({"inconclusive", fmt::format("in {}, {}", count_text(runs, "run"), doubt)});
 
   for (const harness::KindResult& kind : search.kinds) {
     if (kind.partial > 0)
       rows.push_back(
           {"not compared", fmt::format("in {} of {}, some output was missing or different, and "
                                        "nothing shows whether that is a loss",
-                                       runs_text(kind.partial), kind.name)});
+                                       count_text(kind.partial, "run"), kind.name)});
   }
 
   std::uint64_t missed = 0;
@@ -78,13 +74,13 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
     rows.push_back(
         {"not reached",
          fmt::format("in {} of {}, the program never sent the request that a fault waited for",
-                     runs_text(missed, "required run"), harness::listed(kinds))});
+                     count_text(missed, "required run"), harness::listed(kinds))});
 
   if (search.required_left == 0) return;
   const bool is_limited = !search.worst && !search.is_interrupted();
   rows.push_back(
       {"not run", fmt::format("the search ended before {} of its {}{}", search.required_left,
-                              runs_text(search.required, "required run"),
+                              count_text(search.required, "required run"),
                               is_limited ? ". Omit --budget and --runs to make them all" : "")});
 }
 

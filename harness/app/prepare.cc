@@ -138,8 +138,9 @@ std::optional<Variations> variations_that_matter(const Scenario& fault_free,
                                                  const RunSetting& draft, std::size_t index) {
   OrFailure<Traces> usual = run_baseline(fault_free, draft);
   if (!usual) return std::nullopt;
-  const auto differs = [&](OrFailure<Traces> other) {
-    AppTrace same = (*usual)[index];
+  bool has_run_all = true;
+ const auto differs = [&](OrFailure<Traces> other) { has_run_all = has_run_all && other;
+ AppTrace same = (*usual)[index];
     return other && !compare(draft.expectations[index].program, (*other)[index], same);
   };
 
@@ -147,17 +148,19 @@ std::optional<Variations> variations_that_matter(const Scenario& fault_free,
   restarted.varies_start = true;
   RunSetting untimed = draft;
   for (Expectation& expectation : untimed.expectations) expectation.timing = {};
-  return Variations{.date = differs(run_baseline(fault_free, draft, baseline_seed, other_date)),
+  const Variations found{.date = differs(run_baseline(fault_free, draft, baseline_seed, other_date)),
                     .start = differs(run_baseline(fault_free, restarted)),
                     .schedule = differs(run_baseline(fault_free, draft, baseline_seed + 1)) ||
                                 differs(run_baseline(with_slower_input(fault_free), untimed))};
+ return has_run_all || found != Variations() ? std::optional(found) : std::nullopt;
 }
 
 BaselineFailure explain_difference(BaselineFailure failure, const Scenario& fault_free,
                                    const RunSetting& draft, std::size_t index) {
   const Program& program = draft.expectations[index].program;
   const Variations found = variations_that_matter(fault_free, draft, index).value_or(Variations());
-  if (program.count == 1 || found.date || found.start)
+  // A command may see the files of only one instance.
+ if (program.count == 1 || found != Variations{.schedule = true} || std::ranges::any_of(program.writes, &IoChannel::is_command))
     return with_variations(std::move(failure), found, false);
 
   Scenario alone = fault_free;
@@ -312,19 +315,19 @@ OrFailure<Prepared> prepare_turns(Scenario fault_free, Prepared plain, const OnS
 Prepared prepare_controls(const Scenario& fault_free, Prepared plain, const OnStatus& on_status) {
   RunSetting setting = plain.setting();
   setting.on_status = on_status;
-  for (std::size_t index = 0; index < plain.baselines.size(); ++index) {
-    const Expectation& usual = setting.expectations[index];
+  std::vector<ControlRuns> controls(setting.expectations.begin(), setting.expectations.end());
+  for (const Expectation& usual : setting.expectations) {
     for (const auto& [event, run] :
          control_runs({fault_free, usual.program, *usual.baseline, usual})) {
-      run_applications(sample(scenario_of(run, fault_free), run.seed), setting, {},
-                       [&](Run&, const RunEnd& end) {
-                         for (std::size_t each = 0; each < end.applications.size() && !end.failure;
-                              ++each)
-                           learn_from_control(end.applications[each].trace, event,
-                                              plain.baselines[each].expectation);
-                       });
+      const auto learn = [&](Run&, const RunEnd& end) {
+        for (std::size_t index = 0; index < end.applications.size() && !end.failure; ++index)
+          controls[index].add(end.applications[index].trace, event);
+      };
+      run_applications(sample(scenario_of(run, fault_free), run.seed), setting, {}, learn);
     }
   }
+  for (std::size_t index = 0; index < controls.size(); ++index)
+    plain.baselines[index].expectation.varying = controls[index].varying();
   return plain;
 }
 

@@ -2,7 +2,6 @@
 // single value.
 #include <fmt/format.h>
 #include <algorithm>
-#include <array>
 
 #include "base/text.h"
 #include "harness/app/dependencies/setup.h"
@@ -29,8 +28,8 @@ void check_sql_error(const std::string& path, const FaultParameters& fault, Prob
 const RequestErrors* errors_at(const RequestKind& request) {
   const RequestErrors* found = nullptr;
   for (const ServerKind* kind : server_kinds()) {
-    if (found == nullptr || found->of_one_record.empty())
-      found = errors_of(*kind, request) != nullptr ? errors_of(*kind, request) : found;
+    const RequestErrors* own = errors_of(*kind, request);
+    if (own != nullptr && (found == nullptr || found->of_one_record.empty())) found = own;
   }
   return found;
 }

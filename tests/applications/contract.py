@@ -1,5 +1,5 @@
-"""What `faultline app` must do with each server: it finds an early ack and names it, its report replays,
-and the correct program holds. usage: contract.py FAULTLINE SERVER...
+"""What `faultline app` must do with each server: it finds an early ack and names it, its report
+replays, and the correct program holds. usage: contract.py FAULTLINE SERVER...
 
 A server without a folder in harness/app/servers is skipped, and a folder without a row fails."""
 

@@ -10,7 +10,23 @@
 
 namespace faultline::harness {
 
-/// Adds the members that `control` has changed to Expectation::varying. `event` is what it had.
-void learn_from_control(const AppTrace& control, Excuse event, Expectation& expectation);
+class ControlRuns {
+ public:
+  /// Requires: the argument outlives this object.
+  explicit ControlRuns(const Expectation& expectation) : expectation_(expectation) {}
+
+  /// `event` is what the run had.
+  void add(const AppTrace& control, Excuse event);
+  /// Returns Expectation::varying.
+  std::map<OutputMember, Excuse> varying() const;
+
+ private:
+  const Expectation& expectation_;
+  std::map<OutputMember, Excuse> changed_;
+  // The numbers that a restart has lowered in records which were not redelivered, and those that
+  // any other event has lowered.
+  std::set<OutputMember> reset_;
+  std::set<OutputMember> lowered_;
+};
 
 }  // namespace faultline::harness

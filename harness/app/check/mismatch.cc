@@ -145,7 +145,8 @@ std::set<std::string> changed_members(const OutputRecord& expected, const Output
   std::vector<std::pair<std::string, std::string>> differing;
   std::ranges::set_symmetric_difference(usual, now, std::back_inserter(differing));
   std::set<std::string> members;
-  for (const auto& [name, value] : differing) members.insert(name);
+  for (const auto& [name, value] : differing)
+    members.insert(now.contains(name) ? name : name + " (absent)");
   return members.empty() ? std::set{std::string(whole_value)} : members;
 }
 
@@ -155,8 +156,7 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
   const std::vector<OutputRecord> confirmed =
       confirms ? confirmed_records(trace, expectation) : std::vector<OutputRecord>();
   const std::vector<OutputRecord>& required = confirms ? confirmed : expectation.records;
-  const checkers::OutputDifference records =
-      confirms
+  checkers::OutputDifference records = confirms
           ? compare_confirmed(trace, expectation, required)
           : compare_output({program.guarantee, program.ordered, required, required}, trace.output);
 
@@ -164,6 +164,17 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
   for (const std::size_t index : records.lost) all.push_back({Kind::absent, required[index]});
   const std::set<const OutputRecord*> replacements =
       find_replacements(all, trace, records.unexpected);
+
+  // A changed record keeps the place of the one that it replaces.
+  if (program.ordered && !confirms && !replacements.empty()) {
+    std::vector<OutputRecord> as_expected = trace.output;
+    for (const Mismatch& one : all) {
+      if (one.written != nullptr)
+        as_expected[static_cast<std::size_t>(one.written - trace.output.data())] = *one.expected;
+    }
+    records.reordered =
+        compare_output({program.guarantee, true, required, required}, as_expected).reordered;
+  }
 
   std::map<std::pair<std::string_view, std::string_view>, const OutputRecord*> last_of_key;
   for (std::size_t index = 0; index < required.size() && !records.wrong_last.empty(); ++index)

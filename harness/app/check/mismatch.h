@@ -20,7 +20,7 @@ struct Mismatch {
   /// which points into the trace.
   std::optional<checkers::OutputRecord> expected{};
   const checkers::OutputRecord* written = nullptr;
-  std::set<std::string> members{};  // Those that have changed, such as "/total" or "word 3".
+  std::set<std::string> members{};  // Such as "/total", "/total (absent)" or "word 3".
 
   std::optional<Excuse> excuse{};
   std::string subject{};  // The output or the member that the excuse concerns, if it needs one.

@@ -39,7 +39,8 @@ void ProgressMonitor::tick(Time now, bool can_serve, bool has_all_output) {
   ENSURE(progress.acknowledged <= progress.delivered && progress.delivered <= progress.queued);
 
   const bool has_output = has_new_output();
-  const bool has_advanced = has_taken_input() || has_output;
+  const bool has_written = has_new_write();
+ const bool has_advanced = has_taken_input() || has_output || has_written;
   const bool is_waiting = has_input_waiting(trace_, expectation_);
   const bool has_new_work = !std::exchange(had_input_waiting_, is_waiting) && is_waiting;
   if (!is_waiting || has_new_work) backlog_since_ = now;
@@ -95,6 +96,23 @@ bool ProgressMonitor::has_new_output() {
     }
   }
   return count() > before;
+}
+
+// A query's output is read rarely, and a commit may wait for a slow timer, so the writes themselves
+// count. Each delivered input allows one, or a heartbeat in a table would hide a stall.
+bool ProgressMonitor::has_new_write() {
+  for (; calls_read_ < trace_.calls.size(); ++calls_read_) {
+    if (trace_.calls[calls_read_].is_write()) open_writes_.push_back(calls_read_);
+  }
+
+  const std::size_t before = writes_.size();
+  std::erase_if(open_writes_, [this](std::size_t index) {
+    const ServerCall& call = trace_.calls[index];
+    if (call.responded && call.has_changed_data && writes_.size() < highest_.delivered)
+      writes_.insert(std::hash<std::string>()(call.text + call.data));
+    return call.responded || trace_.starts[call.start].ended;
+  });
+  return writes_.size() > before;
 }
 
 bool ProgressMonitor::has_taken_input() {

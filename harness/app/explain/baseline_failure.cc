@@ -152,8 +152,8 @@ bool has_written_nothing(const Program& program, const AppTrace& seen) {
 /// Checks that output records can be traced to input requests. The harness needs this to excuse the
 /// missing records of a failed request.
 BaselineCheck check_traceable(const Program& program, const AppTrace& seen) {
-  const auto is_request = [](const FedRecord& input) { return input.is_request(); };
-  if (program.reads.empty() || std::ranges::count_if(seen.input, is_request) < 2) return {};
+  if (program.reads.empty() || std::ranges::count_if(seen.input, &FedRecord::is_request) < 2)
+    return {};
 
   const auto has_id = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
   if (seen.output.empty() || std::ranges::any_of(seen.output, has_id)) return {};

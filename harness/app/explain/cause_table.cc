@@ -1,4 +1,5 @@
 // The rows of the table of causes, and the fixes that name no server. causes.h explains the form.
+// A mistake's name for users is that of its fix: `early_ack` is commit-before-processing for Kafka.
 
 #include "harness/app/explain/causes.h"
 
@@ -76,6 +77,8 @@ std::span<const CauseRow> cause_table() {
       {loss, "ack-before-confirm", "committed+final-offset* / written+publish+unawaited",
        unconfirmed,
        "it {0} without a confirm of its publish. It waits for none in the baseline either"},
+      {loss, "outage-then-end", "outage committed* =ended / written committed", ack_of_failure,
+       "it {1}, although no write of {it} had succeeded. {s0} was out of reach meanwhile"},
       {loss, "early-commit", "committed+final+offset* =ended", early_ack,
        "it {0}, and {1} before {missing}"},
       {loss, "early-ack", "committed+final-offset* / committed written", early_ack,
@@ -88,7 +91,7 @@ std::span<const CauseRow> cause_table() {
        "it {0}, and {1} before {missing}"},
       {loss, "failure-not-repeated", "committed+final* =failed !=ended+cut_short", ack_of_failure,
        "it {0}, and did not repeat its write of {it}, which failed"},
-      {loss, "early-mark", "stored+call* received+final committed", early_mark,
+      {loss, "early-mark", "stored+call* received+final !outage committed", early_mark,
        "it noted {it} in {s0} before {missing}. At the next delivery it {2} without a write"},
       {loss, "outage", "outage committed*", ack_of_failure,
        "it {1}, although no write of {it} had succeeded. {s0} was out of reach meanwhile"},

@@ -152,7 +152,13 @@ struct Step {
 using Steps = std::vector<Step>;
 
 /// Returns the outcome of a request, and what the text of its step says about it.
-std::pair<Step::Outcome, std::string> outcome_of(bool has_left, bool has_response,
-                                                 std::string_view error);
+inline std::pair<Step::Outcome, std::string> outcome_of(bool has_left, bool has_response,
+                                                        std::string_view error) {
+  using enum Step::Outcome;
+  if (has_response && error.empty()) return {succeeded, ""};
+  if (has_response) return {refused, ", and received " + std::string(error)};
+  if (has_left) return {unknown, ", without a response"};
+  return {not_sent, " (not sent)"};
+}
 
 }  // namespace faultline::harness

@@ -8,8 +8,6 @@
 // explorer.h and search/sequels.h add the runs that follow from other runs.
 #pragma once
 
-#include <span>
-
 #include "harness/app/plan/planned_run.h"
 
 namespace faultline::harness {

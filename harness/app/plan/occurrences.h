@@ -4,7 +4,6 @@
 
 #include <cstdint>
 
-#include "base/probe.h"
 #include "harness/app/plan/fault_kinds.h"
 
 namespace faultline::harness {

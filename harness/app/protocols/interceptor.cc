@@ -1,7 +1,6 @@
 #include "harness/app/protocols/interceptor.h"
 
 #include <algorithm>
-#include "runtime/sync.h"
 
 namespace faultline::harness {
 

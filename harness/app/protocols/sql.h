@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <algorithm>
 #include <bit>
 #include "harness/app/protocols/wire_protocol.h"
 
@@ -21,32 +20,6 @@ ServerKind sql_database(ServerKind own);
 /// Classifies SQL text. If it has several statements, a commit outranks a write, and a write
 /// outranks a read. Returns nullptr for BEGIN, SET and similar statements.
 const RequestKind* kind_of_sql(std::string_view statements);
-
-/// Takes values from the front of a message. After its end, all values are empty or zero.
-class ParameterReader {
- public:
-  explicit ParameterReader(std::string_view bytes) : rest_(bytes) {}
-
-  bool is_at_end() const { return rest_.empty(); }
-  std::string_view bytes(std::uint64_t count) {
-    const std::string_view taken = rest_.substr(0, count);
-    rest_.remove_prefix(taken.size());
-    return taken;
-  }
-  std::uint64_t big_endian(std::size_t count) {
-    std::uint64_t value = 0;
-    for (const char byte : bytes(count)) value = value << 8 | static_cast<std::uint8_t>(byte);
-    return value;
-  }
-  std::uint64_t little_endian(std::size_t count) {
-    std::string reversed(bytes(count));
-    std::ranges::reverse(reversed);
-    return ParameterReader(reversed).big_endian(count);
-  }
-
- private:
-  std::string_view rest_;
-};
 
 /// Requires: `bytes` is from 1 to 8.
 inline std::int64_t with_sign(std::uint64_t value, std::size_t bytes) {

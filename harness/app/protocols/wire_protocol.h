@@ -5,10 +5,10 @@
 // faults and to write explanations, and to see which input of a queue is still to be processed.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 #include "harness/app/model/queue_event.h"
@@ -113,6 +113,35 @@ std::string fixed_prefix_of(const std::string& path, std::string_view separators
 
 /// Returns whether a connection that begins with these bytes is one of TLS.
 inline bool begins_tls(std::string_view bytes) { return bytes.starts_with("\x16\x03"); }
+
+/// Takes values from the front of a message. After its end, all values are empty or zero.
+class ParameterReader {
+ public:
+  explicit ParameterReader(std::string_view bytes) : rest_(bytes) {}
+
+  bool is_at_end() const { return rest_.empty(); }
+  std::string_view rest() const { return rest_; }
+  std::string_view bytes(std::uint64_t count) {
+    const std::string_view taken = rest_.substr(0, count);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+  std::uint64_t big_endian(std::size_t count) {
+    std::uint64_t value = 0;
+    for (const char byte : bytes(count)) value = value << 8 | static_cast<std::uint8_t>(byte);
+    return value;
+  }
+  std::uint64_t little_endian(std::size_t count) {
+    std::string reversed(bytes(count));
+    std::ranges::reverse(reversed);
+    return ParameterReader(reversed).big_endian(count);
+  }
+  /// Takes a string that follows its length in one byte.
+  std::string short_string() { return std::string(bytes(big_endian(1))); }
+
+ private:
+  std::string_view rest_;
+};
 
 /// Buffers the bytes of one direction until they form a whole message.
 class MessageBuffer {

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/queues/queue_server.h"
 #include "harness/faults/words.h"
 

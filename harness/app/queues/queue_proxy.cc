@@ -1,6 +1,5 @@
 // Passes the events of a process's connections to the QueueLog, and creates a queue or a stream
 // that the program uses without declaring it.
-#include <algorithm>
 
 #include "harness/app/queues/queue_server.h"
 

@@ -1,7 +1,6 @@
 #include "harness/app/run/application.h"
 
 #include <algorithm>
-#include <functional>
 #include "harness/app/check/coalescing.h"
 #include "harness/app/io/requests.h"
 #include "harness/app/model/applications.h"

@@ -34,4 +34,4 @@ faultline_component(app_servers harness/app/servers SUBFOLDERS . ${folders}
   DEPS app_queues app_plan ${deps}
   PRIVATE_LIBS fmt::fmt re2::re2 Boost::headers nlohmann_json::nlohmann_json ${libs})
 # The core calls server_kinds(), and sees no header of a server.
-target_link_libraries(faultline_app_model PRIVATE $<LINK_ONLY:faultline_app_servers>)
+target_link_libraries(faultline_app_model INTERFACE $<LINK_ONLY:faultline::app_servers>)

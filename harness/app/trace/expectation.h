@@ -20,6 +20,9 @@ struct WaitLimits {
   Duration silent_start{};
 };
 
+/// An output, and the name of a member of its records.
+using OutputMember = std::pair<std::string, std::string>;
+
 struct Expectation {
   /// What is known about the output. Only the last value gives a run a verdict.
   enum class Knowledge : std::uint8_t {
@@ -50,8 +53,8 @@ struct Expectation {
 
   InputProgress progress{};    // How far the program gets with its input.
   std::size_t batch_size = 0;  // The most input records that it holds back, or 0.
-  /// The members that a control run has changed, by their output and name (check/controls.h).
-  std::map<std::pair<std::string, std::string>, Excuse> varying{};
+  /// The members that a control run has changed (check/controls.h).
+  std::map<OutputMember, Excuse> varying{};
   bool exits = false;
   bool is_endless = false;  // It is a producer that never stops confirming records.
 

@@ -7,14 +7,12 @@
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include <functional>
-#include "base/probe.h"
 #include "harness/app/records/comparison.h"
 #include "harness/app/trace/assertions.h"
 #include "harness/app/trace/input_schedule.h"

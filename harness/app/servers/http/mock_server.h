@@ -5,7 +5,6 @@
 // draft "The Idempotency-Key HTTP Header Field").
 #pragma once
 
-#include <optional>
 #include "base/time.h"
 #include "harness/app/dependencies/built_in.h"
 #include "harness/app/protocols/http_reader.h"

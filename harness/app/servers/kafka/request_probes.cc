@@ -55,9 +55,8 @@ const RequestProbes* probes_of(ApiKey api) {
 }
 
 const RequestProbes* probes_named(std::string_view name) {
-  const auto* found = std::ranges::find_if(all_request_probes, [&](const RequestProbes& both) {
-    return both.before.name == name || both.after.name == name;
-  });
+  const auto* found = std::ranges::find_if(
+      all_request_probes, [&](const RequestProbes& both) { return both.has_probe(name); });
   return found == std::end(all_request_probes) ? nullptr : found;
 }
 

@@ -1,10 +1,8 @@
 // The kinds of broker requests that a fault can target (trace/request_kind.h).
 #pragma once
 
-#include <span>
 #include <string_view>
 
-#include "base/probe.h"
 #include "broker/protocol/api.h"
 #include "harness/app/model/request_kind.h"
 

@@ -16,7 +16,6 @@
 #include "harness/app/servers/kafka/request_probes.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "runtime/sync.h"
 
 namespace faultline::harness {
 namespace {

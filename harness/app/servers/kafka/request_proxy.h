@@ -2,7 +2,6 @@
 // requests and responses.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <optional>
 #include <string>
@@ -11,7 +10,6 @@
 #include "harness/app/io/message_broker.h"
 #include "harness/app/servers/kafka/responses.h"
 #include "harness/run/run.h"
-#include "runtime/env.h"
 
 namespace faultline::harness {
 

@@ -2,7 +2,6 @@
 // target them. They read the output with read_committed.
 #pragma once
 
-#include <span>
 #include <vector>
 
 #include "broker/client/cluster.h"

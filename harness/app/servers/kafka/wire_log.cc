@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "base/check.h"
 #include "broker/client/record.h"
 #include "broker/protocol/messages.h"
 #include "broker/protocol/record.h"
@@ -306,10 +305,10 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
         std::ranges::copy(exchange.offsets, std::back_inserter(in_transaction_[exchange.start]));
       return;
     case ApiKey::end_txn:
-      if (exchange.was_carried_out && exchange.commits)
-        note_committed(in_transaction_[exchange.start], exchange.sent);
-      if (exchange.was_carried_out) in_transaction_.erase(exchange.start);
-      if (exchange.was_carried_out) transactions_begun.erase(exchange.start);
+      if (!exchange.was_carried_out) return;
+      if (exchange.commits) note_committed(in_transaction_[exchange.start], exchange.sent);
+      in_transaction_.erase(exchange.start);
+      transactions_begun.erase(exchange.start);
       return;
     default: return;
   }

@@ -12,6 +12,14 @@
 namespace faultline::harness {
 namespace {
 
+/// Takes an integer whose first byte gives its length.
+std::uint64_t take_integer(ParameterReader& reader) {
+  const std::uint64_t first = reader.little_endian(1);
+  if (first == 0xfc) return reader.little_endian(2);
+  if (first == 0xfd) return reader.little_endian(3);
+  return first == 0xfe ? reader.little_endian(8) : first;
+}
+
 std::string mysql_value_text(ParameterReader& reader, std::uint8_t type, bool is_unsigned) {
   constexpr std::uint8_t tiny = 1, small = 2, integer = 3, single = 4, twofold = 5, null = 6,
                          big = 8, medium = 9, year = 13;
@@ -28,15 +36,7 @@ std::string mysql_value_text(ParameterReader& reader, std::uint8_t type, bool is
   }
 
   // All other values follow their length.
-  std::uint64_t length = reader.little_endian(1);
-  if (length == 0xfc) {
-    length = reader.little_endian(2);
-  } else if (length == 0xfd) {
-    length = reader.little_endian(3);
-  } else if (length == 0xfe) {
-    length = reader.little_endian(8);
-  }
-  return std::string(reader.bytes(length));
+  return std::string(reader.bytes(take_integer(reader)));
 }
 
 /// Returns the values of a COM_STMT_EXECUTE. `rest` begins with the bitmap of nulls. A client sends
@@ -139,21 +139,9 @@ class MysqlProtocol final : public WireProtocol {
     const std::string_view unread = buffer.unread();
     if (unread.size() < header_bytes) return std::nullopt;
 
-    const auto byte = [&](std::size_t index) {
-      return std::size_t{static_cast<std::uint8_t>(unread[index])};
-    };
-    const std::size_t length = header_bytes + (byte(0) | byte(1) << 8 | byte(2) << 16);
+    const std::size_t length = header_bytes + ParameterReader(unread).little_endian(3);
     if (unread.size() < length) return std::nullopt;
     return Packet{unread[3], buffer.take(length).substr(header_bytes)};
-  }
-
-  /// Skips an integer whose first byte gives its length.
-  static void skip_integer(std::string_view& body) {
-    std::size_t length = 1;
-    if (body.starts_with('\xfc')) length = 3;
-    if (body.starts_with('\xfd')) length = 4;
-    if (body.starts_with('\xfe')) length = 9;
-    body.remove_prefix(std::min(length, body.size()));
   }
 
   WireRequest read_command(char command, std::string_view body) {
@@ -183,24 +171,22 @@ class MysqlProtocol final : public WireProtocol {
     if (response.is_error) response.text = body.substr(std::min(error_header_bytes, body.size()));
     if (!body.starts_with('\0')) return response;
 
-    body.remove_prefix(1);
+    ParameterReader reader(body.substr(1));
     if (!prepared.empty()) {
       if (statements_.size() >= statements_max) statements_.clear();
       // The id is followed by the numbers of columns and of parameters, in two bytes each.
-      const auto byte = [&](std::size_t index) {
-        return index < body.size() ? std::size_t{static_cast<std::uint8_t>(body[index])} : 0;
-      };
-      statements_[std::string(body.substr(0, statement_id_bytes))] = {prepared, byte(6) | byte(7)
-                                                                                              << 8};
+      const std::string id(reader.bytes(statement_id_bytes));
+      reader.bytes(2);
+      statements_[id] = {prepared, reader.little_endian(2)};
       return response;
     }
 
     // An OK packet holds the affected row count, the last inserted id, and then the status flags.
     // The lowest flag is SERVER_STATUS_IN_TRANS.
-    response.has_changed_data = !body.starts_with('\0');
-    skip_integer(body);
-    skip_integer(body);
-    is_in_transaction_ = !body.empty() && (body.front() & 1) != 0;
+    response.has_changed_data = !reader.rest().starts_with('\0');
+    take_integer(reader);
+    take_integer(reader);
+    is_in_transaction_ = (reader.little_endian(1) & 1) != 0;
     response.is_in_transaction = is_in_transaction_;
     return response;
   }

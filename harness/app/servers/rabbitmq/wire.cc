@@ -48,28 +48,6 @@ enum class AmqpMethod : std::uint32_t {
   tx_rollback_ok = method_id(90, 31),
 };
 
-/// Reads the fields of a frame. Beyond its end they are zero or empty.
-class AmqpFields {
- public:
-  explicit AmqpFields(std::string_view bytes) : rest_(bytes) {}
-
-  std::string_view bytes(std::uint64_t count) {
-    const std::string_view taken = rest_.substr(0, count);
-    rest_.remove_prefix(taken.size());
-    return taken;
-  }
-  std::uint64_t number(std::size_t width) {
-    std::uint64_t value = 0;
-    for (const char byte : bytes(width)) value = value << 8 | static_cast<std::uint8_t>(byte);
-    return value;
-  }
-  std::string short_string() { return std::string(bytes(number(1))); }
-  std::string_view rest() const { return rest_; }
-
- private:
-  std::string_view rest_;
-};
-
 /// A method, with its content if it has one.
 struct AmqpCommand {
   std::uint16_t channel = 0;
@@ -88,13 +66,14 @@ class AmqpCommandReader {
   std::optional<AmqpCommand> next() {
     constexpr std::size_t header_bytes = 7;
     while (buffer.unread().size() >= header_bytes) {
-      AmqpFields frame(buffer.unread());
-      const std::uint64_t type = frame.number(1);
-      const auto channel = static_cast<std::uint16_t>(frame.number(2));
-      const std::uint64_t size = frame.number(4);
+      ParameterReader frame(buffer.unread());
+      const std::uint64_t type = frame.big_endian(1);
+      const auto channel = static_cast<std::uint16_t>(frame.big_endian(2));
+      const std::uint64_t size = frame.big_endian(4);
       if (frame.rest().size() <= size) break;
       buffer.take(header_bytes + size + 1);
-      if (auto command = read_frame(type, channel, AmqpFields(frame.bytes(size)))) return command;
+      if (auto command = read_frame(type, channel, ParameterReader(frame.bytes(size))))
+        return command;
     }
     return std::nullopt;
   }
@@ -103,10 +82,10 @@ class AmqpCommandReader {
   enum FrameType : std::uint8_t { method_frame = 1, header_frame = 2, body_frame = 3 };
 
   std::optional<AmqpCommand> read_frame(std::uint64_t type, std::uint16_t channel,
-                                        AmqpFields payload) {
+                                        ParameterReader payload) {
     if (type == method_frame) {
       using enum AmqpMethod;
-      const auto method = static_cast<AmqpMethod>(payload.number(4));
+      const auto method = static_cast<AmqpMethod>(payload.big_endian(4));
       AmqpCommand command{channel, method, std::string(payload.rest())};
       if (method != publish && method != returned && method != deliver && method != get_ok)
         return command;
@@ -120,7 +99,7 @@ class AmqpCommandReader {
     AmqpCommand& command = found->second;
     if (type == header_frame) {
       payload.bytes(4);
-      command.body_bytes = payload.number(8);
+      command.body_bytes = payload.big_endian(8);
       command.properties = payload.rest();
       if (command.body_bytes > wire_message_bytes_max) buffer.give_up();
     } else {
@@ -195,12 +174,12 @@ class AmqpProtocol final : public WireProtocol {
   void read_request(const AmqpCommand& command) {
     using enum AmqpMethod;
     Channel& channel = channels_[command.channel];
-    AmqpFields fields(command.arguments);
+    ParameterReader fields(command.arguments);
     switch (command.method) {
       case connection_tune_ok: {
         fields.bytes(6);
         // The server closes the connection after two or three intervals of silence.
-        const Duration interval = static_cast<std::int64_t>(fields.number(2)) * 1s;
+        const Duration interval = static_cast<std::int64_t>(fields.big_endian(2)) * 1s;
         return add_request(nullptr, "connection.tune-ok")
             .events.push_back(
                 {.kind = Kind::configured, .timeout = 3 * interval, .heartbeat = interval});
@@ -208,8 +187,8 @@ class AmqpProtocol final : public WireProtocol {
       case qos:
         fields.bytes(4);
         return add_request(nullptr, "basic.qos")
-            .events.push_back(
-                {.kind = Kind::configured, .limit = static_cast<std::int64_t>(fields.number(2))});
+            .events.push_back({.kind = Kind::configured,
+                               .limit = static_cast<std::int64_t>(fields.big_endian(2))});
       case channel_close:
         add_request(nullptr, "channel.close").events = close(command.channel, "channel.close");
         return;
@@ -237,11 +216,11 @@ class AmqpProtocol final : public WireProtocol {
     }
   }
 
-  void read_declaration(Channel& channel, AmqpFields fields) {
+  void read_declaration(Channel& channel, ParameterReader fields) {
     enum : std::uint8_t { passive = 1, durable = 2, exclusive = 4, auto_delete = 8, no_wait = 16 };
     fields.bytes(2);
     QueueEvent event{Kind::declared, fields.short_string()};
-    const std::uint64_t flags = fields.number(1);
+    const std::uint64_t flags = fields.big_endian(1);
     if ((flags & durable) == 0) event.verb = "not durable";
     if ((flags & auto_delete) != 0) event.verb = "auto-delete";
     if ((flags & exclusive) != 0) event.verb = "exclusive";
@@ -255,14 +234,14 @@ class AmqpProtocol final : public WireProtocol {
     channel.declaration = event;
   }
 
-  void read_subscription(const AmqpCommand& command, Channel& channel, AmqpFields fields) {
+  void read_subscription(const AmqpCommand& command, Channel& channel, ParameterReader fields) {
     const bool is_get = command.method == AmqpMethod::get;
     fields.bytes(2);
     QueueEvent event{Kind::subscribed, fields.short_string(),
                      is_get ? "basic.get" : "basic.consume"};
     if (event.name.empty()) event.name = channel.last_queue;
     const std::string tag = is_get ? "" : fields.short_string();
-    const std::uint64_t flags = fields.number(1);
+    const std::uint64_t flags = fields.big_endian(1);
     event.needs_no_ack = (flags & (is_get ? 1 : 2)) != 0;
     const bool waits = is_get || (flags & 8) == 0;
 
@@ -274,7 +253,7 @@ class AmqpProtocol final : public WireProtocol {
         .events.push_back(event);
   }
 
-  void read_publish(const AmqpCommand& command, Channel& channel, AmqpFields fields) {
+  void read_publish(const AmqpCommand& command, Channel& channel, ParameterReader fields) {
     fields.bytes(2);
     const std::string exchange = fields.short_string();
     const std::string routing_key = fields.short_string();
@@ -294,9 +273,9 @@ class AmqpProtocol final : public WireProtocol {
                               .is_transient = !is_persistent_in_amqp(command.properties)});
   }
 
-  void read_ack(const AmqpCommand& command, Channel& channel, AmqpFields fields) {
-    const std::uint64_t tag = fields.number(8);
-    const std::uint64_t flags = fields.number(1);
+  void read_ack(const AmqpCommand& command, Channel& channel, ParameterReader fields) {
+    const std::uint64_t tag = fields.big_endian(8);
+    const std::uint64_t flags = fields.big_endian(1);
     const bool is_reject = command.method == AmqpMethod::reject;
     const bool is_multiple = !is_reject && (flags & 1) != 0;
 
@@ -371,7 +350,7 @@ class AmqpProtocol final : public WireProtocol {
   void read_response(const AmqpCommand& command) {
     using enum AmqpMethod;
     Channel& channel = channels_[command.channel];
-    AmqpFields fields(command.arguments);
+    ParameterReader fields(command.arguments);
     const std::string key = key_of(command.channel);
     switch (command.method) {
       case queue_declare_ok:
@@ -399,9 +378,9 @@ class AmqpProtocol final : public WireProtocol {
       case deliver: return read_delivery(command, channel, fields);
       case ack:
       case nack: {
-        const std::uint64_t tag = fields.number(8);
+        const std::uint64_t tag = fields.big_endian(8);
         const bool is_nack = command.method == nack;
-        return confirm(command.channel, tag, (fields.number(1) & 1) != 0,
+        return confirm(command.channel, tag, (fields.big_endian(1) & 1) != 0,
                        is_nack ? "basic.nack" : "basic.ack", is_nack);
       }
       case tx_commit_ok:
@@ -422,13 +401,13 @@ class AmqpProtocol final : public WireProtocol {
     }
   }
 
-  void read_delivery(const AmqpCommand& command, Channel& channel, AmqpFields fields) {
+  void read_delivery(const AmqpCommand& command, Channel& channel, ParameterReader fields) {
     const bool is_pushed = command.method == AmqpMethod::deliver;
     const auto consumer = channel.consumers.find(is_pushed ? fields.short_string() : "");
     const QueueEvent& subscription =
         consumer == channel.consumers.end() ? channel.last_subscription : consumer->second;
-    const std::uint64_t tag = fields.number(8);
-    const bool is_redelivered = (fields.number(1) & 1) != 0;
+    const std::uint64_t tag = fields.big_endian(8);
+    const bool is_redelivered = (fields.big_endian(1) & 1) != 0;
     if (!subscription.needs_no_ack) channel.unacknowledged.insert(tag);
 
     const std::string verb = is_pushed ? "basic.deliver" : "basic.get";
@@ -456,12 +435,12 @@ class AmqpProtocol final : public WireProtocol {
 }  // namespace
 
 bool is_persistent_in_amqp(std::string_view properties) {
-  AmqpFields fields(properties);
-  const std::uint64_t flags = fields.number(2);
-  if ((flags & 0x8000) != 0) fields.short_string();           // content-type
-  if ((flags & 0x4000) != 0) fields.short_string();           // content-encoding
-  if ((flags & 0x2000) != 0) fields.bytes(fields.number(4));  // headers
-  return (flags & 0x1000) != 0 && fields.number(1) == 2;
+  ParameterReader fields(properties);
+  const std::uint64_t flags = fields.big_endian(2);
+  if ((flags & 0x8000) != 0) fields.short_string();               // content-type
+  if ((flags & 0x4000) != 0) fields.short_string();               // content-encoding
+  if ((flags & 0x2000) != 0) fields.bytes(fields.big_endian(4));  // headers
+  return (flags & 0x1000) != 0 && fields.big_endian(1) == 2;
 }
 
 std::unique_ptr<WireProtocol> make_amqp_protocol(bool) { return std::make_unique<AmqpProtocol>(); }

@@ -5,7 +5,6 @@
 // /config reports the level NONE.
 #pragma once
 
-#include <optional>
 #include <span>
 #include "harness/app/dependencies/built_in.h"
 #include "harness/app/protocols/http_reader.h"

@@ -34,13 +34,15 @@ struct Bills {
   explicit Bills(Guarantee guarantee = Guarantee::at_least_once)
       : program(program_with(guarantee)) {}
 
-  void learn(Excuse event, const Records& written) {
+  void learn(Excuse event, const Records& written, bool has_failed_call = false) {
     AppTrace control = trace_with(program, written);
     if (event == Excuse::redelivery) {
       control.starts.emplace_back();
       control.logs.push_back(std::make_shared<RedeliveringLog>());
     }
-    learn_from_control(control, event, expectation);
+    if (has_failed_call) control.calls.push_back({.kind = &request_kinds::http_write, .error = "503"});
+    controls.add(control, event);
+    expectation.varying = controls.varying();
   }
 
   AppOutcome outcome_of(const Records& written) const {
@@ -50,6 +52,7 @@ struct Bills {
   Program program;
   Expectation expectation =
       expectation_of(program, trace_with(program, {bill(0), bill(1), bill(2)}));
+ ControlRuns controls{expectation};
 };
 
 }  // namespace
@@ -98,8 +101,43 @@ TEST_CASE("control runs: a redelivery excuses the member that it changes, and no
 TEST_CASE("control runs: a value that a restart changes in other records is lost state") {
   Bills test;
   const Records forgetful{bill(0), bill(1, 1, 0), bill(2, 1, 0)};
-  test.learn(Excuse::redelivery, forgetful);
+  // A count in memory also grows if an input comes twice.
+ test.learn(Excuse::delay, {bill(0), bill(1, 1, 6), bill(2, 1, 6)});
+ test.learn(Excuse::redelivery, forgetful);
   CHECK(test.outcome_of(forgetful) == AppOutcome::broken);
+}
+
+TEST_CASE("control runs: the report of a failed call does not stand for its record") {
+  Bills test;
+  const Records reported{bill(0), {"out", "key-1", R"({"order":"id0001","error":503})"}, bill(2)};
+  test.learn(Excuse::delay, reported, /*has_failed_call=*/true);
+  test.learn(Excuse::delay, {bill(0), bill(1, 2, 6), bill(2)}, /*has_failed_call=*/true);
+  CHECK(test.outcome_of({bill(0), bill(1, 3), bill(2)}) == AppOutcome::held);
+  CHECK(test.outcome_of(reported) == AppOutcome::broken);
+}
+
+TEST_CASE("control runs: a record with an excused value must still keep its order") {
+  Bills test;
+  const auto of_one_key = [](Records records) {
+    for (WrittenRecord& record : records) record.key = "key";
+    return records;
+  };
+  test.program.ordered = true;
+  test.expectation =
+      expectation_of(test.program, trace_with(test.program, of_one_key({bill(0), bill(1)})));
+  test.learn(Excuse::redelivery, of_one_key({bill(0), bill(1, 2)}));
+  CHECK(test.outcome_of(of_one_key({bill(0, 2), bill(1)})) == AppOutcome::held);
+  CHECK(test.outcome_of(of_one_key({bill(1), bill(0, 2)})) == AppOutcome::broken);
+}
+
+TEST_CASE("excuses: the words of a record that cannot be read name no key") {
+  const Program program = program_with(Guarantee::last_value);
+  AppTrace trace = trace_with(program, {{"out", "key-1", "5"}, {"out", "key-2", "4"}});
+  for (FedRecord& input : trace.input) input.value = "{}";
+  trace.input[1].value = "{ key-2";
+  trace.disturbance.bad_input = 1;
+  const AppTrace baseline = trace_with(program, {{"out", "key-1", "5"}, {"out", "key-2", "5"}});
+  CHECK(verdict_on(trace, expectation_of(program, baseline)).outcome == AppOutcome::broken);
 }
 
 TEST_CASE("control runs: exactly-once and last-value accept a delay, and no redelivery") {

@@ -4,6 +4,7 @@
 #include "catch2.h"
 #include "harness/app/check/time_skip.h"
 #include "traces.h"
+#include "harness/app/check/progress.h"
 
 namespace faultline::harness {
 namespace {
@@ -100,6 +101,23 @@ TEST_CASE(
       RC_ASSERT(step == Duration{});
     if (now - killed > 15min) RC_ASSERT(step > Duration{});
   }));
+}
+
+TEST_CASE("progress: a write counts although its commit waits, but only one for each input") {
+  const Expectation expectation = expecting(Guarantee::at_least_once);
+  AppTrace trace = trace_with(expectation.program, {});
+  trace.progress.acknowledged = 0;
+  ProgressMonitor monitor(trace, expectation);
+  monitor.tick(Time(1s), true, false);
+
+  for (Time now = Time(10s); now <= Time(100s); now += 10s) {
+    trace.calls.push_back({.kind = &request_kinds::sql_write,
+                           .data = std::to_string(trace.calls.size()),
+                           .responded = now,
+                           .has_changed_data = true});
+    monitor.tick(now, true, false);
+  }
+  CHECK(trace.last_progress == Time(input_count * 10s));
 }
 
 }  // namespace faultline::harness
