@@ -139,8 +139,9 @@ std::optional<Variations> variations_that_matter(const Scenario& fault_free,
   OrFailure<Traces> usual = run_baseline(fault_free, draft);
   if (!usual) return std::nullopt;
   bool has_run_all = true;
- const auto differs = [&](OrFailure<Traces> other) { has_run_all = has_run_all && other;
- AppTrace same = (*usual)[index];
+  const auto differs = [&](OrFailure<Traces> other) {
+    has_run_all = has_run_all && other;
+    AppTrace same = (*usual)[index];
     return other && !compare(draft.expectations[index].program, (*other)[index], same);
   };
 
@@ -148,11 +149,12 @@ std::optional<Variations> variations_that_matter(const Scenario& fault_free,
   restarted.varies_start = true;
   RunSetting untimed = draft;
   for (Expectation& expectation : untimed.expectations) expectation.timing = {};
-  const Variations found{.date = differs(run_baseline(fault_free, draft, baseline_seed, other_date)),
-                    .start = differs(run_baseline(fault_free, restarted)),
-                    .schedule = differs(run_baseline(fault_free, draft, baseline_seed + 1)) ||
-                                differs(run_baseline(with_slower_input(fault_free), untimed))};
- return has_run_all || found != Variations() ? std::optional(found) : std::nullopt;
+  const Variations found{
+      .date = differs(run_baseline(fault_free, draft, baseline_seed, other_date)),
+      .start = differs(run_baseline(fault_free, restarted)),
+      .schedule = differs(run_baseline(fault_free, draft, baseline_seed + 1)) ||
+                  differs(run_baseline(with_slower_input(fault_free), untimed))};
+  return has_run_all || found != Variations() ? std::optional(found) : std::nullopt;
 }
 
 BaselineFailure explain_difference(BaselineFailure failure, const Scenario& fault_free,
@@ -160,7 +162,8 @@ BaselineFailure explain_difference(BaselineFailure failure, const Scenario& faul
   const Program& program = draft.expectations[index].program;
   const Variations found = variations_that_matter(fault_free, draft, index).value_or(Variations());
   // A command may see the files of only one instance.
- if (program.count == 1 || found != Variations{.schedule = true} || std::ranges::any_of(program.writes, &IoChannel::is_command))
+  if (program.count == 1 || found != Variations{.schedule = true} ||
+      std::ranges::any_of(program.writes, &IoChannel::is_command))
     return with_variations(std::move(failure), found, false);
 
   Scenario alone = fault_free;
@@ -315,19 +318,20 @@ OrFailure<Prepared> prepare_turns(Scenario fault_free, Prepared plain, const OnS
 Prepared prepare_controls(const Scenario& fault_free, Prepared plain, const OnStatus& on_status) {
   RunSetting setting = plain.setting();
   setting.on_status = on_status;
-  std::vector<ControlRuns> controls(setting.expectations.begin(), setting.expectations.end());
+
+  std::vector<Expectation> learned = setting.expectations;
   for (const Expectation& usual : setting.expectations) {
     for (const auto& [event, run] :
          control_runs({fault_free, usual.program, *usual.baseline, usual})) {
       const auto learn = [&](Run&, const RunEnd& end) {
         for (std::size_t index = 0; index < end.applications.size() && !end.failure; ++index)
-          controls[index].add(end.applications[index].trace, event);
+          learn_from_control(end.applications[index].trace, event, learned[index]);
       };
       run_applications(sample(scenario_of(run, fault_free), run.seed), setting, {}, learn);
     }
   }
-  for (std::size_t index = 0; index < controls.size(); ++index)
-    plain.baselines[index].expectation.varying = controls[index].varying();
+  for (std::size_t index = 0; index < learned.size(); ++index)
+    plain.baselines[index].expectation.varying = learned[index].varying;
   return plain;
 }
 

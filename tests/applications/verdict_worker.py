@@ -1,6 +1,8 @@
 """Programs on which a verdict or a cause can go wrong. The first argument chooses one."""
 
+import contextlib
 import http.server
+import itertools
 import json
 import os
 import socket
@@ -26,8 +28,8 @@ def consume(handle):
             consumer.commit(record, asynchronous=False)
 
 
-def post(body):
-    urllib.request.urlopen("http://pay:80/charges", body).close()
+def post(body, timeout=None):
+    urllib.request.urlopen("http://pay:80/charges", body, timeout).close()
 
 
 def attempts():
@@ -45,6 +47,32 @@ def durations():
         began = time.monotonic()
         post(order.encode())
         return {"order": order, "took": (time.monotonic() - began) // 2}
+
+    consume(handle)
+
+
+def retries():
+    def handle(_, order):
+        for attempt in itertools.count(1):
+            with contextlib.suppress(OSError):
+                return post(order.encode()) or {"order": order, "attempt": attempt}
+
+    consume(handle)
+
+
+def guesses():
+    producer = confluent_kafka.Producer(KAFKA)
+
+    def handle(_, order):
+        total = 119
+        try:
+            post(order.encode(), timeout=2)
+        except OSError as error:
+            print("INFO no error can stop this", f"\nWARN no tax: {error}", file=sys.stderr)
+            total = 500
+        invoice = json.dumps({"order": order, "total": total})
+        producer.produce("out", invoice, on_delivery=lambda error, _: error and os._exit(1))
+        producer.flush()
 
     consume(handle)
 

@@ -19,10 +19,18 @@ class Verdicts(InFolder):
     def test_an_attempt_number_and_a_duration_are_excused_and_counted(self):
         for name, kind, member in (
             ("attempts", "kill", "/attempt"),
+            ("retries", "error-response", "/attempt"),
             ("durations", "late-response", "/took"),
         ):
             result = self.app(NO_FAILURE, *PRINTS, "--faults", kind, *PAYS, *WORKER, name)
             self.assertTrue(any(one.endswith(member) for one in result["excuses"]), result["text"])
+
+    def test_a_guess_after_an_error_is_a_wrong_value(self):
+        options = ("--reads", "in", "--writes", "out", *PAYS, "--faults", "error-response")
+        failure = self.app(1, *options, *WORKER, "guesses")["failure"]
+        self.assertIn("a wrong value in /total", failure["impact"])
+        self.assertNotIn("even in the baseline", failure["cause"])
+        self.assertIn("WARN no tax", failure["first_error_line"])
 
     def test_lost_state_is_a_wrong_value_and_no_loss(self):
         result = self.app(1, *PRINTS, "--faults", "kill", *WORKER, "forgets")

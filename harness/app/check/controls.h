@@ -1,6 +1,9 @@
-// A control run has one harmless event: a delay, which also changes the order of the partitions, or
-// a redelivery. A member that it changes, such as an age or the number of an attempt, may change
-// under any fault. Pure.
+// A control run has one harmless event: a delay, which also changes the order of the partitions, a
+// redelivery, or an error after which the program repeats its call. A member that it changes, such
+// as an age or the number of an attempt, may change under any fault. Pure.
+//
+// Work that is done again may also be done wrongly, as when a row stays "pending" or a count in
+// memory begins anew. So such a run excuses only values that grow.
 //
 // Exactly-once and last-value forbid a redelivery to show. They accept only a delay in which
 // nothing was repeated or failed, and only of one instance, whose values no race can change.
@@ -10,23 +13,10 @@
 
 namespace faultline::harness {
 
-class ControlRuns {
- public:
-  /// Requires: the argument outlives this object.
-  explicit ControlRuns(const Expectation& expectation) : expectation_(expectation) {}
+/// Adds the members that `control` has changed to Expectation::varying. `event` is what it had.
+void learn_from_control(const AppTrace& control, Excuse event, Expectation& expectation);
 
-  /// `event` is what the run had.
-  void add(const AppTrace& control, Excuse event);
-  /// Returns Expectation::varying.
-  std::map<OutputMember, Excuse> varying() const;
-
- private:
-  const Expectation& expectation_;
-  std::map<OutputMember, Excuse> changed_;
-  // The numbers that a restart has lowered in records which were not redelivered, and those that
-  // any other event has lowered.
-  std::set<OutputMember> reset_;
-  std::set<OutputMember> lowered_;
-};
+/// Returns nothing unless control runs have changed each member of the mismatch in such a way.
+std::optional<Excuse> excuse_of_controls(const Mismatch& one, const Expectation& expectation);
 
 }  // namespace faultline::harness

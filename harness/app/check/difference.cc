@@ -4,6 +4,7 @@
 
 #include <fmt/ranges.h>
 #include "base/check.h"
+#include "harness/app/check/controls.h"
 #include "harness/app/check/disturbance.h"
 
 namespace faultline::harness {
@@ -173,14 +174,9 @@ class Excuser {
   }
 
   std::optional<Excuse> by_control_run(Mismatch& one) {
-    std::optional<Excuse> excuse;
-    for (const std::string& member : one.members) {
-      const auto found = expectation_.varying.find({one.record().topic, member});
-      if (found == expectation_.varying.end()) return std::nullopt;
-      excuse = std::max(excuse, std::optional(found->second));
-    }
+    const std::optional<Excuse> excuse = excuse_of_controls(one, expectation_);
     ENSURE(excuse != Excuse::redelivery || guarantee_ == Guarantee::at_least_once);
-    one.subject = fmt::format("{}", fmt::join(one.members, ", "));
+    if (excuse) one.subject = fmt::format("{}", fmt::join(one.members, ", "));
     return excuse;
   }
 

@@ -62,7 +62,7 @@ void DisturbedRun::find_affected() {
   if (!disturbance_.affects_key) return;
 
   const FedRecord* bad = bad_input_in(trace_);
- for (const auto& [member, value] : members_of({"", "", bad != nullptr ? bad->value : ""})) {
+  for (const auto& [member, value] : members_of({"", "", bad != nullptr ? bad->value : ""})) {
     const auto names_key = [&](const FedRecord& one) {
       const std::map<std::string, std::string> members = members_of({"", "", one.value});
       return one.inputs.empty() || !members.contains(member) ||
@@ -73,8 +73,7 @@ void DisturbedRun::find_affected() {
   }
 
   for (const auto& [input, key] : ids.keys) {
-    if (!ids.keyless.contains(input) && affected_keys_.contains(key))
-      affected_.insert(input);
+    if (!ids.keyless.contains(input) && affected_keys_.contains(key)) affected_.insert(input);
   }
 }
 

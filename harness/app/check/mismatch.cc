@@ -156,7 +156,8 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
   const std::vector<OutputRecord> confirmed =
       confirms ? confirmed_records(trace, expectation) : std::vector<OutputRecord>();
   const std::vector<OutputRecord>& required = confirms ? confirmed : expectation.records;
-  checkers::OutputDifference records = confirms
+  checkers::OutputDifference records =
+      confirms
           ? compare_confirmed(trace, expectation, required)
           : compare_output({program.guarantee, program.ordered, required, required}, trace.output);
 

@@ -40,7 +40,7 @@ void ProgressMonitor::tick(Time now, bool can_serve, bool has_all_output) {
 
   const bool has_output = has_new_output();
   const bool has_written = has_new_write();
- const bool has_advanced = has_taken_input() || has_output || has_written;
+  const bool has_advanced = has_taken_input() || has_output || has_written;
   const bool is_waiting = has_input_waiting(trace_, expectation_);
   const bool has_new_work = !std::exchange(had_input_waiting_, is_waiting) && is_waiting;
   if (!is_waiting || has_new_work) backlog_since_ = now;

@@ -28,7 +28,7 @@ class ProgressMonitor {
   bool has_work(Time now, bool has_all_output) const;
   bool has_new_output();
   bool has_new_write();
- bool has_taken_input();
+  bool has_taken_input();
 
   const AppTrace& trace_;
   ProgressTrace& own_;
@@ -38,7 +38,7 @@ class ProgressMonitor {
   std::set<std::string> output_ids_;
   std::set<std::string> confirmed_ids_;
   std::set<std::size_t> inputs_with_output_;
-  std::set<std::size_t> writes_;  // Their hashes.
+  std::set<std::size_t> writes_;          // Their hashes.
   std::vector<std::size_t> open_writes_;  // Indices into AppTrace::calls.
   std::size_t calls_read_ = 0;
   std::size_t outputs_read_ = 0;

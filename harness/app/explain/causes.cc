@@ -218,7 +218,8 @@ FoundCause first_match(std::span<const CauseRow> rows, Symptom symptom, const St
       rest = first_match(rows, symptom == Symptom::blocked ? Symptom::stall : symptom, others,
                          baseline, words)
                  .explanation.text;
- if (rest.empty()) rest = "it never wrote " + words.it; }
+      if (rest.empty()) rest = "it never wrote " + words.it;
+    }
     found.text = sentence_of(row, matcher, run, words, rest);
     for (const auto& [wanted, step] : matcher.matched) {
       if (step->request != nullptr) found.witness.push_back(step->request);

@@ -189,7 +189,7 @@ class VerdictReporter {
                        share_of(changed.size()), is_last_value() ? "ended with" : "had", members,
                        key, quoted_bytes(first.written->id, changed_bytes_shown),
                        quoted_bytes(first.expected->id, changed_bytes_shown)),
-           explained(first.written, follower().explain_wrong(*first.written)));
+           explained(first.written, follower().explain_wrong(*first.written, &*first.expected)));
   }
 
   void report_surplus() {

@@ -221,7 +221,8 @@ Explanation RecordFollower::explain_disorder(const OutputRecord& record) const {
   return cause_of(Symptom::disorder, follow(with_input(record)));
 }
 
-Explanation RecordFollower::explain_wrong(const OutputRecord& record) const {
+Explanation RecordFollower::explain_wrong(const OutputRecord& record,
+                                          const OutputRecord* usual) const {
   std::vector<std::set<std::size_t>> groups = attribution_.inputs_like(record);
   groups.emplace(groups.begin(), record.inputs.begin(), record.inputs.end());
   bool is_any_traceable = false;
@@ -234,14 +235,18 @@ Explanation RecordFollower::explain_wrong(const OutputRecord& record) const {
   }
 
   for (const std::shared_ptr<ServerLog>& log : run_.logs) {
-    const auto [usual, steps] = log->steps_of_key(run_, baseline_, record);
+    const auto [earlier, steps] = log->steps_of_key(run_, baseline_, record);
     if (steps.empty()) continue;
-    Explanation found = find_cause(Symptom::wrong_value, steps, usual, {}).explanation;
-    found.history = side_by_side("the key " + quoted_bytes(record.key), usual, steps);
+    Explanation found = find_cause(Symptom::wrong_value, steps, earlier, {}).explanation;
+    found.history = side_by_side("the key " + quoted_bytes(record.key), earlier, steps);
     return found;
   }
 
-  if (!record.inputs.empty()) return cause_of(Symptom::wrong_value, follow(with_input(record)));
+  if (!record.inputs.empty()) {
+    Histories histories = follow(with_input(record));
+    if (usual != nullptr) histories.baseline = follow(with_input(*usual)).baseline;
+    return cause_of(Symptom::wrong_value, std::move(histories));
+  }
   if (is_any_traceable) return {};
   return {fmt::format(
       "the cause is not known, because the writes to {} cannot be traced to their inputs",

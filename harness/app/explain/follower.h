@@ -25,7 +25,9 @@ class RecordFollower {
   Explanation explain_disorder(const checkers::OutputRecord& record) const;
   /// Explains a wrong value, or a record that should not exist. It looks for an input of that
   /// record whose write has taken effect less or more often than in the baseline.
-  Explanation explain_wrong(const checkers::OutputRecord& record) const;
+  /// `usual` is what the baseline has in its place, if that is known.
+  Explanation explain_wrong(const checkers::OutputRecord& record,
+                            const checkers::OutputRecord* usual = nullptr) const;
 
  private:
   struct Histories;

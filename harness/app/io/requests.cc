@@ -84,7 +84,7 @@ class RequestWriter : public InputWriter {
     const bool is_failing =
         !failure.empty() && !(may_be_refused && requests.refused.contains(input.number));
     // A request that fails during an outage is rightly refused, and no sign of a stall.
- const bool had_outage = std::ranges::any_of(
+    const bool had_outage = std::ranges::any_of(
         trace.outages, [&](const Outage& one) { return one.to + outage_tick >= call.sent; });
     requests.is_waiting = is_failing && !had_outage;
     requests.failed_in_row = requests.is_waiting ? requests.failed_in_row + 1 : 0;

@@ -20,9 +20,8 @@ std::string option_that_provides(const std::string& address) {
   const bool has_port = address.find(':') != std::string::npos;
   const ServerKind* kind = usual_server_at(address);
   if (kind == nullptr)
-    return fmt::format(
-        "--with http://{0}, --with {1}://{0}, --broker-address {0} or --with FILE",
-        has_port ? address : address + ":PORT", scheme_of(*server_kinds().front()));
+    return fmt::format("--with http://{0}, --with {1}://{0}, --broker-address {0} or --with FILE",
+                       has_port ? address : address + ":PORT", scheme_of(*server_kinds().front()));
   if (kind->cluster != nullptr) return "--broker-address " + address + (has_port ? "" : ":PORT");
   return fmt::format("--with {}://{}", scheme_of(*kind), address);
 }

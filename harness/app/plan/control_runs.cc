@@ -5,12 +5,14 @@
 namespace faultline::harness {
 namespace {
 
-/// Returns the moment before the program's most important write, which may be its commit.
-std::optional<Moment> before_write(const AppTrace& baseline) {
+/// Returns the moment before the program's most important write, which may be its commit, or that
+/// after its fetch.
+std::optional<Moment> moment_at(Purpose purpose, const AppTrace& baseline) {
+  const bool is_after = purpose == Purpose::fetch;
   for (const RequestKind* request : all_request_kinds()) {
     for (const auto& [moment, times] : baseline.moments) {
-      if (request->purpose == Purpose::write && moment.first == request->before.name)
-        return Moment{request, false, moment.second};
+      if (request->purpose == purpose && moment.first == request->after.name)
+        return Moment{request, is_after, moment.second};
     }
   }
   return std::nullopt;
@@ -27,22 +29,29 @@ std::vector<std::pair<Excuse, PlannedRun>> control_runs(const FaultSetting& sett
   };
 
   const bool accepts_redelivery = setting.program.guarantee == checkers::Guarantee::at_least_once;
-  if (const std::optional<Moment> before = before_write(setting.baseline)) {
-    // No timeout of the client expires in the first delay, and most do in the second.
-    const FaultMaker make(*before);
+  for (const Purpose purpose : {Purpose::fetch, Purpose::write}) {
+    const std::optional<Moment> moment = moment_at(purpose, setting.baseline);
+    if (!moment || moment->times_in(setting.baseline) == nullptr) continue;
+    // No timeout of the broker's client expires in the first delay, and most do in the second.
+    const FaultMaker make(*moment);
     const Duration harmless =
         std::min(setting.baseline.client.timeouts.shortest / 3, short_fault_time / 2);
     for (const Duration length : {harmless, late_by})
-      add(Excuse::delay, FaultCategory::pause, *before,
+      add(Excuse::delay, FaultCategory::pause, *moment,
           make.lasting(FaultKind::pause, actor,
                        std::chrono::ceil<std::chrono::milliseconds>(length)));
-    if (accepts_redelivery) {
-      const Moment after{before->request, true, before->server};
-      add(Excuse::delay, FaultCategory::late_response, after,
-          FaultMaker::with_latency(FaultMaker(after).fault(FaultKind::late_response, actor),
-                                   late_by));
-      add(Excuse::redelivery, FaultCategory::kill, *before, make.fault(FaultKind::kill, actor));
-    }
+    if (accepts_redelivery && purpose == Purpose::write)
+      add(Excuse::redelivery, FaultCategory::kill, *moment, make.fault(FaultKind::kill, actor));
+  }
+
+  // The program itself repeats a call to a server, so it may count those attempts.
+  for (const auto& [reached, times] : setting.baseline.moments) {
+    const RequestKind* request = kind_with_probe(reached.first);
+    if (!accepts_redelivery || request == nullptr || reached.second.empty()) continue;
+    const Moment moment{request, reached.first == request->after.name, reached.second};
+    const std::vector<FaultForm> errors = forms_of(FaultCategory::error_response, moment, setting);
+    if (!moment.is_after && !errors.empty())
+      add(Excuse::redelivery, FaultCategory::error_response, moment, errors.front().front());
   }
 
   if (accepts_redelivery && has_changeable_input(setting))

@@ -111,11 +111,14 @@ void Instances::on_line(const ProgramNode& node, sim::process::Output output,
 void Instances::note_error(std::string_view line) {
   constexpr std::size_t lines_max = 100;
   constexpr std::size_t line_bytes_max = 200;
-  static const RE2 error(R"((Error|Exception)\b|\b(?i:error|fatal|panic|failed)\b|^%[0-3]\|)",
-                         RE2::Latin1);
+  static const RE2 error(
+      R"((Error|Exception|WARN|WARNING)\b|\b(?i:error|fatal|panic|failed)\b|^%[0-3]\|)",
+      RE2::Latin1);
+  static const RE2 harmless(R"(\b(INFO|DEBUG|TRACE)\b|level"?[=:] ?"?(info|debug))", RE2::Latin1);
   std::vector<ErrorLine>& known = trace_.error_lines;
   if (known.size() == lines_max || line.starts_with(' ') || line.starts_with('\t') ||
-      !RE2::PartialMatch({line.data(), line.size()}, error))
+      !RE2::PartialMatch({line.data(), line.size()}, error) ||
+      RE2::PartialMatch({line.data(), line.size()}, harmless))
     return;
 
   ErrorLine found{one_line(line, line_bytes_max), one_line(line, line_bytes_max),

@@ -20,8 +20,11 @@ struct WaitLimits {
   Duration silent_start{};
 };
 
-/// An output, and the name of a member of its records.
-using OutputMember = std::pair<std::string, std::string>;
+/// How a control run has changed a member (check/controls.h).
+struct MemberChange {
+  Excuse excuse;
+  bool may_only_grow;
+};
 
 struct Expectation {
   /// What is known about the output. Only the last value gives a run a verdict.
@@ -53,8 +56,8 @@ struct Expectation {
 
   InputProgress progress{};    // How far the program gets with its input.
   std::size_t batch_size = 0;  // The most input records that it holds back, or 0.
-  /// The members that a control run has changed (check/controls.h).
-  std::map<OutputMember, Excuse> varying{};
+  /// The key is an output, and the name of a member of its records.
+  std::map<std::pair<std::string, std::string>, MemberChange> varying{};
   bool exits = false;
   bool is_endless = false;  // It is a producer that never stops confirming records.
 

@@ -34,15 +34,15 @@ struct Bills {
   explicit Bills(Guarantee guarantee = Guarantee::at_least_once)
       : program(program_with(guarantee)) {}
 
-  void learn(Excuse event, const Records& written, bool has_failed_call = false) {
+  void learn(Excuse event, const Records& written, const std::deque<ServerCall>& calls = {}) {
     AppTrace control = trace_with(program, written);
-    if (event == Excuse::redelivery) {
+    control.calls = calls;
+    if (event == Excuse::redelivery && calls.empty()) {
       control.starts.emplace_back();
       control.logs.push_back(std::make_shared<RedeliveringLog>());
     }
-    if (has_failed_call) control.calls.push_back({.kind = &request_kinds::http_write, .error = "503"});
-    controls.add(control, event);
-    expectation.varying = controls.varying();
+    expectation.baseline = &baseline;
+    learn_from_control(control, event, expectation);
   }
 
   AppOutcome outcome_of(const Records& written) const {
@@ -50,9 +50,8 @@ struct Bills {
   }
 
   Program program;
-  Expectation expectation =
-      expectation_of(program, trace_with(program, {bill(0), bill(1), bill(2)}));
- ControlRuns controls{expectation};
+  AppTrace baseline = trace_with(program, {bill(0), bill(1), bill(2)});
+  Expectation expectation = expectation_of(program, baseline);
 };
 
 }  // namespace
@@ -98,22 +97,34 @@ TEST_CASE("control runs: a redelivery excuses the member that it changes, and no
   CHECK(test.outcome_of({bill(0), bill(1)}) == AppOutcome::broken);
 }
 
-TEST_CASE("control runs: a value that a restart changes in other records is lost state") {
+TEST_CASE("control runs: work that is done again excuses only values that grow") {
   Bills test;
   const Records forgetful{bill(0), bill(1, 1, 0), bill(2, 1, 0)};
+  const Records unfinished{bill(0), {"out", "key-1", R"({"order":"id0001","attempt":2})"}, bill(2)};
   // A count in memory also grows if an input comes twice.
- test.learn(Excuse::delay, {bill(0), bill(1, 1, 6), bill(2, 1, 6)});
- test.learn(Excuse::redelivery, forgetful);
+  for (const Records& written :
+       {Records{bill(0), bill(1, 1, 6), bill(2, 1, 6)}, forgetful, unfinished})
+    test.learn(Excuse::redelivery, written);
+  CHECK(test.outcome_of({bill(0), bill(1), bill(2, 1, 7)}) == AppOutcome::held);
   CHECK(test.outcome_of(forgetful) == AppOutcome::broken);
+  CHECK(test.outcome_of(unfinished) == AppOutcome::broken);
 }
 
-TEST_CASE("control runs: the report of a failed call does not stand for its record") {
+TEST_CASE("control runs: an error excuses a value only if the program repeats its call") {
   Bills test;
-  const Records reported{bill(0), {"out", "key-1", R"({"order":"id0001","error":503})"}, bill(2)};
-  test.learn(Excuse::delay, reported, /*has_failed_call=*/true);
-  test.learn(Excuse::delay, {bill(0), bill(1, 2, 6), bill(2)}, /*has_failed_call=*/true);
-  CHECK(test.outcome_of({bill(0), bill(1, 3), bill(2)}) == AppOutcome::held);
-  CHECK(test.outcome_of(reported) == AppOutcome::broken);
+  const ServerCall lookup{
+      .kind = &request_kinds::http_read, .text = "GET /tax", .responded = Time()};
+  ServerCall refused = lookup;
+  refused.error = "status 503";
+  test.baseline.calls = {lookup, lookup};
+  const Records changed{bill(0), bill(1, 2), bill(2)};
+
+  test.learn(Excuse::redelivery, changed, {refused, lookup});
+  test.learn(Excuse::redelivery, {bill(0), bill(1, 2), bill(1), bill(2)},
+             {refused, lookup, lookup});
+  CHECK(test.outcome_of(changed) == AppOutcome::broken);
+  test.learn(Excuse::redelivery, changed, {refused, lookup, lookup});
+  CHECK(test.outcome_of(changed) == AppOutcome::held);
 }
 
 TEST_CASE("control runs: a record with an excused value must still keep its order") {

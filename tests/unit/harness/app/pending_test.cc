@@ -2,9 +2,9 @@
 #include <rapidcheck.h>
 
 #include "catch2.h"
+#include "harness/app/check/progress.h"
 #include "harness/app/check/time_skip.h"
 #include "traces.h"
-#include "harness/app/check/progress.h"
 
 namespace faultline::harness {
 namespace {
