@@ -13,6 +13,7 @@ import unittest
 
 import unprivileged
 from app_program import PROGRAM, PYTHON, InFolder
+from contract import FOLDERS
 
 WORKER = pathlib.Path(__file__).resolve().with_name("project_worker.py")
 DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs/applications"
@@ -111,7 +112,8 @@ class Compose(InProject):
         ):
             self.assertIn(word, text)
         self.assertNotRegex(text, "secret|from-the-env-file|missing.env")
-        self.assertIn("nats://broker:4222", self.draft("--profile", "extra")[0])
+        if "nats" in FOLDERS:
+            self.assertIn("nats://broker:4222", self.draft("--profile", "extra")[0])
 
     def test_a_login_is_escaped_for_its_url(self):
         login = """{POSTGRES_USER: "a'b@c", POSTGRES_DB: "50%41,$$x"}"""

@@ -91,7 +91,8 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
   for (const IoChannel& input : program.reads)
     trace.input.push_back({{input.item + "-0"}, R"({"id": "id0001", "euros": 5})"});
 
-  const auto add_request = [&](const RequestKind* kind, const std::string& server) {
+  const auto add_request = [&](const RequestKind* kind, const std::string& server,
+                               const ServerKind* its_kind = nullptr) {
     Time at{};
     for (const char* path : {"batch", "timer"}) {
       const Time previous = at;
@@ -99,7 +100,9 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
       for (const Probe* probe : {&kind->before, &kind->after})
         trace.add_moment(*probe, server, {at, previous, 0, {path}});
     }
-    if (!server.empty()) trace.calls.push_back({.server = server, .kind = kind, .inputs = {0}});
+    if (!server.empty())
+      trace.calls.push_back(
+          {.server = server, .kind = kind, .inputs = {0}, .server_kind = its_kind});
   };
   if (cluster().has_brokers(scenario)) {
     for (const RequestKind* kind : cluster().request_kinds()) add_request(kind, "");
@@ -108,7 +111,7 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
   for (const Program& server : programs_of(scenario)) {
     if (server.role() != Role::server) continue;
     for (const RequestKind* kind : requests_to(kind_of(server)))
-      add_request(kind, server.nodes().front());
+      add_request(kind, server.nodes().front(), &kind_of(server));
   }
 
   Expectation expectation{
