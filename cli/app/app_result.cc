@@ -229,8 +229,11 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
   for (const auto& [excuse, count] : search.excuses)
     excuses.push_back(fmt::format("{} {}", count, excuse));
   if (!excuses.empty())
-    items.push_back({"excused", fmt::format("differences from the baseline: {} (excuses.md)",
-                                            fmt::join(excuses, ", "))});
+    items.push_back(
+        {"excused",
+         fmt::format(
+             "allowed differences from the baseline, in records over all runs: {} (excuses.md)",
+             fmt::join(excuses, ", "))});
   if (search.has_outlasting_retries)
     items.push_back(
         {"retries", "it still retried after 1 h, so no fault has outlasted its retries"});

@@ -320,6 +320,13 @@ Prepared prepare_controls(const Scenario& fault_free, Prepared plain, const OnSt
   setting.on_status = on_status;
 
   std::vector<Expectation> learned = setting.expectations;
+  // On a later date all input looks old, as after the longest fault, and nothing else changes.
+  if (const OrFailure<Traces> later =
+          run_baseline(fault_free, setting, baseline_seed, -other_date)) {
+    for (std::size_t index = 0; index < learned.size(); ++index)
+      learn_from_control((*later)[index], Excuse::delay, learned[index]);
+  }
+
   for (const Expectation& usual : setting.expectations) {
     for (const auto& [event, run] :
          control_runs({fault_free, usual.program, *usual.baseline, usual})) {

@@ -51,6 +51,14 @@ def durations():
     consume(handle)
 
 
+def deadlines():
+    def handle(record, order):
+        is_late = time.time() - record.timestamp()[1] / 1000 > 20
+        return {"order": order, "deadline": "missed" if is_late else "met"}
+
+    consume(handle)
+
+
 def retries():
     def handle(_, order):
         for attempt in itertools.count(1):

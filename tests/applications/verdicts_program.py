@@ -19,6 +19,7 @@ class Verdicts(InFolder):
     def test_an_attempt_number_and_a_duration_are_excused_and_counted(self):
         for name, kind, member in (
             ("attempts", "kill", "/attempt"),
+            ("deadlines", "kill", "delay:/deadline"),
             ("retries", "error-response", "/attempt"),
             ("durations", "late-response", "/took"),
         ):
@@ -36,6 +37,7 @@ class Verdicts(InFolder):
         result = self.app(1, *PRINTS, "--faults", "kill", *WORKER, "forgets")
         self.assertIn("a wrong value in /number", result["failure"]["text"])
         self.assertEqual(result["faults"]["kill"]["records_lost"], 0)
+        self.assertIn("--ignore /number", result["failure"]["cause"])
         self.assertIn(result["failure"]["mistake"], ("", "state-out-of-step"))
 
     def test_a_baseline_shows_that_confirmed_records_are_missing(self):

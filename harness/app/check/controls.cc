@@ -15,29 +15,26 @@ bool was_received_twice(const AppTrace& trace, const FedRecord& input) {
   return std::ranges::count(steps, Step::Action::received, &Step::action) > 1;
 }
 
-/// Returns whether a number has risen within the same text, as in "attempt=3", or a flag is now
-/// set.
-bool has_grown(const Mismatch& change, const std::string& member) {
+/// Returns by how much a number has risen within the same text, as in "attempt=3". A flag that is
+/// now set has risen by 1. Returns 0 for any other change.
+double rise_of(const Mismatch& change, const std::string& member) {
   const std::string usual = members_of(*change.expected)[member];
   const std::string now = members_of(*change.written)[member];
-  if (now == "true") return usual.empty() || usual == "null" || usual == "false";
+  const bool was_unset = usual.empty() || usual == "null";
+  if (now == "true") return was_unset || usual == "false" ? 1 : 0;
 
   static const RE2 number(R"((\D*?)(-?\d+(?:\.\d+)?)(\D*))");
   std::array<std::string, 4> words;
   double before = 0;
   double after = 0;
-  if (!RE2::FullMatch(now, number, &words[0], &after, &words[1])) return false;
-  if (!usual.empty() && usual != "null" &&
-      !RE2::FullMatch(usual, number, &words[2], &before, &words[3]))
-    return false;
-  return words[0] == words[2] && words[1] == words[3] && after > before;
+  const bool are_numbers =
+      RE2::FullMatch(now, number, &words[0], &after, &words[1]) &&
+      (was_unset || RE2::FullMatch(usual, number, &words[2], &before, &words[3]));
+  return are_numbers && words[0] == words[2] && words[1] == words[3] ? after - before : 0;
 }
 
-bool has_only_grown(const Mismatch& change) {
-  return std::ranges::all_of(change.members, std::bind_front(has_grown, std::cref(change)));
-}
-
-/// A second record for an input counts as a changed form of the expected one, if it has only grown.
+/// A second record for an input counts as a changed form of the expected one, if only its numbers
+/// differ.
 std::optional<Mismatch> change_in(const Mismatch& one, const Expectation& expectation) {
   if (one.kind == Mismatch::Kind::changed) return one;
   if (one.kind != Mismatch::Kind::unexpected || one.written->inputs.empty()) return std::nullopt;
@@ -45,7 +42,8 @@ std::optional<Mismatch> change_in(const Mismatch& one, const Expectation& expect
   for (const checkers::OutputRecord& usual : expectation.records) {
     if (usual.topic != one.written->topic || usual.inputs != one.written->inputs) continue;
     Mismatch change{one.kind, usual, one.written, changed_members(usual, *one.written)};
-    if (has_only_grown(change)) return change;
+    const auto is_number = [&](const std::string& member) { return rise_of(change, member) != 0; };
+    if (std::ranges::all_of(change.members, is_number)) return change;
   }
   return std::nullopt;
 }
@@ -102,10 +100,11 @@ void learn_from_control(const AppTrace& control, Excuse event, Expectation& expe
   if (!has_restarted && !std::ranges::all_of(failed, is_retried)) return;
 
   const auto is_changed = [](const Mismatch& one) { return one.kind == Mismatch::Kind::changed; };
-  const bool is_only_delay = event == Excuse::delay && program.count == 1 && !has_restarted &&
-                             redelivered.empty() && failed.empty() &&
-                             std::ranges::all_of(mismatches, is_changed);
-  if (program.guarantee != checkers::Guarantee::at_least_once && !is_only_delay) return;
+  const bool is_only_delay = event == Excuse::delay && !has_restarted && redelivered.empty() &&
+                             failed.empty() && std::ranges::all_of(mismatches, is_changed);
+  if (program.guarantee != checkers::Guarantee::at_least_once &&
+      (!is_only_delay || program.count > 1))
+    return;
 
   // The traffic does not show whether the program has still waited for a late response.
   const auto may_have_expired = [](const ServerCall& call) {
@@ -113,33 +112,44 @@ void learn_from_control(const AppTrace& control, Excuse event, Expectation& expe
   };
   const bool may_have_failed =
       !failed.empty() || std::ranges::any_of(control.calls, may_have_expired);
-  const bool may_only_grow = !is_only_delay || may_have_failed;
 
+  std::map<OutputMember, MemberChange> learned;
+  std::set<OutputMember> reset;  // These have fallen otherwise than a countdown of attempts does.
   for (const Mismatch& one : mismatches) {
     if (one.is_extra() && may_have_failed) continue;  // It may be the report of that error.
     const std::optional<Mismatch> change = change_in(one, expectation);
-    if (!change || (may_only_grow && !has_only_grown(*change))) continue;
-    const MemberChange learned{
-        is_redelivered(change->expected->inputs) ? Excuse::redelivery : event, may_only_grow};
+    if (!change) continue;
 
-    for (const std::string& member : change->members) {
-      if (member == whole_value) continue;
-      const auto known = expectation.varying.insert({{one.written->topic, member}, learned}).first;
-      if (!may_only_grow || (known->second.may_only_grow && learned.excuse == Excuse::delay))
-        known->second = learned;
+    const bool is_repeated = is_redelivered(change->expected->inputs);
+    for (const std::string& name : change->members) {
+      const OutputMember member{one.written->topic, name};
+      const double rise = rise_of(*change, name);
+      MemberChange& seen = learned[member];
+      if (is_repeated || event == Excuse::redelivery) seen.excuse = Excuse::redelivery;
+      seen.rises = seen.rises || rise > 0;
+      seen.falls = seen.falls || rise < 0;
+      if (rise < 0 && (rise != -1 || (has_restarted && !is_repeated))) reset.insert(member);
     }
+  }
+
+  for (const auto& [member, seen] : learned) {
+    const bool is_free = is_only_delay && !may_have_failed;
+    const bool falls = seen.falls && !reset.contains(member);
+    if (member.second == whole_value || !(is_free || seen.rises || falls)) continue;
+    MemberChange& known = expectation.varying.insert({member, {seen.excuse}}).first->second;
+    known = {std::min(known.excuse, seen.excuse), known.rises || seen.rises, known.falls || falls,
+             known.is_free || is_free};
   }
 }
 
-std::optional<Excuse> excuse_of_controls(const Mismatch& one, const Expectation& expectation) {
-  std::optional<Excuse> excuse;
-  for (const std::string& member : one.members) {
-    const auto found = expectation.varying.find({one.record().topic, member});
-    if (found == expectation.varying.end()) return std::nullopt;
-    if (found->second.may_only_grow && !has_grown(one, member)) return std::nullopt;
-    excuse = std::max(excuse, std::optional(found->second.excuse));
-  }
-  return excuse;
+std::optional<Excuse> excuse_of_member(const Mismatch& one, const std::string& member,
+                                       const Expectation& expectation) {
+  const auto found = expectation.varying.find({one.record().topic, member});
+  if (found == expectation.varying.end()) return std::nullopt;
+  const MemberChange& known = found->second;
+  const double rise = rise_of(one, member);
+  const bool is_alike = known.is_free || (known.rises && rise > 0) || (known.falls && rise < 0);
+  return is_alike ? std::optional(known.excuse) : std::nullopt;
 }
 
 }  // namespace faultline::harness

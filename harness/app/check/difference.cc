@@ -174,9 +174,14 @@ class Excuser {
   }
 
   std::optional<Excuse> by_control_run(Mismatch& one) {
-    const std::optional<Excuse> excuse = excuse_of_controls(one, expectation_);
+    std::optional<Excuse> excuse;
+    for (const std::string& member : one.members) {
+      const std::optional<Excuse> own = excuse_of_member(one, member, expectation_);
+      if (!own) return std::nullopt;
+      excuse = std::max(excuse, own);
+    }
     ENSURE(excuse != Excuse::redelivery || guarantee_ == Guarantee::at_least_once);
-    if (excuse) one.subject = fmt::format("{}", fmt::join(one.members, ", "));
+    if (excuse) one.subject = fmt::format("{}", fmt::join(one.members, "+"));
     return excuse;
   }
 

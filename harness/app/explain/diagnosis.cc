@@ -6,6 +6,8 @@
 #include <map>
 #include <set>
 
+#include <fmt/ranges.h>
+#include "harness/app/check/controls.h"
 #include "harness/app/explain/follower.h"
 #include "harness/app/explain/output_files.h"
 #include "harness/app/explain/requests.h"
@@ -180,16 +182,27 @@ class VerdictReporter {
     const Failures changed = difference_.failures(Kind::changed);
     if (changed.empty()) return;
     const Mismatch& first = *changed[0];
-    const std::string members = first.members.contains(std::string(whole_value))
-                                    ? ""
-                                    : " in " + listed({first.members.begin(), first.members.end()});
+    std::vector<std::string> wrong;
+    std::ranges::copy_if(first.members, std::back_inserter(wrong), [&](const std::string& member) {
+      return member != whole_value && !excuse_of_member(first, member, expectation_);
+    });
+    Explanation cause = follower().explain_wrong(*first.written, &*first.expected);
+    const auto can_ignore = [](const std::string& member) {
+      return member.starts_with('/') && member.find(' ') == std::string::npos;
+    };
+    if (cause.fix == nullptr && !wrong.empty() && std::ranges::all_of(wrong, can_ignore))
+      cause.text +=
+          fmt::format("{}. If a fault may rightly change that value, pass --ignore {}",
+                      cause.text.empty() ? "the cause is not known" : "", fmt::join(wrong, ","));
+
+    const std::string members = wrong.empty() ? "" : " in " + listed(wrong);
     const std::string key = is_last_value() ? quoted_bytes(first.written->key) + " with " : "";
     report(program_rules::wrong_value,
            fmt::format("{} {} a wrong value{}, such as {}{} instead of {}",
                        share_of(changed.size()), is_last_value() ? "ended with" : "had", members,
                        key, quoted_bytes(first.written->id, changed_bytes_shown),
                        quoted_bytes(first.expected->id, changed_bytes_shown)),
-           explained(first.written, follower().explain_wrong(*first.written, &*first.expected)));
+           explained(first.written, cause));
   }
 
   void report_surplus() {

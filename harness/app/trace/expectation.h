@@ -20,10 +20,15 @@ struct WaitLimits {
   Duration silent_start{};
 };
 
-/// How a control run has changed a member (check/controls.h).
+/// An output, and the name of a member of its records.
+using OutputMember = std::pair<std::string, std::string>;
+
+/// How control runs have changed a member (check/controls.h).
 struct MemberChange {
-  Excuse excuse;
-  bool may_only_grow;
+  Excuse excuse = Excuse::delay;
+  bool rises = false;
+  bool falls = false;
+  bool is_free = false;  // A mere delay has changed it, so it may have any value.
 };
 
 struct Expectation {
@@ -56,8 +61,7 @@ struct Expectation {
 
   InputProgress progress{};    // How far the program gets with its input.
   std::size_t batch_size = 0;  // The most input records that it holds back, or 0.
-  /// The key is an output, and the name of a member of its records.
-  std::map<std::pair<std::string, std::string>, MemberChange> varying{};
+  std::map<OutputMember, MemberChange> varying{};
   bool exits = false;
   bool is_endless = false;  // It is a producer that never stops confirming records.
 

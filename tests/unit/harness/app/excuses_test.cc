@@ -97,7 +97,7 @@ TEST_CASE("control runs: a redelivery excuses the member that it changes, and no
   CHECK(test.outcome_of({bill(0), bill(1)}) == AppOutcome::broken);
 }
 
-TEST_CASE("control runs: work that is done again excuses only values that grow") {
+TEST_CASE("control runs: work that is done again excuses no value that is gone") {
   Bills test;
   const Records forgetful{bill(0), bill(1, 1, 0), bill(2, 1, 0)};
   const Records unfinished{bill(0), {"out", "key-1", R"({"order":"id0001","attempt":2})"}, bill(2)};
@@ -108,6 +108,14 @@ TEST_CASE("control runs: work that is done again excuses only values that grow")
   CHECK(test.outcome_of({bill(0), bill(1), bill(2, 1, 7)}) == AppOutcome::held);
   CHECK(test.outcome_of(forgetful) == AppOutcome::broken);
   CHECK(test.outcome_of(unfinished) == AppOutcome::broken);
+}
+
+TEST_CASE("control runs: a countdown falls by one in the records that are delivered again") {
+  const bool is_forgotten = GENERATE(false, true);
+  Bills test;
+  test.learn(Excuse::redelivery, {bill(0), bill(1, 1, 4), bill(2, 1, is_forgotten ? 4 : 5)});
+  CHECK(test.outcome_of({bill(0, 1, 2), bill(1), bill(2)}) ==
+        (is_forgotten ? AppOutcome::broken : AppOutcome::held));
 }
 
 TEST_CASE("control runs: an error excuses a value only if the program repeats its call") {

@@ -89,7 +89,8 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
   trace.client.timeouts.rebalance = 300s;
   trace.first_part_ended = Time(20s);
   for (const IoChannel& input : program.reads)
-    trace.input.push_back({{input.item + "-0"}, R"({"id": "id0001", "euros": 5})"});
+    trace.input.push_back(
+        {{input.item + "-0"}, R"({"id": "id0001", "euros": 5})", {}, {}, input.item});
 
   const auto add_request = [&](const RequestKind* kind, const std::string& server,
                                const ServerKind* its_kind = nullptr) {
@@ -121,7 +122,7 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
 
 /// Returns the planned runs, their sequels, and some of the runs that the explorer derives.
 std::vector<PlannedRun> runs_of(const FaultPlan& plan, RandomStream& random) {
-  const FaultSetting& setting = plan.sole_setting();
+  const FaultSetting& setting = plan.settings.front();
   const std::vector<Behaviour> usual = behaviours_in(setting.baseline, setting.program.name);
   Explorer explorer(plan);
   std::vector<PlannedRun> runs;
