@@ -29,8 +29,9 @@ faultline_component(application harness/app COLD
 add_subdirectory(servers)
 add_subdirectory(project)
 
-# Boost.Beast is slow to compile.
-set_source_files_properties(protocols/http_reader.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Boost.Beast is slow to compile, and the symbol audit lets only the client use real sockets.
+set_source_files_properties(protocols/http_reader.cc queues/queue_client.cc
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 faultline_fuzzer(program_bytes ${PROJECT_SOURCE_DIR}/tests/fuzz/program_bytes.cc
   DEPS application app_servers

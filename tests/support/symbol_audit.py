@@ -29,9 +29,11 @@ EXEMPT = {
     "cli/common",
     # It reads the user's repository before a run begins.
     "harness/app/project",
-    # These clients run as supervised processes, whose system calls the supervisor simulates.
-    "harness/programs/queue_client",
-    "harness/programs/mongodb",
+}
+# These clients run as supervised processes, whose system calls the supervisor simulates.
+EXEMPT_OBJECTS = {
+    ("harness/app/queues", "queue_client.cc.o"),
+    ("harness/app/servers", "client.cc.o"),
 }
 
 # What is forbidden, by kind. C functions are whole symbols; C++ names are prefixes of demangled
@@ -128,7 +130,7 @@ def audit(nm, folder, archive):
     """The findings of one archive, as printable lines."""
     found = []
     for member, symbol in undefined(nm, archive):
-        kind = kind_of(symbol)
+        kind = (folder, member) not in EXEMPT_OBJECTS and kind_of(symbol)
         if kind and (folder, symbol.split("@")[0]) not in ALLOWED:
             found.append(f"{folder}: {member} calls {symbol} ({kind})")
     return found

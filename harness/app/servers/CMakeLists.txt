@@ -27,6 +27,9 @@ file(CONFIGURE OUTPUT generated/servers.inc CONTENT "@rows@" @ONLY)
 # ZooKeeper's names would meet Kafka's.
 set_source_files_properties(registry.cc zookeeper/server.cc PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}/generated)
+# The symbol audit lets only a server's client use real sockets.
+file(GLOB clients CONFIGURE_DEPENDS */client.cc)
+set_source_files_properties(${clients} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 faultline_component(app_servers harness/app/servers SUBFOLDERS . ${folders}
   COLD */server.cc */client*.cc */fixes.cc kafka/cluster.cc kafka/steps.cc kafka/words.cc
