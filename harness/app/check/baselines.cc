@@ -103,6 +103,15 @@ void drop_chance_duplicates(AppTrace& first, AppTrace& second) {
     for (const checkers::OutputRecord& record : other->output)
       ++copies_left[{record.topic, record.key, record.id}];
 
+    // A copy may differ from the first, as in the number of its attempt.
+    std::map<std::pair<std::string, std::vector<std::size_t>>, std::int64_t> surplus;
+    for (const checkers::OutputRecord& record : other->output)
+      --surplus[{record.topic, record.inputs}];
+    for (const checkers::OutputRecord& record : own->output) {
+      if (const auto known = surplus.find({record.topic, record.inputs}); known != surplus.end())
+        ++known->second;
+    }
+
     std::vector<checkers::OutputRecord> kept;
     std::vector<Time> times;
     for (std::size_t index = 0; index < own->output.size(); ++index) {
@@ -112,6 +121,8 @@ void drop_chance_duplicates(AppTrace& first, AppTrace& second) {
       if (left != copies_left.end() && !record.inputs.empty()) {
         if (left->second == 0) continue;
         --left->second;
+      } else if (!record.inputs.empty() && surplus[{record.topic, record.inputs}]-- > 0) {
+        continue;
       }
       kept.push_back(record);
       times.push_back(own->output_times[index]);

@@ -110,6 +110,8 @@ TEST_CASE("baselines: a second copy that only one of them has is not expected") 
   };
   AppTrace first = with_inputs({0, 0, 1, 2, 2, 3});
   AppTrace second = with_inputs({0, 1, 1, 2, 2});
+  first.output.push_back({"out", "", "0, attempt 2", "", {0}});
+  first.output_times.emplace_back();
   drop_chance_duplicates(first, second);
   REQUIRE(first.output == with_inputs({0, 1, 2, 2, 3}).output);
   REQUIRE(second.output == with_inputs({0, 1, 2, 2}).output);
