@@ -98,21 +98,22 @@ bool ProgressMonitor::has_new_output() {
   return count() > before;
 }
 
-// A query's output is read rarely, and a commit may wait for a slow timer, so the writes themselves
-// count. Each delivered input allows one, or a heartbeat in a table would hide a stall.
+// A query's output is read rarely, and a commit may wait for a slow timer, so the first write for
+// each input counts too. A write without an id does not, because it may be a heartbeat.
 bool ProgressMonitor::has_new_write() {
   for (; calls_read_ < trace_.calls.size(); ++calls_read_) {
-    if (trace_.calls[calls_read_].is_write()) open_writes_.push_back(calls_read_);
+    const ServerCall& call = trace_.calls[calls_read_];
+    if (call.is_write() && !call.inputs.empty()) open_writes_.push_back(calls_read_);
   }
 
-  const std::size_t before = writes_.size();
+  const std::size_t before = inputs_with_write_.size();
   std::erase_if(open_writes_, [this](std::size_t index) {
     const ServerCall& call = trace_.calls[index];
-    if (call.responded && call.has_changed_data && writes_.size() < highest_.delivered)
-      writes_.insert(std::hash<std::string>()(call.text + call.data));
+    if (call.responded && call.has_changed_data)
+      inputs_with_write_.insert(call.inputs.begin(), call.inputs.end());
     return call.responded || trace_.starts[call.start].ended;
   });
-  return writes_.size() > before;
+  return inputs_with_write_.size() > before;
 }
 
 bool ProgressMonitor::has_taken_input() {

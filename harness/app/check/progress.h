@@ -38,7 +38,7 @@ class ProgressMonitor {
   std::set<std::string> output_ids_;
   std::set<std::string> confirmed_ids_;
   std::set<std::size_t> inputs_with_output_;
-  std::set<std::size_t> writes_;          // Their hashes.
+  std::set<std::size_t> inputs_with_write_;
   std::vector<std::size_t> open_writes_;  // Indices into AppTrace::calls.
   std::size_t calls_read_ = 0;
   std::size_t outputs_read_ = 0;

@@ -103,21 +103,24 @@ TEST_CASE(
   }));
 }
 
-TEST_CASE("progress: a write counts although its commit waits, but only one for each input") {
+TEST_CASE("progress: a write counts although its commit waits, and a heartbeat does not") {
   const Expectation expectation = expecting(Guarantee::at_least_once);
   AppTrace trace = trace_with(expectation.program, {});
   trace.progress.acknowledged = 0;
   ProgressMonitor monitor(trace, expectation);
   monitor.tick(Time(1s), true, false);
 
-  for (Time now = Time(10s); now <= Time(100s); now += 10s) {
+  Time now = Time(1s);
+  for (const std::vector<std::size_t>& inputs : {std::vector<std::size_t>{0}, {1}, {1}, {}}) {
+    now += 10s;
     trace.calls.push_back({.kind = &request_kinds::sql_write,
                            .data = std::to_string(trace.calls.size()),
+                           .inputs = inputs,
                            .responded = now,
                            .has_changed_data = true});
     monitor.tick(now, true, false);
   }
-  CHECK(trace.last_progress == Time(input_count * 10s));
+  CHECK(trace.last_progress == Time(21s));
 }
 
 }  // namespace faultline::harness
