@@ -47,10 +47,13 @@ class Release:
     sources: list  # The first file is the program, or the configuration of an application.
     companions: list  # These packages are installed too, each in the notation of the registry.
     python: str  # The value is empty unless the release needs an older Python.
+    # A prefix of the folder's name lets two tables have their own programs for one release.
+    prefix: str = dataclasses.field(default="", repr=False)
 
     @property
     def folder(self):
-        return HOME / f"{self.package.replace(':', '/').split('/')[-1]}-{self.version}"
+        name = self.package.replace(":", "/").split("/")[-1]
+        return HOME / f"{self.prefix}{name}-{self.version}"
 
     def call(self, *command):
         """Runs one step in the folder of the release, and returns its standard output."""

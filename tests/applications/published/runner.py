@@ -1,5 +1,5 @@
-"""Runs `faultline app` on published bugs of Kafka clients and of applications, each with the
-affected and the fixed version, and prints a table for each of the two. The results are stored in
+"""Runs `faultline app` on published bugs of client libraries and of applications, each with the
+affected and the fixed version, and prints the tables. The results are stored in
 build/published/results, and the next call resumes."""
 
 import argparse
@@ -14,15 +14,22 @@ import tomllib
 from pathlib import Path
 
 from published.install import HOME, NEWEST, Release, Unavailable, install
+from published.scoring import has_alarm, has_ended, matching_warnings, outcome_of, shows_symptom
 
 # Each table has a file, and options of `app` for all its rows. An application is tested with the
 # default faults, as its users would test it.
-TABLES = {"clients": ("rows.toml", ["--fatal-faults"]), "applications": ("applications.toml", [])}
+TABLES = {
+    "clients": ("rows.toml", ["--fatal-faults"]),
+    "applications": ("applications.toml", []),
+    "blind": ("blind.toml", []),
+}
 RESULTS = HOME / "results"
 BUDGET_SECONDS = 300
 NEWEST_SECONDS = 600
 # `app` needs time beyond its budget for the runs without faults, and to shrink a failure.
 OVERTIME_SECONDS = 900
+# A blind search has no budget. This limit only ends one that is stuck.
+BLIND_SECONDS_MAX = 3600
 INTERRUPTED = 130
 
 
@@ -39,6 +46,10 @@ ROWS = list(read_rows())
 
 def names_of(row):
     return {row["id"], row["library"], row["table"]}
+
+
+def is_blind(row):
+    return row["table"] == "blind"
 
 
 def seconds(text):
@@ -61,6 +72,7 @@ def release_of(row, side):
         library["sources"],
         companions,
         "" if newest else row.get("python", ""),
+        "blind-" if is_blind(row) else "",
     )
 
 
@@ -106,6 +118,8 @@ def run_app(command, directory, folder, timeout):
 
 def budget_of(row, side, options):
     """The programs of a library share the time of its newest release."""
+    if is_blind(row):
+        return None
     if options.budget or side != NEWEST:
         return options.budget or BUDGET_SECONDS
     return NEWEST_SECONDS // sum(other["library"] == row["library"] for other in ROWS)
@@ -113,7 +127,7 @@ def budget_of(row, side, options):
 
 def measure(row, side, options):
     """A stored result is used again if the test is the same, unless it has no failure and had a
-    smaller budget."""
+    smaller budget or, in a blind row, did not come to its end."""
     release, budget = release_of(row, side), budget_of(row, side, options)
     try:
         installed = install(release)
@@ -122,9 +136,12 @@ def measure(row, side, options):
         return {"error": f"unavailable: {reason}"}
     if options.install_only:
         return {}
+    if is_blind(row) and side == "fixed" and not options.only:
+        if not shows_symptom(row, stored_result(row, "affected")):
+            return {}
     *launcher, program = installed["command"]
     arguments = [
-        *(["--thorough"] if options.thorough else []),
+        *(["--thorough"] if options.thorough and not is_blind(row) else []),
         *shlex.split(row["options"]),
         "--",
         *launcher,
@@ -136,7 +153,7 @@ def measure(row, side, options):
     if (
         not options.again
         and stored.get("test") == test
-        and ("failure" in stored or stored["budget"] >= budget)
+        and ("failure" in stored or (stored["budget"] >= budget if budget else has_ended(stored)))
     ):
         return stored
 
@@ -147,8 +164,7 @@ def measure(row, side, options):
         "app",
         "--json",
         *TABLES[row["table"]][1],
-        "--budget",
-        f"{budget}s",
+        *(["--budget", f"{budget}s"] if budget else []),
         "--jobs",
         str(options.jobs),
         "--out",
@@ -156,7 +172,8 @@ def measure(row, side, options):
         *arguments,
     ]
     print(f"{row['id']}, {side}: ", end="", file=sys.stderr, flush=True)
-    result = run_app(command, release.folder, folder, budget + OVERTIME_SECONDS)
+    timeout = budget + OVERTIME_SECONDS if budget else BLIND_SECONDS_MAX
+    result = run_app(command, release.folder, folder, timeout)
     result |= {
         "test": test,
         "budget": budget,
@@ -168,17 +185,16 @@ def measure(row, side, options):
     return result
 
 
-def has_alarm(row, result):
-    failure = result.get("failure", {})
-    return failure.get("rule") in row["alarm"] and row.get("cause", "") in failure.get("text", "")
-
-
 def describe(row, side, result):
     if "failure" not in result and (result.get("error") or not result):
         return result.get("error", "not run")
     effort = f"{result.get('runs', 0)} runs, {result.get('wall_seconds', 0):.0f} s"
     if "first_in_run" in result.get("failure", {}):
         effort = f"run {result['failure']['first_in_run']} of {effort}"
+    if is_blind(row):
+        words = result["failure"]["rule"] if "failure" in result else result["verdict"]
+        warnings = [f"warning: {name}" for name in sorted(matching_warnings(row, result))]
+        return f"{', '.join([words, *warnings])} ({effort})"
     if has_alarm(row, result):
         return (
             f"{'found' if side == 'affected' else '**alarm**'}: {result['failure']['rule']} "
@@ -197,20 +213,42 @@ def print_table(heading, lines):
         print("| " + " | ".join(cells) + " |")
 
 
+def both_results(row, results):
+    return [
+        results.get((row["id"], side)) or stored_result(row, side) for side in ("affected", "fixed")
+    ]
+
+
+def first_cells(row):
+    return [row["id"], f"{row['affected']} → {row.get('fixed', 'open')}", f"`{row['options']}`"]
+
+
+def print_blind(rows, results):
+    lines, outcomes = [], []
+    for row in rows:
+        affected, fixed = both_results(row, results)
+        outcomes.append(outcome_of(row, affected, fixed))
+        sides = [describe(row, "affected", affected), describe(row, "fixed", fixed)]
+        lines.append([*first_cells(row), outcomes[-1], *sides, row.get("miss", "")])
+    print(
+        f"{outcomes.count('found')} of {len(rows)} bugs were found, and {outcomes.count('warned')} "
+        f"more caused a warning. {outcomes.count('undecided')} are undecided.\n"
+    )
+    print_table(
+        ["bug", "versions", "options", "outcome", "affected", "fixed", "reason for a miss"], lines
+    )
+
+
 def print_bugs(rows, results):
     lines, found, alarms, fixed_run = [], 0, 0, 0
     for row in rows:
-        affected, fixed = (
-            results.get((row["id"], side)) or stored_result(row, side)
-            for side in ("affected", "fixed")
-        )
+        affected, fixed = both_results(row, results)
         found += has_alarm(row, affected)
         alarms += has_alarm(row, fixed)
         fixed_run += "verdict" in fixed
         lines.append(
             [
-                row["id"],
-                f"{row['affected']} → {row.get('fixed', 'open')}",
+                *first_cells(row),
                 describe(row, "affected", affected),
                 describe(row, "fixed", fixed) if "fixed" in row else "",
                 "" if has_alarm(row, affected) else row.get("miss", ""),
@@ -221,16 +259,22 @@ def print_bugs(rows, results):
         f"{alarms} raised the alarm of their bug.\n"
     )
     print_table(
-        ["bug", "versions", "affected version", "fixed version", "reason for a miss"], lines
+        ["bug", "versions", "options", "affected version", "fixed version", "reason for a miss"],
+        lines,
     )
 
 
 def print_newest(rows, results):
     pairs = [(row, results[row["id"], NEWEST]) for row in rows]
     print_table(
-        ["program of", "newest release", "result"],
+        ["program of", "newest release", "options", "result"],
         [
-            [row["id"], result.get("version", ""), describe(row, NEWEST, result)]
+            [
+                row["id"],
+                result.get("version", ""),
+                f"`{row['options']}`",
+                describe(row, NEWEST, result),
+            ]
             for row, result in pairs
         ],
     )
@@ -298,6 +342,10 @@ def main(arguments):
         return 1 if any(results.values()) else 0
     for table in TABLES:
         if selected := [row for row in rows if row["table"] == table]:
-            print(f"\n## Bugs of {table}\n")
-            (print_newest if options.newest else print_bugs)(selected, results)
+            if table == "blind":
+                print("\n## The blind sample\n")
+                print_blind(selected, results)
+            else:
+                print(f"\n## Bugs of {table}\n")
+                (print_newest if options.newest else print_bugs)(selected, results)
     return 0
