@@ -63,6 +63,8 @@ class Deployment {
   /// Returns the name of the server with the id that a probe reported, or an empty string if there
   /// is none.
   virtual std::string server_with_id(std::int32_t /*id*/) const { return {}; }
+  /// Returns the name of the request that is at `probe` right now, if requests have names.
+  virtual std::string request_at(const Probe& /*probe*/) const { return {}; }
   /// A fault is about to end the process of `node`.
   virtual void before_end(const std::string& /*node*/) {}
   /// Carries out `stop` and the faults of programs. After `wipe`, `rename_host` and the faults of

@@ -236,10 +236,9 @@ class AppTest {
                               const std::vector<harness::FaultCategory>& categories) const {
     std::vector<harness::FaultSetting> settings;
     for (const auto& [trace, expectation] : result_.prepared->baselines)
-      settings.push_back(
-          {fault_free, expectation.program, trace, expectation, options_.fatal_faults});
+      settings.push_back({fault_free, expectation.program, trace, expectation,
+                          options_.fatal_faults, options_.thorough});
     harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
-    if (options_.thorough) plan.make_thorough();
     if (options_.faults.empty()) drop_kinds_without_subject(plan);
     return plan;
   }
@@ -350,7 +349,8 @@ class AppTest {
             harness::sample(failed.scenario, failed.seed).scenario, failed.result.injected),
         .seed = failed.seed,
         .rule = result_.finding.rule,
-        .program = options_.program};
+        .program = options_.program,
+        .matrix = result_.search.matrix};
     using enum harness::InvestigateOptions::Shrinking;
     harness::InvestigateOptions how{
         .shrinking = to_the_end, .out = folder_->path(), .jobs = options_.jobs, .max_tries = 1};

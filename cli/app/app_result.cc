@@ -216,6 +216,14 @@ std::string exploration_text(const AppSearch& search) {
                      count_text(search.runs - search.last_new_run, "run"));
 }
 
+std::string matrix_text(const AppResult& result) {
+  const reports::FaultMatrix& matrix = result.search.matrix;
+  std::string text = matrix_summary(matrix);
+  if (matrix.tested() == matrix.cells()) return text;
+  if (!result.options.verbose) text += ". --verbose names the other cells";
+  return text + (result.options.thorough ? "" : ". --thorough tests them all");
+}
+
 /// Returns all rows that qualify the verdict, with one row for each label.
 std::vector<reports::Row> conditions_of(const AppResult& result) {
   std::vector<reports::Row> items{{"waited", settle_text(result)}};
@@ -240,9 +248,11 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
   if (!result.options.shard.empty())
     items.push_back(
         {"shard", result.options.shard + " of the search; --merge gives the verdict of all"});
+  if (!search.worst) items.push_back({"matrix", matrix_text(result)});
   if (!search.worst) items.push_back({"explored", exploration_text(search)});
   if (!search.worst && search.rare_left > 0 && !result.options.thorough)
-    items.push_back({"explored", "--thorough requires " + count_text(search.rare_left, "more run") +
+    items.push_back({"explored", "--thorough also requires " +
+                                     count_text(search.rare_left, "more run") +
                                      " with rare bad records, rare paths and hour-long faults"});
   std::ranges::move(unchecked_in(result), std::back_inserter(items));
 
@@ -427,6 +437,9 @@ void print_verdict(std::FILE* to, const AppResult& result) {
   fmt::print(to, "\n{}", reports::rows_text(conditions_of(result)));
   if (result.options.verbose)
     fmt::print(to, "\n{}", reports::rows_text(shortcuts_of(result.search)));
+  if (const std::string untested = untested_text(result.search.matrix);
+      result.options.verbose && !result.search.worst && !untested.empty())
+    fmt::print(to, "\nThe cells of the matrix that were not tested:\n{}", untested);
   print_warnings(to, result);
   std::fflush(to);
 }
@@ -503,6 +516,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);
+  json["matrix"] = matrix_json(search.matrix);
   if (!search.worst) return json;
 
   const AppFinding& finding = result.finding;

@@ -141,7 +141,7 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
   sub->add_flag("--idempotent", options.idempotent,
                 "The application claims to be idempotent, so also deliver an input twice (repeat)");
   sub->add_flag("--thorough", options.thorough,
-                "Also require the rare runs: more bad records, paths and hour-long faults");
+                "Require each fault at each request, more bad records, and hour-long faults");
   add_value("--shard", options.shard, "I/N",
             "Make only the Ith of N parts of the search, such as 2/4, for parallel CI jobs");
   sub->add_flag("--merge", options.merge,

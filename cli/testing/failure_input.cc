@@ -40,6 +40,7 @@ Result<harness::Failure> failure_in_report(const FailureArgument& argument, cons
   failure.origin = summary->origin;
   failure.impact_as_found = summary->impact_as_found;
   failure.needs = summary->needs;
+  failure.matrix = summary->matrix;
   // A different build may produce a different run from the same seed.
   if (summary->build == reports::assets::build) failure.explanation = summary->explanation;
   failure.build = summary->build;

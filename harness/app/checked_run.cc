@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/app/check/disturbance.h"
 #include "harness/app/check/holds.h"
 #include "harness/app/deployment.h"
 #include "harness/app/explain/rules.h"
@@ -62,6 +63,24 @@ void add_lessons(AppRunResult& result, const TracedApp& application,
       result.took_shortcut || !trace.rests.empty() || has_shared_restart || turn != nullptr;
 }
 
+/// Adds the rows that the baseline lacks, and that have a request in this period after a fault.
+void add_provoked(AppRunResult& result, const TracedApp& application, Period period) {
+  const auto& [trace, expectation] = application;
+  period.to = std::min(period.to, trace.ended);
+  if (has_kept_bad_input(trace, expectation.program)) result.has_kept_bad_input = true;
+  for (const auto& [name, row] : trace.rows) {
+    if (expectation.baseline->rows.contains(name)) continue;
+    ProvokedRow found{name, expectation.program.name, row.server, {}, row.blocks, row.is_one_way};
+    for (const bool is_after : {false, true}) {
+      const auto first = std::ranges::lower_bound(row.times(is_after), period.from);
+      if (first == row.times(is_after).end() || !period.contains(*first)) continue;
+      found.probes.emplace_back(Moment{row.kind, is_after}.probe().name);
+      found.delay = trace.skipped.between(period.from, *first).count();
+    }
+    if (!found.probes.empty()) result.provoked.push_back(std::move(found));
+  }
+}
+
 std::vector<TurnResult> results_of_turns(const TracedApp& application, const AppRunResult& whole) {
   const AppTrace& trace = application.trace;
   std::vector<TurnResult> results;
@@ -101,14 +120,19 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   AppRunResult& result = checked.whole;
   sim::process::take_start_counts();
   std::map<std::string, Duration> injected;
-  std::map<std::int64_t, RequestPath> hits;  // The key is the turn.
+  // The first fault of each turn. A run without turns has only turn 0.
+  std::map<std::int64_t, RequestPath> hits;
+  std::map<std::size_t, std::pair<Time, std::string>> hit_rows;
   const Applications* applications = nullptr;
   setting.on_deployed = [&](Run&, Applications& deployed) { applications = &deployed; };
   const sim::World* world = nullptr;
   RunOptions options{.on_built = [&](sim::World& built, Deployment&) { world = &built; }};
   options.on_injection = [&](const FaultSpec& fault, const std::string&) {
     injected.emplace(fault.id, world->now() - Time{});
-    if (const Reached* request = applications->last_reached(fault.when))
+    const Reached* request = applications->last_reached(fault.when);
+    hit_rows.try_emplace(static_cast<std::size_t>(fault.turn), world->now(),
+                         request != nullptr ? request->context.row : "");
+    if (request != nullptr)
       hits.try_emplace(fault.turn, RequestPath{applications->server_with_id(request->server_id),
                                                request->context.path});
   };
@@ -120,6 +144,17 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
           for (const std::string& id : one.trace.idle_faults) injected.erase(id);
         }
         if (!end.failure) checked.turns = results_of_turns(end.applications.back(), result);
+
+        for (const auto& [turn, hit] : hit_rows) {
+          const bool is_turn = turn < checked.turns.size();
+          AppRunResult& own = is_turn ? checked.turns[turn].result : result;
+          own.hit_row = hit.second;
+          for (const TracedApp& one : end.applications) {
+            const bool is_last = turn + 1 >= checked.turns.size();
+            add_provoked(own, one,
+                         {hit.first, is_last ? no_deadline : one.trace.turns[turn].period.to});
+          }
+        }
       });
 
   // A dependency that does not start again is no finding about the application.

@@ -86,6 +86,11 @@ class ApplicationsDeployment final : public Deployment {
     return name.empty() && cluster_ != nullptr ? cluster_->server_with_id(id) : name;
   }
 
+  std::string request_at(const Probe& probe) const override {
+    const Reached* reached = applications_->last_reached(probe.name);
+    return reached != nullptr ? reached->context.row : "";
+  }
+
   void on_fault(const FaultSpec& fault, const std::string& node) override {
     if (!applications_->on_fault(fault, node) && cluster_ != nullptr)
       cluster_->on_fault(fault, node);

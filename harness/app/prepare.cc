@@ -205,6 +205,7 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
     Expectation expectation = expect_again(draft.expectations[index], second[index]);
     if (program.guarantee != checkers::Guarantee::last_value && program.confirms.empty())
       expectation.filtered = inputs_without_output(second[index]);
+    add_idle_rows(first[index], second[index]);
     baselines.push_back({second[index], std::move(expectation)});
     return {};
   }));
@@ -233,8 +234,14 @@ OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free, const OnStat
     return one.program.reads.empty() && !one.program.confirms.empty();
   };
   if (std::ranges::all_of(setting.expectations, is_confirming_producer)) {
-    const Traces traces = TRY(run_baseline(fault_free, setting));
+    Traces traces = TRY(run_baseline(fault_free, setting));
     prepared.runs = 1;
+    // A query that has turned out to write has other probes in the later runs.
+    for (std::size_t index = 0; index < traces.size(); ++index) {
+      setting.expectations[index].writing_queries = traces[index].writing_queries;
+      if (!traces[index].writing_queries.empty()) prepared.runs = 2;
+    }
+    if (prepared.runs == 2) traces = TRY(run_baseline(fault_free, setting));
     TRY(check_each(setting, [&](std::size_t index) {
       const Expectation& before = setting.expectations[index];
       prepared.baselines.push_back({traces[index], expect_again(before, traces[index])});
@@ -396,6 +403,7 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
     program.input_until.reset();
     program.input_waits.reset();
     program.spare = 0;
+    program.keeps_refused = false;
   }
 
   Scenario of_plain_input = fault_free;

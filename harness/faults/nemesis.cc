@@ -102,8 +102,12 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
   const auto is_due = [&](std::size_t index) {
     return active_[index].probes_reached == scenario_.faults[index].occurrence;
   };
+  const auto counts = [&](const FaultSpec& fault) {
+    return fault.when == probe.name && (fault.request.empty() || holds_message(fault.kind) ||
+                                        fault.request == deployment_.request_at(probe));
+  };
   for (const std::size_t index : waiting_) {
-    if (scenario_.faults[index].when == probe.name) ++active_[index].probes_reached;
+    if (counts(scenario_.faults[index])) ++active_[index].probes_reached;
     if (!is_due(index)) continue;
     world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, node,
                                                                               subject_id] {

@@ -135,9 +135,13 @@ std::string groups_text(const NodeGroups& groups) {
 }
 
 std::string suffered(const FaultSpec& fault, Duration left) {
-  if (fault.lasts && fault.lasts->low > left)
-    return verb_of(fault) + " for the last " + in_seconds(left) + " of the workload";
-  return verb_of(fault) + (fault.lasts ? " for " + in_seconds(fault.lasts->low) : "");
+  std::string text = verb_of(fault);
+  if (fault.lasts)
+    text += fault.lasts->low > left ? " for the last " + in_seconds(left) + " of the workload"
+                                    : " for " + in_seconds(fault.lasts->low);
+  if (fault.request.empty() || holds_message(fault.kind)) return text;
+  return fmt::format("{} ({} '{}')", text, fault.when.substr(0, fault.when.find(' ')),
+                     fault.request);
 }
 
 }  // namespace faultline::harness

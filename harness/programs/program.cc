@@ -116,6 +116,7 @@ void describe(Fields& fields, Program& program) {
   fields.add("input_turns", program.input_turns, fixed);
   fields.add("coalesce_timers", program.coalesce_timers, fixed);
   fields.add("control_runs", program.control_runs, fixed);
+  fields.add("keeps_refused", program.keeps_refused, fixed);
   fields.add("share_restarts", program.share_restarts, fixed);
   fields.add("spare", program.spare, {.min = 0, .max = 16, .fixed = true});
   fields.add("real_time", program.real_time, fixed);

@@ -116,6 +116,8 @@ struct ApplicationKeys {
   bool coalesce_timers = false;
   /// The baselines include runs that show which members may change (app/check/controls.h).
   bool control_runs = false;
+  /// The program is known to make a dead letter of a refused record, so it must not lose that one.
+  bool keeps_refused = false;
   bool share_restarts = false;  // See MachineOptions::shares_restarts.
 
   std::int64_t spare = 0;  // These further instances start only at an `add_instance` fault.

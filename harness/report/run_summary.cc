@@ -45,7 +45,8 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
                            .settings = sampled.system->settings_in_words(sampled),
                            .origin = failure.origin,
                            .needs = failure.needs,
-                           .command = failure.command};
+                           .command = failure.command,
+                           .matrix = failure.matrix};
   for (const std::string& setting : failure.settings)
     summary.settings.push_back("--set " + setting);
   for (const std::string& name : sampled.bugs) {

@@ -79,7 +79,8 @@ struct FaultParameters {
   std::optional<Range<std::int64_t>> factor;
   std::optional<Ratio> share;
   std::string path;  // An empty path matches any file.
-  /// The request that is held back, or whose response is held back. Empty means any request.
+  /// The request that is held back, or whose response is held back. For other kinds, only this
+  /// request counts at the probe of `when` (Deployment::request_at()). Empty means any request.
   std::string request;
   std::string release_when;  // The hold ends early when a node reaches this probe.
   /// The code for an error_response, such as "NOT_COORDINATOR". Empty means the usual code for the

@@ -148,7 +148,9 @@ class ScenarioChecker {
     check("ppm", fault.ppm.has_value(), info.ppm.has_value());
     check("factor", fault.factor.has_value(), info.factor.has_value());
     check("path", !fault.path.empty(), info.takes_path);
-    check("request", !fault.request.empty(), holds_message(kind));
+    const Probe* probe = catalog_.find_probe(fault.when);
+    const bool is_at_program = probe != nullptr && probe->on_client && !topology_.programs.empty();
+    check("request", !fault.request.empty(), holds_message(kind) || is_at_program);
     check("release_when", !fault.release_when.empty(), holds_message(kind));
     check("error", !fault.error.empty(), gives_error(kind));
     check("topic", !fault.topic.empty(), kind == FaultKind::no_leader || changes_input(kind));

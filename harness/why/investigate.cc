@@ -65,6 +65,7 @@ Failure after_shrinking(const Failure& found, const Shrunk& shrunk) {
           .origin = found.origin.empty() ? origin : found.origin + " " + origin,
           .needs = shrunk.needs,
           .impact_as_found = found.impact_as_found.value_or(shrunk.impact_before),
+          .matrix = found.matrix,
           .shrunk = shrunk};
 }
 

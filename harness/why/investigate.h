@@ -22,6 +22,7 @@
 #include "harness/scenario/scenario.h"
 #include "harness/shrink/shrink.h"
 #include "reports/explanation.h"
+#include "reports/fault_matrix.h"
 
 namespace faultline::harness {
 
@@ -41,6 +42,7 @@ struct Failure {
   std::vector<std::string> needs{};
   reports::Explanation explanation{};
   std::optional<checkers::Impact> impact_as_found{};  // The impact in the run before shrinking.
+  reports::FaultMatrix matrix{};                      // Of the search that has found it.
   // Only investigate() sets the following fields.
   std::optional<Shrunk> shrunk{};  // The result of shrinking, if shrinking was done.
   std::string written_to{};        // The folder of the artifact, if an artifact was written.

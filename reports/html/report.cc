@@ -11,6 +11,7 @@
 #include "reports/html/assets.h"
 #include "reports/html/diagram_json.h"
 #include "reports/html/markup.h"
+#include "reports/html/matrix_table.h"
 #include "reports/html/picture.h"
 #include "reports/html/transcript.h"
 
@@ -206,6 +207,8 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"picture", picture_svg(diagram, chain)},
        {"service", facts_html(summary.service)},
        {"covered", facts_html(summary.covered)},
+       {"matrix", matrix_html(summary.matrix)},
+       {"tested", fmt::format("{} of {}", summary.matrix.tested(), summary.matrix.cells())},
        {"details", shown(summary.details)},
        {"build", shown(summary.build)},
        {"hash", shown(summary.hash)},

@@ -14,6 +14,7 @@
 #include "checkers/history.h"
 #include "checkers/verdict.h"
 #include "reports/explanation.h"
+#include "reports/fault_matrix.h"
 #include "reports/html/assets.h"
 #include "reports/row.h"
 
@@ -52,6 +53,7 @@ struct Summary {
   std::string command{};
   Facts service{};  // The quality of service that the clients experienced.
   Facts covered{};
+  FaultMatrix matrix{};  // Of the search that has found the failure.
 };
 
 /// Makes `finding` the subject of the summary. `history` is as in finding_text().

@@ -64,6 +64,7 @@ void list_fields(const JsonFields& field, Summary& it) {
       "needs", it.needs);
   field("explanation", it.explanation)("service", it.service)("covered", it.covered);
   field("details", it.details)("scenario", it.scenario)("real", it.is_real);
+  if (field.reading || !it.matrix.rows.empty()) field("matrix", it.matrix);
 }
 
 std::string summary_json(const Summary& summary) {

@@ -69,6 +69,8 @@ set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
 
 program_test(shortcuts_sample applications/shortcuts_program.py
   -k number_of_jobs -k hide_a_stall -k two_faults -k killed_after -k only_a_program)
+program_test(matrix_program applications/matrix_program.py Rows)
+slow_test(matrix_databases applications/matrix_program.py Databases)
 slow_test(app_shortcuts applications/shortcuts_program.py)
 program_test(generated_sample applications/generated_program.py kafka:4 nats:2)
 set_tests_properties(generated_sample PROPERTIES SKIP_RETURN_CODE 77)

@@ -45,6 +45,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       follow(wire->read_responses(halves[is_swapped ? 0 : 1]));
     }
     if (log) log->end_connection({});
+    std::string from_server(text);
+    (void)wire->row_count_request(text);
+    (void)wire->take_row_count(from_server);
 
     // A fault replaces a bulk request, and then its response.
     const std::vector<harness::WireRequest> last = kind->make_wire(false)->read_requests(text);
@@ -71,6 +74,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)ids.all_in(text);
   (void)harness::rows_in(halves, true, program);
   (void)harness::without_times(text, {});
+  (void)harness::verb_of_row(harness::shape_of(harness::one_line(text, size), size % 2 == 0));
   harness::Assertions assertions;
   read_assertions(text, assertions);
   harness::SchemaRegistry registry;

@@ -68,6 +68,7 @@ Expectation expect_again(Expectation before, const AppTrace& baseline) {
   for (const auto& [start, id] : baseline.confirmed) next.confirmed.insert(id);
   next.refused = baseline.requests.refused;
   next.progress = baseline.progress;
+  next.writing_queries = baseline.writing_queries;
   next.batch_size = largest_batch_in(baseline);
 
   next.empty_outputs.clear();
@@ -129,6 +130,15 @@ void drop_chance_duplicates(AppTrace& first, AppTrace& second) {
     }
     own->output = std::move(kept);
     own->output_times = std::move(times);
+  }
+}
+
+void add_idle_rows(const AppTrace& longer, AppTrace& baseline) {
+  for (auto [name, row] : longer.rows) {
+    if (row.times().empty() || row.times().back() <= longer.last_activity()) continue;
+    const Time first = *std::ranges::upper_bound(row.times(), longer.last_activity());
+    row.idle_time = longer.skipped.between(longer.last_activity(), first);
+    baseline.rows.try_emplace(name, std::move(row));
   }
 }
 

@@ -33,4 +33,8 @@ std::set<std::size_t> inputs_without_output(const AppTrace& trace);
 /// mistake, it keeps the plain records, so that each run shows the mistake.
 Expectation expect_of_irregular_input(const Expectation& plain, const AppTrace& irregular);
 
+/// Adds the rows that a program sends only after some idle time, such as a slow heartbeat. Only the
+/// first baseline waits long enough for them.
+void add_idle_rows(const AppTrace& longer, AppTrace& baseline);
+
 }  // namespace faultline::harness

@@ -29,11 +29,20 @@ bool has_no_output_after_bad_input(const AppTrace& trace) {
   });
 }
 
+bool has_kept_bad_input(const AppTrace& trace, const Program& program) {
+  return std::ranges::any_of(trace.output, [&](const OutputRecord& record) {
+    return std::ranges::count(record.inputs, trace.disturbance.bad_input) > 0 &&
+           has_item(program.dead_letter, record.topic);
+  });
+}
+
 DisturbedRun::DisturbedRun(const AppTrace& trace, const Expectation& expectation,
                            std::span<const Mismatch> all)
     : trace_(trace),
       disturbance_(trace.disturbance),
       is_last_value_(expectation.program.guarantee == checkers::Guarantee::last_value),
+      lacks_dead_letter_(expectation.program.keeps_refused &&
+                         !has_kept_bad_input(trace, expectation.program)),
       compares_rows_(is_last_value_ && !disturbance_.affects_key) {
   const InputIds& ids = trace.identity.input_ids();
   for (const auto& [input, key] : ids.keys) {
@@ -127,8 +136,10 @@ bool DisturbedRun::counts(const Mismatch& one) const {
 
 std::optional<Excuse> DisturbedRun::excuse_for(const Mismatch& one) const {
   const Record& record = one.written != nullptr ? *one.written : *one.expected;
-  if (disturbance_.bad_input && std::ranges::count(record.inputs, *disturbance_.bad_input) > 0)
+  if (disturbance_.bad_input && std::ranges::count(record.inputs, *disturbance_.bad_input) > 0) {
+    if (lacks_dead_letter_ && one.kind == Mismatch::Kind::absent) return std::nullopt;
     return Excuse::bad_record;
+  }
 
   const auto is_affected = [this](std::size_t input) { return affected_.contains(input); };
   if (record.inputs.empty() ? has_affected_key(record)

@@ -13,6 +13,9 @@ namespace faultline::harness {
 /// Returns whether there is a bad input, and no later input of its queue has output.
 bool has_no_output_after_bad_input(const AppTrace& trace);
 
+/// Returns whether a declared dead letter has the id of the bad input.
+bool has_kept_bad_input(const AppTrace& trace, const Program& program);
+
 class DisturbedRun {
  public:
   /// `all` are the mismatches of the run. Requires: the trace has a disturbance, and the arguments
@@ -38,6 +41,7 @@ class DisturbedRun {
   const AppTrace& trace_;
   const Disturbance& disturbance_;
   const bool is_last_value_;
+  const bool lacks_dead_letter_;  // See ApplicationKeys::keeps_refused.
   /// Only a bad record that cannot be read cannot rightly change other rows. Under other guarantees
   /// than last-value, rows may also show the offsets of their input, which the bad record shifts.
   const bool compares_rows_;

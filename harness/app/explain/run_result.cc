@@ -10,6 +10,8 @@ namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, at, previous,
                                    is_recovery)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProvokedRow, name, application, server, probes, blocks,
+                                   is_one_way, delay)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix,
                                    error_line)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
@@ -21,7 +23,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, co
                                    assertions, injected, starts, hash, was_preempted, diverges,
                                    difference, diverges_from_copy, took_shortcut, was_batched,
                                    was_coalesced, warnings_before_rest, alone_because,
-                                   failing_batch)
+                                   failing_batch, hit_row, provoked, has_kept_bad_input)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.

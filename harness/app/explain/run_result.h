@@ -53,6 +53,9 @@ struct AppRunResult {
 
   // What the search learns from the run.
   std::vector<Behaviour> behaviours{};
+  std::string hit_row{};  // The request at which its first fault began.
+  std::vector<ProvokedRow> provoked{};
+  bool has_kept_bad_input = false;             // See the function of that name.
   std::vector<Behaviour> premature_commits{};  // For each application at most one.
   std::int64_t longest_hold = 0;               // In nanoseconds. See check/holds.h.
   std::int64_t first_exit = INT64_MAX;  // When a process first ended. It counts like `injected`.

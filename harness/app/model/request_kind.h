@@ -56,6 +56,8 @@ inline constexpr RequestKind http_write{Purpose::write, "before HTTP write", "af
 inline constexpr RequestKind http_read{Purpose::lookup, "before HTTP read", "after HTTP read",
                                        http};
 inline constexpr RequestKind tcp{Purpose::write, "before TCP request", "after TCP request"};
+// Any request that has no other kind, such as a login, a BEGIN or a heartbeat.
+inline constexpr RequestKind other_request{Purpose::other, "before request", "after request"};
 
 // A message that a queue pushes has only the second probe. A request without a response reaches
 // that probe as soon as it has left.

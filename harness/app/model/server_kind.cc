@@ -63,7 +63,7 @@ RequestKinds all_request_kinds() {
     kinds.insert(kinds.end(), {&publish, &ack, &delivery});
     std::ranges::copy(cluster().request_kinds(), std::back_inserter(kinds));
     add_of_servers(Purpose::lookup);
-    kinds.push_back(&subscribe);
+    kinds.insert(kinds.end(), {&subscribe, &other_request});
     return kinds;
   }();
   return all;

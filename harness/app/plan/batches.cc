@@ -91,10 +91,20 @@ class BatchPlanner {
     Duration cost{};
   };
 
+  bool has_request(const FaultSpec& fault, const TurnTrace& turn) const {
+    const auto found = baseline_.rows.find(fault.request);
+    if (found == baseline_.rows.end()) return fault.when.empty();
+    const RequestRow& row = found->second;
+    const std::vector<Time>& times = row.times(row.kind->after.name == fault.when);
+    const auto next = std::ranges::lower_bound(times, turn.armed);
+    return next != times.end() && *next < turn.period.to;
+  }
+
   std::optional<BatchedRun> place(std::uint64_t number, std::size_t turn) const {
     const PlannedRun& run = plan_.runs[number];
+    if (run.cell && !has_request(run.faults.front(), baseline_.turns[turn])) return std::nullopt;
     const std::optional<std::int64_t> occurrence =
-        run.target
+        run.target && !run.cell
             ? occurrence_in(baseline_.turns[turn], run.faults.front().when, *run.target, baseline_)
             : 1;
     if (!occurrence) return std::nullopt;
@@ -134,8 +144,9 @@ bool ends_process(const PlannedRun& run) {
 }
 
 bool suits_batch(const PlannedRun& run, const AppTrace& baseline) {
-  if (run.faults.empty() || run.is_exact || run.has_irregular_input || run.input_until ||
-      run.input_waits || run.tables)
+  const bool has_own_schedule = (run.input_until || run.input_waits) && !(run.cell && run.target);
+  if (run.faults.empty() || run.is_exact || run.has_irregular_input || has_own_schedule ||
+      run.tables)
     return false;
   // A new instance takes partitions over much later, and needs a steady flow of input until then.
   if (std::ranges::count(run.faults, FaultKind::add_instance, &FaultSpec::kind) > 0) return false;

@@ -57,15 +57,11 @@ PlannedRun with_further_fault(FaultSpec fault, const Behaviour& target, const Pl
 
   PlannedRun run = as_parent(parent);
   run.category = FaultCategory::pairs;
+  run.cell.reset();
   run.input_until = parent.input_until.value_or(parent.duration());
   run.wait = std::max(parent.wait, at - armed + (is_exact ? Duration{} : recovery_margin));
   run.faults.push_back(std::move(fault));
   return run;
-}
-
-const FaultSetting& setting_of(const Behaviour& target, const FaultPlan& plan) {
-  return *std::ranges::find(plan.settings, target.application,
-                            [](const FaultSetting& one) { return one.program.name; });
 }
 
 Moment moment_of(const Behaviour& target) {
@@ -89,7 +85,7 @@ std::optional<PlannedRun> with_fault_at(const Behaviour& target, FaultCategory c
                                         const PlannedRun& parent, Duration not_before,
                                         const FaultPlan& plan) {
   if (!plan.has_kind(category)) return std::nullopt;
-  const FaultSetting& setting = setting_of(target, plan);
+  const FaultSetting& setting = plan.setting_of(target.application);
   const std::vector<FaultForm> forms = forms_of(category, moment_of(target), setting);
   if (forms.empty()) return std::nullopt;
 
@@ -168,7 +164,9 @@ void Explorer::add_runs_at(const Behaviour& target, const PlannedRun& parent,
 // A request that the baseline never sends runs the least tested code.
 int Explorer::rank_of(const Behaviour& target, const PlannedRun& parent) const {
   int rank = target.is_recovery ? 1 : 2;
-  if (!setting_of(target, plan_).baseline.moments.contains({target.probe, target.server})) rank = 0;
+  if (!plan_.setting_of(target.application)
+           .baseline.moments.contains({target.probe, target.server}))
+    rank = 0;
   if (parent.duration() > costly_duration) ++rank;
   if (parent.category == FaultCategory::pairs) rank += 2;
   return rank;

@@ -129,6 +129,7 @@ std::vector<FaultForm> faults_of_queue(FaultCategory category, const Moment& mom
 }
 
 bool has_response(const Moment& moment, const AppTrace& baseline) {
+  if (moment.row != nullptr) return !moment.row->is_one_way;
   return !is_of_queue(*moment.request) ||
          std::ranges::any_of(baseline.calls, [&](const ServerCall& call) {
            return call.kind == moment.request && call.server == moment.server && !call.is_one_way;
@@ -184,11 +185,7 @@ std::span<const CategoryInfo> fault_categories() { return all_fault_categories; 
 std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
                                 const FaultSetting& setting) {
   const FaultMaker make(moment);
-  const bool targets_process = category == FaultCategory::kill ||
-                               category == FaultCategory::sigterm ||
-                               category == FaultCategory::pause;
-  if (targets_process && moment.request->purpose != Purpose::lookup)
-    return faults_of_process(category, make, setting);
+  if (targets_process(category)) return faults_of_process(category, make, setting);
   if (category == FaultCategory::lost_response && moment.is_after)
     return {{make.fault(FaultKind::lost_response, actor)}};
   if (category == FaultCategory::late_response && moment.is_after &&

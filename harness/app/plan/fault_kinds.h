@@ -57,11 +57,14 @@ inline const CategoryInfo& info_of(FaultCategory category) {
   return fault_categories()[static_cast<std::size_t>(category)];
 }
 
+inline bool targets_process(FaultCategory category) { return info_of(category).group == "process"; }
+
 /// The moment before or after one kind of request.
 struct Moment {
   const RequestKind* request;
   bool is_after;
-  std::string server{};  // Empty means any broker.
+  std::string server{};             // Empty means any broker.
+  const RequestRow* row = nullptr;  // If set, only the requests of this row are meant.
 
   /// Returns nullptr if the run never reached this moment.
   const std::vector<Reached>* times_in(const AppTrace& seen) const {
@@ -81,6 +84,7 @@ struct FaultSetting {
   const Expectation& expectation;
 
   bool has_fatal_faults = false;  // Whether to add faults that a correct program need not survive.
+  bool is_thorough = false;       // The rare runs and all cells of the matrix are required.
 };
 
 // These durations exceed the longest defaults of the common clients for socket.timeout.ms and

@@ -117,12 +117,16 @@ class Planner {
 
     if (queues_[std::nullopt].empty()) plan.runs = most_telling_kills();
     take_turns(plan.runs, std::exchange(queues_, {}), true);
-    plan.required = plan.runs.size();
     if (setting_.program.guarantee != checkers::Guarantee::at_least_once) await_late_surplus(plan);
+    plan.matrix = matrix_of(setting_, categories_);
+    const std::vector<PlannedRun> other_cells = require_cells(plan.matrix, setting_, plan.runs);
+    plan.required = plan.runs.size();
 
     take_turns(plan.runs, rare_, true);
+    if (setting_.is_thorough) plan.required = plan.runs.size();
     plan.rare = plan.runs.size() - plan.required;
     for (const FaultCategory category : categories_) add_further(category);
+    queues_[std::nullopt] = other_cells;
     take_turns(plan.runs, queues_, false);
     return plan;
   }
@@ -234,6 +238,8 @@ class Planner {
     for (const Moment& moment : data_moments_.empty() ? others_ : data_moments_) {
       if (forms_of(category, moment, setting_).empty() || is_covered_by_commit(category, moment))
         continue;
+      // The end of a process at a lookup is like one before its next write.
+      if (targets_process(category) && moment.request->purpose == Purpose::lookup) continue;
       const bool has_request = !moments.empty() && moments.back().request == moment.request &&
                                moments.back().server == moment.server;
       if (!has_request || needs_both_sides(category, moment)) {
@@ -551,6 +557,13 @@ const FaultSetting& FaultPlan::sole_setting() const {
   return settings.back();
 }
 
+const FaultSetting& FaultPlan::setting_of(const std::string& application) const {
+  const auto found = std::ranges::find(settings, application,
+                                       [](const FaultSetting& one) { return one.program.name; });
+  ENSURE(found != settings.end());
+  return *found;
+}
+
 bool FaultPlan::has_kind(FaultCategory category) const {
   return std::ranges::count(categories, category) > 0;
 }
@@ -580,6 +593,7 @@ FaultPlan plan_faults(std::vector<FaultSetting> settings, const Baseline* irregu
   for (FaultPlan& plan : plans) {
     all.required += plan.required;
     all.rare += plan.rare;
+    std::ranges::move(plan.matrix, std::back_inserter(all.matrix));
     all.random.chaos.families.merge(plan.random.chaos.families);
     for (std::size_t turn = 0; turn < plan.runs.size(); ++turn) {
       const int group = int{turn >= plan.required} + int{turn >= plan.required + plan.rare};

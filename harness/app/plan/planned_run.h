@@ -38,6 +38,15 @@ struct LearnedFault {
   bool operator==(const LearnedFault&) const = default;
 };
 
+/// One request and one fault of the matrix (matrix.h).
+struct Cell {
+  std::string row;
+  FaultCategory category;
+  std::string variant{};  // The side of a kill, or the name of an error.
+
+  auto operator<=>(const Cell&) const = default;
+};
+
 struct PlannedRun {
   /// If unset, the run has no fault and reports a baseline's finding.
   std::optional<FaultCategory> category;
@@ -46,8 +55,9 @@ struct PlannedRun {
   std::uint64_t seed = baseline_seed;
   bool has_irregular_input = false;  // The input has transactions and gaps.
   bool settles = false;  // Even if no output is missing, the program gets the settle time.
-  std::optional<Duration> input_until{};  // See ApplicationKeys for this member and the next.
+  std::optional<Duration> input_until{};  // See ApplicationKeys for this member and the next two.
   std::optional<bool> input_waits{};
+  bool keeps_refused = false;
   std::optional<Spec> tables{};  // These replace the scenario's, and have its programs.
 
   std::optional<Extension> extension{};
@@ -60,6 +70,8 @@ struct PlannedRun {
 
   /// With this, the faults can also be injected in a turn of a batch (batches.h).
   std::optional<RequestPath> target{};
+  /// The run can hit no other cell. Without this, its result says which request it has hit.
+  std::optional<Cell> cell{};
   /// The run takes no shortcut (search/worker.h), because its times matter to another run.
   bool is_exact = false;
   bool checks_repetition = false;  // The run is made twice, and the hashes are compared.

@@ -53,6 +53,13 @@ std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> 
   // A fault in a turn counts requests, so a change of the program's pace does not move it.
   if (kind == nullptr || anchor->turn > 0) return {};
 
+  // A fault that names its request finds it at any time.
+  if (!anchor->request.empty()) {
+    Scenario earlier = saved;
+    for (FaultSpec& fault : earlier.faults) fault.at = {};
+    return {earlier};
+  }
+
   // Whether a loss needs the kill before or after the request can depend on a few milliseconds.
   const bool tries_both_sides = anchor->kind == FaultKind::kill && anchor->node == actor;
   std::vector<Scenario> variants;

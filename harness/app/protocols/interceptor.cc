@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/campaign/masked_output.h"
+
 namespace faultline::harness {
 
 Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run)
@@ -11,10 +13,29 @@ Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Inte
   seen.retries.end_attempts();
 }
 
-RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& target) const {
+std::string Interceptor::row_name(const std::string& shape, const std::string& server) const {
+  // The name may end up in a scenario, whose text is public.
+  return row_prefix + (server.empty() ? shape : server + ": " + masked_for_output(shape));
+}
+
+std::string Interceptor::add_row(const std::string& shape, RequestRow row) {
+  constexpr std::size_t rows_max = 2000;
+
+  std::string name = row_name(shape, row.server);
+  if (seen.rows.size() >= rows_max && !seen.rows.contains(name))
+    name = std::string(verb_of_row(name));
+  RequestRow& known = seen.rows.try_emplace(name, row).first->second;
+  // The same command may be a write only at times, as a commit of nothing is not.
+  if (known.kind->purpose < row.kind->purpose) known = std::move(row);
+  return name;
+}
+
+RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& target,
+                                       std::string row) const {
   // The steps of one piece of work follow each other more closely than this.
   constexpr Duration pause_min = 200ms;
   RequestContext context = situation_;
+  context.row = std::move(row);
   context.is_terminating = seen.starts[start].terminated.has_value();
   context.path = target + " | " + situation_.path +
                  (run.world.now() - last_transfer_ >= pause_min ? " | pause" : "");
@@ -67,6 +88,11 @@ Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
   Reached& last = shared.last_reached[&probe];
   Reached reached{now, std::max(seen.began, last.at), occurrence, std::move(context), server_id};
   last = reached;
+  if (const auto found = seen.rows.find(reached.context.row); found != seen.rows.end()) {
+    RequestRow& row = found->second;
+    std::vector<Time>& times = &probe == &row.kind->before ? row.before : row.after;
+    if (row.kind->has_probe(probe.name) && times.size() < output_records_max) times.push_back(now);
+  }
 
   if (const std::optional<Time> until = shared.hold_until
                                             ? shared.hold_until(probe, reached, seen.starts[start])
@@ -107,6 +133,25 @@ const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpe
   const FaultSpec* fault = *found;
   waiting_faults_.erase(found);
   return fault;
+}
+
+bool Interceptor::loses_request(const RequestKind& kind, const RequestContext& context) {
+  return take_fault([&](const FaultSpec& fault) {
+           return fault.kind == FaultKind::lost_response && fault.when == kind.before.name &&
+                  (fault.request.empty() ? is_of_queue(kind) : fault.request == context.row);
+         }) != nullptr;
+}
+
+Result<bool> Interceptor::loses_other_response(std::int32_t server_id,
+                                               const RequestContext& context) {
+  const RequestKind& kind = request_kinds::other_request;
+  TRY(reach(kind.after, server_id, context));
+  const FaultSpec* fault = take_fault([&](const FaultSpec& one) {
+    return (one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response) &&
+           kind.has_probe(one.when) && (one.request.empty() || one.request == context.row);
+  });
+  if (fault != nullptr && fault->latency) TRY(delay(fault->latency->low));
+  return fault != nullptr && !fault->latency;
 }
 
 Result<> Interceptor::delay(Duration latency) {

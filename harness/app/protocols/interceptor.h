@@ -46,7 +46,8 @@ struct Interception {
   std::map<std::string, Time> last_writes{};
   /// Each `lasting_error` fault with its end. They hit all instances, also across their restarts.
   std::vector<std::pair<const FaultSpec*, Time>> lasting_errors{};
-  std::map<std::string, std::size_t> held_inputs{};  // By the fault's id. See one_record_form.
+  std::map<std::string, std::size_t> held_inputs{};   // By the fault's id. See one_record_form.
+  std::map<std::string, std::size_t> write_checks{};  // For each row. See WriteDetector.
   std::optional<RefusedInput> refused{};
   Disturbance disturbance{};
 
@@ -72,7 +73,12 @@ class Interceptor {
   Result<Reached> reach(const Probe& probe, std::int32_t server_id, RequestContext context);
 
   /// Returns the context of a request that is sent now. `target` is its statement or its topics.
-  RequestContext context_of(const RequestKind& kind, const std::string& target) const;
+  /// `row` is a result of add_row().
+  RequestContext context_of(const RequestKind& kind, const std::string& target,
+                            std::string row = {}) const;
+  /// Returns the name of the row for requests of this shape, and adds the row if it is new.
+  std::string add_row(const std::string& shape, RequestRow row);
+  std::string row_name(const std::string& shape, const std::string& server) const;
   /// Notes the response to a request that has moved data.
   void note_transfer(const RequestKind& kind, const std::string& target);
   void note_success(const RequestKind& kind);
@@ -91,6 +97,13 @@ class Interceptor {
   /// Removes and returns the first waiting fault that fits, or else a lasting error that fits.
   /// Returns nullptr if there is none.
   const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
+
+  /// Returns whether a fault breaks the connection before this request leaves. The program cannot
+  /// tell that from the loss of the response, and may not wait for one.
+  bool loses_request(const RequestKind& kind, const RequestContext& context);
+  /// Reaches "after request", and applies a fault that delays the response. Returns: whether a
+  /// fault breaks the connection. Suspends. Errors: cancelled.
+  Result<bool> loses_other_response(std::int32_t server_id, const RequestContext& context);
 
   /// Holds a message back. The delay ends early if the program closes the connection. Suspends.
   /// Errors: cancelled.
@@ -115,6 +128,7 @@ class Interceptor {
   AppTrace& seen;
   Interception& shared;
   const std::size_t start;
+  std::string row_prefix{};  // It names the application, if the test has several.
   std::size_t connecting = 0;
   /// The process has closed a connection with an unanswered request while time was skipped.
   bool has_abandoned_request = false;

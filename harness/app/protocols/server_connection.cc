@@ -7,6 +7,7 @@
 #include "harness/app/protocols/http_reader.h"
 #include "harness/app/protocols/sql.h"
 #include "harness/app/protocols/wire_protocol.h"
+#include "harness/app/protocols/write_detector.h"
 #include "harness/app/trace/statement.h"
 
 namespace faultline::harness {
@@ -28,8 +29,12 @@ class ServerConnection final : public InterceptedStream {
     for (const Bytes piece : pieces) bytes += as_text(piece);
 
     const std::size_t taken = bytes.size();
+    const bool is_first_write = bytes_sent_ == 0;
     note_libraries(bytes);
-    const std::vector<WireRequest> requests = protocol_->read_requests(bytes);
+    const std::string question = seen_.detects_writes && awaited_.empty() && !detector_.is_waiting()
+                                     ? protocol_->row_count_request(bytes)
+                                     : "";
+    std::vector<WireRequest> requests = protocol_->read_requests(bytes);
     if (const std::string foreign = protocol_->foreign_protocol();
         !foreign.empty() && watcher_ != nullptr)
       seen_.interference.unreadable.insert(server_.node.name() + " in " + foreign);
@@ -38,6 +43,10 @@ class ServerConnection final : public InterceptedStream {
       held_ = std::move(bytes);
       return taken;
     }
+    // Even a connection that no reader understands has this row.
+    if (is_first_write && requests.empty() && !protocol_->has_partial_request())
+      requests.push_back({.is_one_way = true, .shape = "handshake"});
+
     const bool was_split = std::exchange(is_split_, protocol_->has_partial_request());
     const bool is_alone = requests.size() == 1 && awaited_.empty() && !was_split && !is_split_;
     for (Awaited& earlier : awaited_) {
@@ -54,8 +63,12 @@ class ServerConnection final : public InterceptedStream {
         refuse_http(*call);
       }
       if (call != nullptr && is_sql(*call->kind)) refuse_sql(*call, request, bytes);
-      if (call != nullptr && is_lost_on_its_way(*call)) TRY(break_connection());
+      if (interceptor().loses_request(call != nullptr ? *call->kind : request_kinds::other_request,
+                                      sent.back().before.context))
+        TRY(break_connection());
     }
+    if (detector_.asks(!question.empty(), question.empty() ? "" : query_to_check(sent)))
+      bytes.insert(0, question);
     set_awaits_response(awaits_response() && !injected_ && !is_opaque());
     if (injected_) return taken;
 
@@ -107,7 +120,7 @@ class ServerConnection final : public InterceptedStream {
   };
 
   struct Awaited {
-    ServerCall* call = nullptr;  // This is null if faults cannot target the request.
+    ServerCall* call = nullptr;  // This is null for request_kinds::other_request.
     std::size_t index = 0;       // Of the call in AppTrace::calls.
     Reached before{};
     std::string key{};  // This member and the next are those of WireRequest.
@@ -115,6 +128,7 @@ class ServerConnection final : public InterceptedStream {
     Time since{};
     std::vector<Item> items{};
     bool names_transaction = false;
+    bool is_one_way = false;
   };
 
   /// A response, and the call that it answers or that it is.
@@ -144,11 +158,20 @@ class ServerConnection final : public InterceptedStream {
     return has_repetition;
   }
 
-  /// The program cannot tell such a loss from that of the response, and may not wait for one.
-  bool is_lost_on_its_way(const ServerCall& call) {
-    return is_of_queue(*call.kind) && interceptor().take_fault([&](const FaultSpec& fault) {
-      return fault.kind == FaultKind::lost_response && fault.when == call.kind->before.name;
-    }) != nullptr;
+  /// Returns the row of the only request, if that may write although it looks like a read.
+  std::string query_to_check(std::span<const Awaited> sent) {
+    if (sent.size() != 1 || sent[0].call == nullptr ||
+        sent[0].call->kind != &request_kinds::sql_read)
+      return {};
+    const std::string& row = sent[0].before.context.row;
+    return interceptor().shared.write_checks[row]++ < write_checks_max ? row : "";
+  }
+
+  std::string shape_in(const WireRequest& request) const {
+    if (!request.shape.empty()) return one_line(request.shape, text_bytes_max);
+    const bool has_sql = errors_of(server_.kind, request_kinds::sql_write) != nullptr;
+    return shape_of(one_line(request.text, has_sql ? whole_call_bytes_max : text_bytes_max),
+                    has_sql);
   }
 
   const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
@@ -292,7 +315,13 @@ class ServerConnection final : public InterceptedStream {
       if (watcher_ != nullptr) TRY(watcher_->prepare(event));
     }
 
-    Awaited awaited = record(request.kind, request.text, request.data);
+    const std::string shape = shape_in(request);
+    const bool is_hidden_write =
+        request.kind == &request_kinds::sql_read &&
+        seen_.writing_queries.contains(interceptor().row_name(shape, server_.node.name()));
+    Awaited awaited = record(is_hidden_write ? &request_kinds::sql_write : request.kind,
+                             request.text, request.data);
+    awaited.is_one_way = request.is_one_way;
     awaited.key = request.key;
     awaited.blocks = request.blocks;
     awaited.since = now();
@@ -304,10 +333,15 @@ class ServerConnection final : public InterceptedStream {
       call->is_idle = call->kind == &request_kinds::delivery;  // Until it has a message.
       set_last_request(*call->kind);
       if (!call->is_idle) interceptor().shared.last_requests[call->server] = now();
-      awaited.before =
-          TRY(interceptor().reach(call->kind->before, server_.id,
-                                  interceptor().context_of(*call->kind, statement_of(*call))));
     }
+
+    const ServerCall* call = awaited.call;
+    const RequestKind& kind = call != nullptr ? *call->kind : request_kinds::other_request;
+    const std::string row = interceptor().add_row(
+        shape, {&kind, server_.node.name(), request.blocks, request.is_one_way});
+    awaited.before = TRY(interceptor().reach(
+        kind.before, server_.id,
+        interceptor().context_of(kind, call != nullptr ? statement_of(*call) : "", row)));
     if (!request.is_one_way) awaited_.push_back(awaited);
     return awaited;
   }
@@ -323,11 +357,18 @@ class ServerConnection final : public InterceptedStream {
       one.call->has_taken_effect = one.call->has_changed_data = true;
     }
     for (const Awaited& one : sent) {
+      if (one.call == nullptr && one.is_one_way) TRY(hold_other_response(one));
       if (!is_one_way(one)) continue;
       TRY(hold_response(*one.call, one.before, {.has_changed_data = true}));
       end_transaction();
     }
     return {};
+  }
+
+  Result<> hold_other_response(const Awaited& awaited) {
+    const bool is_lost =
+        TRY(interceptor().loses_other_response(server_.id, awaited.before.context));
+    return is_lost ? break_connection() : Result<>();
   }
 
   // A server that has lost power sends nothing. The supervisor has no TCP keep-alive to detect the
@@ -345,6 +386,10 @@ class ServerConnection final : public InterceptedStream {
   Result<std::size_t> await_response(MutableBytes buffer) {
     while (rewritten_.empty()) {
       const std::size_t count = TRY(await_bytes(buffer));
+      if (count > 0 && detector_.is_waiting()) {
+        rewritten_ = detector_.filter(as_text(buffer.first(count)));
+        continue;
+      }
       if (count == 0 || !is_replaced_) return count;
       rewritten_ = protocol_->refusing_response(as_text(buffer.first(count))).value_or("");
     }
@@ -389,6 +434,8 @@ class ServerConnection final : public InterceptedStream {
       if (!response.data) return std::nullopt;
       Awaited pushed = record(&request_kinds::delivery, response.text, *response.data);
       if (pushed.call != nullptr) pushed.call->has_left = true;
+      pushed.before.context.row = interceptor().add_row(
+          shape_in({.text = response.text}), {&request_kinds::delivery, server_.node.name()});
       return pushed;
     }
 
@@ -416,6 +463,8 @@ class ServerConnection final : public InterceptedStream {
       if (arrival.is_repetition || !response.failed_items.empty())
         TRY(interceptor().slow_down_retry());
       TRY(hold_response(*call, arrival.awaited->before, response, is_last && awaited_.empty()));
+    } else {
+      TRY(hold_other_response(*arrival.awaited));
     }
     if (!response.is_in_transaction || arrival.awaited->names_transaction) end_transaction();
     return {};
@@ -452,9 +501,13 @@ class ServerConnection final : public InterceptedStream {
     const bool is_commit = call.kind == &request_kinds::sql_commit;
     const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
     call.has_taken_effect = !has_failed && !response.is_in_transaction;
-    call.has_changed_data = response.has_changed_data;
+    // The response to a query never says that it has written, and the same query may also poll.
+    const bool is_working_query = !has_failed &&
+                                  seen_.writing_queries.contains(before.context.row) &&
+                                  !(call.inputs.empty() && call.returned.empty());
+    call.has_changed_data = response.has_changed_data || is_working_query;
     call.is_idle =
-        call.inputs.empty() && !response.has_changed_data && !(is_commit && has_uncommitted_work_);
+        call.inputs.empty() && !call.has_changed_data && !(is_commit && has_uncommitted_work_);
     if (!call.is_idle && response.is_in_transaction) {
       has_uncommitted_work_ = true;
       uncommitted_.insert(call.inputs.begin(), call.inputs.end());
@@ -465,7 +518,7 @@ class ServerConnection final : public InterceptedStream {
 
     const Reached after = TRY(interceptor().reach(call.kind->after, server_.id, before.context));
     if (!call.is_idle) interceptor().note_transfer(*call.kind, statement_of(call));
-    // Startup requests and empty polls are not worth targeting with a fault.
+    // The requests of the start and the empty polls get their faults as rows of the matrix.
     const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
     if ((is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) ||
         call.kind == &request_kinds::subscribe) {
@@ -513,6 +566,7 @@ class ServerConnection final : public InterceptedStream {
 
   // These members change, and exist only in memory.
   std::deque<Awaited> awaited_;
+  WriteDetector detector_{*protocol_, seen_.writing_queries};
   Time last_empty_poll_{};
   std::size_t bytes_sent_ = 0;
   bool has_ended_ = false;             // No further response can arrive.

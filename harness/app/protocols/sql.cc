@@ -13,7 +13,9 @@ ServerKind sql_database(ServerKind own) {
                  {"deadlock", "serialization_failure"},
                  {},
                  {"read_only", "deadlock"},
-                 "deadlock"}};
+                 "deadlock"},
+                // A query takes locks too, so a migration can make it the victim of a deadlock.
+                {&sql_read, {"deadlock"}}};
   own.needs.push_back({"(relation|Table) .* exist", "Use --setup to create the tables."});
 
   own.query_for = [](const ServerCall& call, const auto&, const auto&,

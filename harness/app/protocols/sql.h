@@ -18,7 +18,8 @@ inline constexpr std::array<std::string_view, 4> sql_errors{"deadlock", "seriali
 ServerKind sql_database(ServerKind own);
 
 /// Classifies SQL text. If it has several statements, a commit outranks a write, and a write
-/// outranks a read. Returns nullptr for BEGIN, SET and similar statements.
+/// outranks a read. Returns nullptr for BEGIN, SET and similar statements. Only the database knows
+/// whether a read also writes (write_detector.h).
 const RequestKind* kind_of_sql(std::string_view statements);
 
 /// Requires: `bytes` is from 1 to 8.

@@ -22,7 +22,7 @@ namespace faultline::harness {
 inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
 
 struct WireRequest {
-  const RequestKind* kind = nullptr;  // Null if faults cannot target the request, as for a login.
+  const RequestKind* kind = nullptr;  // Null for request_kinds::other_request, which is no call.
   std::string text{};  // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
   std::string data{};  // The request's body, or its parameters as text.
   // For SQL: the request's last `executing_bytes` make the server execute it, and `bytes_after` of
@@ -48,6 +48,7 @@ struct WireRequest {
   bool begins_group = false;
   bool ends_group = false;
   std::vector<Item> items{};  // The parts of a bulk request that can fail one by one.
+  std::string shape{};        // See shape_of(). If empty, it follows from `text`.
 };
 
 struct WireResponse {
@@ -90,6 +91,13 @@ class WireProtocol {
   /// Takes the server's bytes after such a request. Returns the response for the program, as soon
   /// as it is complete.
   virtual std::optional<std::string> refusing_response(std::string_view /*bytes*/) { return {}; }
+  /// Returns a request for the number of rows that this session has changed, to be sent before the
+  /// client's `next` bytes. Returns an empty string if that could disturb them.
+  virtual std::string row_count_request(std::string_view /*next*/) const { return {}; }
+  /// Removes the response to that request from the server's bytes. Returns: the count, or -1 after
+  /// an error, or nothing if the response is not complete yet.
+  virtual std::optional<std::int64_t> take_row_count(std::string& /*bytes*/) const { return {}; }
+
   /// Returns the body of an injected error over HTTP.
   virtual std::string error_body(unsigned /*status*/) const {
     return R"({"error": "injected by Faultline"})";

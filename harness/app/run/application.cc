@@ -57,6 +57,9 @@ Application::Application(ApplicationContext& context,
       context.run.scenario.faults,
       [&](const FaultSpec& fault) { return expectation.late_probes.contains(fault.when); }));
   trace_.skipped.step_max = expectation.skip_step_max;
+  trace_.writing_queries = expectation.writing_queries;
+  trace_.detects_writes =
+      expectation.knowledge == Expectation::Knowledge::nothing && trace_.writing_queries.empty();
 
   const RequestTarget target{context.run,        context.dependencies,
                              instances_.nodes(), trace_,

@@ -56,6 +56,13 @@ Result<> Applications::await_begin(Env& env) {
     if (application.expectation().program.input_time != Duration{})
       TRY(application.await_reader(env));
   }
+  // A fault at a request of the start may have kept a program from subscribing, and it need not
+  // get what is written before that.
+  const auto names_request = [](const FaultSpec& fault) { return !fault.request.empty(); };
+  while (run_.faults_begun() > 0 && !run_.is_over() &&
+         std::ranges::all_of(run_.scenario.faults, names_request))
+    TRY(sleep_until(env.clock.now() + 1s));
+
   if (!setting_.advances_sequences || advanced_) return {};
 
   advanced_.emplace();

@@ -77,6 +77,8 @@ Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& n
   take_assertions(own);
 
   Interceptor interceptor(env, context_.run, trace_, context_.interception);
+  if (sole_application(context_.run.scenario) == nullptr)
+    interceptor.row_prefix = program_.name + ": ";
   std::vector<std::unique_ptr<BrokerProxy>> proxies;
   for (const std::unique_ptr<BrokerClient>& broker : brokers_)
     proxies.push_back(broker->proxy(interceptor));

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include "base/text.h"
+#include "reports/fault_matrix.h"
+#include "reports/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -105,7 +107,9 @@ JsonValue merged(const Shards& shards) {
   JsonValue sums{{"faults", JsonValue::object()}};
   std::set<std::string> warnings;
   std::set<std::string> unchecked;
+  reports::FaultMatrix matrix;
   for (const auto& [index, result] : shards.results) {
+    matrix.add(reports::read_matrix(member(result, "matrix")));
     for (const char* name : {"runs", "inconclusive_runs", "settled_runs", "required_runs",
                              "required_runs_left", "required_runs_missed", "rare_runs_left"})
       sums[name] = count_in(sums, name) + count_in(result, name);
@@ -123,6 +127,7 @@ JsonValue merged(const Shards& shards) {
   all.update(sums);
   all.update({{"warnings", warnings},
               {"unchecked", unchecked},
+              {"matrix", matrix_json(matrix)},
               {"untried", JsonValue::array()},
               {"missing_shards", JsonValue::array()}});
 
@@ -180,6 +185,8 @@ Result<MergedShards> merge_results(const ShardFiles& files) {
                              is_only_part ? "no failure" : text_in(result, "verdict"),
                              report.empty() ? "" : ", see " + report);
   }
+  const reports::Row matrix{"matrix", matrix_summary(reports::read_matrix(json["matrix"]))};
+  all.table += "\n" + reports::rows_text({&matrix, 1});
   if (!json["warnings"].empty()) all.table += "\n";
   for (const JsonValue& warning : json["warnings"])
     all.table += "  " + plain_text_of(warning) + "\n";

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "harness/app/model/applications.h"
 #include "harness/app/plan/control_runs.h"
+#include "harness/app/search/coverage.h"
 #include "harness/app/search/sequels.h"
 #include "harness/app/search/worker.h"
 
@@ -64,6 +65,8 @@ class AppSearcher {
     if (!is_over()) add_required_jobs(leading);
     if (options_.is_interrupted() && jobs_.size() == leading) add_early_jobs(leading);
     required_jobs_ = jobs_.size();
+    run_jobs();
+    if (!first_failed_job_) add_provoked_jobs();
 
     std::uint64_t learned = 0;
     for (std::uint64_t wave = first_wave;; wave = std::min(2 * wave, largest_wave)) {
@@ -140,7 +143,7 @@ class AppSearcher {
   }
 
   AppSearch sum_up() const {
-    SearchSummary summary(plan_);
+    SearchSummary summary(plan_, required_);
     std::uint64_t last_new_run = 0;
     std::uint64_t required_made = 0;
     for (const auto& [number, entry] : results_) {
@@ -148,18 +151,18 @@ class AppSearcher {
       summary.add(number, runs_[number], entry.results,
                   std::bind_front(&AppSearcher::failure_of, this, entry.job));
       if (with_news_.contains(number)) last_new_run = summary.runs();
-      if (number < plan_.required && entry.is_final) ++required_made;
+      if (number < required_ && entry.is_final) ++required_made;
     }
 
     AppSearch search = std::move(summary).take();
     search.stop = stop_reason();
     ENSURE(search.stop != StopReason::failure || search.worst.has_value());
-    ENSURE(required_made <= plan_.required);
-    search.is_cut_short = required_made < plan_.required;
+    ENSURE(required_made <= required_);
+    search.is_cut_short = required_made < required_;
+    search.matrix = coverage().matrix();
     search.last_new_run = last_new_run;
     search.behaviours = explorer_.behaviours();
-    search.runs_left =
-        explorer_.runs_left() + std::max(runs_.size(), plan_.required) - results_.size();
+    search.runs_left = explorer_.runs_left() + std::max(runs_.size(), required_) - results_.size();
     search.batching_obstacle = batching_obstacle_;
     return search;
   }
@@ -229,6 +232,20 @@ class AppSearcher {
     for (std::uint64_t number = first; number < runs_.size(); ++number) {
       if (!in_batches.contains(number)) add_job(number);
     }
+  }
+
+  // They take the place of the further runs, which would go to the same requests first.
+  void add_provoked_jobs() {
+    if (runs_.size() < plan_.required) return;
+    const std::vector<PlannedRun> provoked = coverage().provoked_runs();
+    required_ += provoked.size();
+    if (!options_.runs && !options_.budget) wanted_ = std::max(wanted_, required_);
+    for (const PlannedRun& run : provoked) {
+      if (runs_.size() == wanted_) break;
+      runs_.push_back(run);
+      add_job(runs_.size() - 1);
+    }
+    required_jobs_ = jobs_.size();
   }
 
   // An early run may have found a failure before the interrupt.
@@ -388,6 +405,16 @@ class AppSearcher {
     return {shown.begin(), shown.end()};
   }
 
+  MatrixCoverage coverage() const {
+    MatrixCoverage all(plan_);
+    for (const auto& [number, entry] : results_) {
+      const std::vector<PlannedRun> runs = with_sequels(runs_[number], entry.results, plan_);
+      for (std::size_t index = 0; index < entry.results.size() && is_wanted(entry.job); ++index)
+        all.add(runs[index], entry.results[index]);
+    }
+    return all;
+  }
+
   void learn_from(std::uint64_t first) {
     for (auto entry = results_.lower_bound(first); entry != results_.end(); ++entry) {
       std::vector<AppRunResult>& results = entry->second.results;
@@ -440,9 +467,10 @@ class AppSearcher {
   const FaultPlan& plan_;
   const EarlyRuns& early_;
   const double started_;  // The budget counts from then.
-  const std::uint64_t wanted_;
 
   // These members change, and exist only in memory.
+  std::uint64_t wanted_;
+  std::uint64_t required_ = plan_.required;  // With those at provoked requests.
   Explorer explorer_{plan_};
   std::vector<PlannedRun> runs_;  // The index is the number of the run.
   std::vector<Batch> jobs_;       // In the order in which workers take them.

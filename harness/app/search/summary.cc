@@ -51,7 +51,8 @@ void KindResult::add(const KindResult& other) {
   for (const auto& [warning, count] : other.warnings) warnings[warning] += count;
 }
 
-SearchSummary::SearchSummary(const FaultPlan& plan) : plan_(plan) {
+SearchSummary::SearchSummary(const FaultPlan& plan, std::uint64_t required)
+    : plan_(plan), required_(required) {
   search_.rare_left = plan.rare;
   for (const CategoryInfo& kind : fault_categories()) {
     const auto count_in = [&](std::span<const PlannedRun> runs) {
@@ -69,6 +70,7 @@ SearchSummary::SearchSummary(const FaultPlan& plan) : plan_(plan) {
                               is_planned,
                               count_in(std::span(plan_.runs).first(plan_.required))};
   }
+  rows_.at(FaultCategory::pairs).required += required - plan.required;
 }
 
 KindResult& SearchSummary::row_of(const PlannedRun& run) {
@@ -81,7 +83,7 @@ void SearchSummary::add(
   ENSURE(!results.empty());
   const AppRunResult& first = results.front();
   KindResult& kind = row_of(planned);
-  const bool is_required = number < plan_.required;
+  const bool is_required = number < required_;
   if (planned.category) ++search_.runs;
   if (planned.category && is_required) ++kind.required_made;
 

@@ -10,6 +10,7 @@
 
 #include "harness/app/explain/run_result.h"
 #include "harness/app/plan/fault_plan.h"
+#include "reports/fault_matrix.h"
 
 namespace faultline::harness {
 
@@ -59,6 +60,7 @@ struct AppSearch {
   KindResult baseline{"none", "", "", false, true};
   std::vector<KindResult> kinds{};
   std::optional<FailedRun> worst{};
+  reports::FaultMatrix matrix{};
   std::uint64_t runs = 0;
   std::uint64_t settled_runs = 0;
   std::uint64_t required = 0;  // With faults.
@@ -95,8 +97,9 @@ struct AppSearch {
 
 class SearchSummary {
  public:
+  /// The first `required` runs are those of the plan, and then pairs at provoked requests.
   /// Requires: `plan` outlives this object.
-  explicit SearchSummary(const FaultPlan& plan);
+  SearchSummary(const FaultPlan& plan, std::uint64_t required);
 
   /// Adds a planned run, in the order of the numbers. `results` are its own and those of its
   /// sequels. `failure_of` is asked only for a failed run.
@@ -111,6 +114,7 @@ class SearchSummary {
   void add_result(const PlannedRun& planned, const AppRunResult& run);
 
   const FaultPlan& plan_;
+  const std::uint64_t required_;
   AppSearch search_;
   std::map<FaultCategory, KindResult> rows_;
 };

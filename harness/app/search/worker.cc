@@ -246,7 +246,7 @@ class SearchWorker {
     if (has_timed_sequel(planned, result)) because = "a further fault needs its exact times";
     if (turn.end == TurnEnd::missed || has_missed(planned, result))
       because = "it did not hit in its batch";
-    if (planned.target && turn.hit &&
+    if (planned.target && !planned.cell && turn.hit &&
         (turn.hit->server != planned.target->server || turn.hit->path != planned.target->path))
       because = "it hit another request in its batch";
     if (turn.end == TurnEnd::disturbed && run.whole.has_failed()) because = "its batch failed";

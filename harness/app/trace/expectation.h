@@ -59,8 +59,9 @@ struct Expectation {
   /// The probes that the program reaches only after the first part of its input.
   std::set<std::string_view> late_probes{};
 
-  InputProgress progress{};    // How far the program gets with its input.
-  std::size_t batch_size = 0;  // The most input records that it holds back, or 0.
+  std::set<std::string> writing_queries{};  // See WireTrace.
+  InputProgress progress{};                 // How far the program gets with its input.
+  std::size_t batch_size = 0;               // The most input records that it holds back, or 0.
   std::map<OutputMember, MemberChange> varying{};
   bool exits = false;
   bool is_endless = false;  // It is a producer that never stops confirming records.

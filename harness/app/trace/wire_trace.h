@@ -6,6 +6,7 @@
 #include <memory>
 #include <set>
 #include "harness/app/model/server_kind.h"
+#include "harness/app/trace/request_rows.h"
 #include "harness/app/trace/retries.h"
 
 namespace faultline::harness {
@@ -101,6 +102,7 @@ struct RequestContext {
   bool is_terminating = false;
   const RequestKind* last_failed = nullptr;  // The last request of the process that has failed.
   bool was_refused = false;                  // That request got an error, and not silence.
+  std::string row{};                         // Its key in WireTrace::rows.
 };
 
 /// One occurrence of a probe, at time `at`. It triggers the faults that were armed between
@@ -130,6 +132,11 @@ struct WireTrace {
 
   /// The occurrences of each probe, keyed by probe name and server.
   std::map<std::pair<std::string_view, std::string>, std::vector<Reached>> moments;
+  /// Unlike `moments`, these also have the requests that do no work.
+  RequestRows rows;
+  /// The rows of the queries that the database has seen change data (protocols/write_detector.h).
+  std::set<std::string> writing_queries;
+  bool detects_writes = false;
   std::optional<Time> last_restore;  // See restore_probe.
   std::deque<ServerCall> calls;
   std::vector<std::shared_ptr<ServerLog>> logs;  // One for each broker.

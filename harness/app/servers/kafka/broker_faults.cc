@@ -30,7 +30,9 @@ class BrokerFormMaker : private FaultMaker {
   BrokerFormMaker(const Moment& moment, const FaultSetting& setting)
       : FaultMaker(moment),
         moment_(moment),
-        api_(probes_named(moment.probe().name)->api),
+        api_(moment.request == &request_kinds::other_request
+                 ? protocol::ApiKey::api_versions
+                 : probes_named(moment.probe().name)->api),
         setting_(setting),
         program_(setting.program) {}
 
@@ -160,7 +162,7 @@ class BrokerFormMaker : private FaultMaker {
   // the same moment.
   std::vector<FaultForm> network_faults() const {
     std::vector<FaultForm> forms;
-    if (!moment_.is_after)
+    if (!moment_.is_after && moment_.request != &request_kinds::other_request)
       forms.push_back({with_latency(fault(FaultKind::half_sent_request, actor), late_by)});
     for (const Duration time : {Duration(1ms), Duration(2s)})
       forms.push_back({with_latency(lasting(FaultKind::throttle, actor, short_fault_time), time)});

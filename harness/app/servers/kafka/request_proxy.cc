@@ -164,7 +164,7 @@ class RequestProxy::Connection final : public InterceptedStream {
           fmt::format("{} version {} (the oldest is {})", to_string(api), version, oldest));
   }
 
-  /// Returns nullopt if no fault targets this kind of request, or if the request cannot be parsed.
+  /// Returns nullopt if this kind of request has no probes, or if the request cannot be parsed.
   /// Such a request is forwarded unchanged.
   std::optional<Asked> read_request(const Slice& frame) {
     if (frame.size() >= 6 &&
@@ -193,13 +193,27 @@ class RequestProxy::Connection final : public InterceptedStream {
     return Asked{*header, *std::move(request), std::move(exchange)};
   }
 
+  Result<> pass_other_request(const Slice& frame) {
+    const RequestKind& kind = request_kinds::other_request;
+    codec::Reader reader(frame.from(frame_length_bytes));
+    const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
+    const std::string shape(header ? to_string(header->api_key) : "request");
+    const RequestContext context =
+        interceptor().context_of(kind, "", interceptor().add_row(shape, {&kind}));
+
+    TRY(interceptor().reach(kind.before, broker_, context));
+    if (interceptor().loses_request(kind, context)) return break_connection();
+    if (header) others_[header->correlation_id] = context;
+    return write_all(inner(), frame.bytes(), no_deadline);
+  }
+
   Result<> pass_request(const Slice& frame) {
     std::optional<Asked> asked = read_request(frame);
     if (!asked || asked->own.acks != 0) {
       ++in_flight_;
       set_awaits_response(true);
     }
-    if (!asked) return write_all(inner(), frame.bytes(), no_deadline);
+    if (!asked) return pass_other_request(frame);
 
     if (wire_.records_sent > output_records_max) {
       seen_.failure = too_much_output();
@@ -210,9 +224,15 @@ class RequestProxy::Connection final : public InterceptedStream {
     if (is_worth_keeping(api)) asked->kept = &wire_.exchanges.emplace_back(asked->own);
     if (asked->own.is_commit()) proxy_.on_commit_(asked->own);
     asked->exchange().occurrence = interceptor().next_occurrence(probes_of(api)->before);
-    asked->context = interceptor().context_of(*probes_of(api), topics_of(asked->own));
+    const std::string topics = topics_of(asked->own);
+    const std::string shape =
+        std::string(to_string(api)) + (api == ApiKey::produce ? " " + topics : "");
+    asked->context = interceptor().context_of(
+        *probes_of(api), topics,
+        interceptor().add_row(shape, {.kind = probes_of(api), .is_one_way = asked->own.acks == 0}));
     set_last_request(*probes_of(api));
     TRY(reach(probes_of(api)->before, *asked));
+    if (interceptor().loses_request(*probes_of(api), asked->context)) return break_connection();
     asked->exchange().has_left = true;
 
     asked->refusal = refusal_of(asked->own);
@@ -285,6 +305,9 @@ class RequestProxy::Connection final : public InterceptedStream {
   // Returns the frame that the program receives.
   Result<Slice> pass_response(const Slice& frame) {
     const auto correlation_id = load_be<std::int32_t>(frame.data() + frame_length_bytes);
+    if (const auto other = others_.extract(correlation_id)) {
+      if (TRY(interceptor().loses_other_response(broker_, other.mapped()))) TRY(break_connection());
+    }
     if (asked_for_versions_ && asked_for_versions_->correlation_id == correlation_id)
       return with_versions_of_kafka_3(frame, *std::exchange(asked_for_versions_, std::nullopt));
     const auto entry = asked_.extract(correlation_id);
@@ -383,7 +406,8 @@ class RequestProxy::Connection final : public InterceptedStream {
   // These members change, and exist only in memory.
   std::vector<std::uint8_t> outgoing_;  // The bytes of an incomplete request.
   Slice incoming_;                      // The part of a response that the program has not read yet.
-  std::map<std::int32_t, Asked> asked_;  // The pending requests, keyed by correlation id.
+  std::map<std::int32_t, Asked> asked_;            // The pending requests, keyed by correlation id.
+  std::map<std::int32_t, RequestContext> others_;  // Likewise, those without probes of their own.
   std::optional<protocol::RequestHeader> asked_for_versions_;
   std::size_t in_flight_ = 0;  // The requests of any kind to which the broker has not responded.
 };

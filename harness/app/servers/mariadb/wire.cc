@@ -4,9 +4,12 @@
 // are not read.
 #include <fmt/format.h>
 
+#include <re2/re2.h>
 #include <deque>
 #include <map>
 #include <optional>
+
+#include "base/text.h"
 #include "harness/app/protocols/sql.h"
 
 namespace faultline::harness {
@@ -104,14 +107,43 @@ class MysqlProtocol final : public WireProtocol {
         "SIGNAL SQLSTATE '{}' SET MYSQL_ERRNO = {}, MESSAGE_TEXT = '{}'", state, number, message);
     if (error == "deadlock" || error == "serialization_failure" || is_commit)
       query = "BEGIN NOT ATOMIC ROLLBACK; " + query + "; END";
-    const std::size_t length = 1 + query.size();
-    return std::string{static_cast<char>(length), static_cast<char>(length >> 8), 0, 0, com_query} +
-           query;
+    return query_packet(query);
+  }
+
+  // The count comes as the text of an error, because that is a single packet.
+  std::string row_count_request(std::string_view next) const override {
+    // These ask about the statement before them.
+    static const RE2 looks_back("(?i)row_count|found_rows|warning|error|diagnostics", RE2::Latin1);
+    const auto does_look_back = [](std::string_view text) {
+      return RE2::PartialMatch({text.data(), text.size()}, looks_back);
+    };
+    if (next.size() <= header_bytes || next[3] != 0 || next[header_bytes] == com_quit ||
+        !from_client_.unread().empty() || !from_server_.unread().empty() || does_look_back(next))
+      return {};
+    const auto prepared =
+        statements_.find(std::string(next.substr(header_bytes + 1, statement_id_bytes)));
+    if (prepared != statements_.end() && does_look_back(prepared->second.text)) return {};
+
+    return query_packet(
+        "BEGIN NOT ATOMIC DECLARE n TEXT DEFAULT (SELECT SUM(variable_value) FROM "
+        "information_schema.session_status WHERE variable_name IN ('Handler_write', "
+        "'Handler_update', 'Handler_delete')); SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = n; END");
+  }
+
+  std::optional<std::int64_t> take_row_count(std::string& bytes) const override {
+    MessageBuffer buffer;
+    buffer.add(bytes);
+    const std::optional<Packet> packet = next_packet(buffer);
+    if (!packet) return std::nullopt;
+    bytes = buffer.unread();
+    const std::size_t text = std::min(error_header_bytes, packet->body.size());
+    return integer_value<std::int64_t>(packet->body.substr(text)).value_or(-1);
   }
 
  private:
   static constexpr char com_quit = 0x01;
   static constexpr char com_query = 0x03;
+  static constexpr char com_ping = 0x0e;
   static constexpr char com_stmt_prepare = 0x16;
   static constexpr char com_stmt_execute = 0x17;
   static constexpr char com_stmt_send_long_data = 0x18;
@@ -135,6 +167,12 @@ class MysqlProtocol final : public WireProtocol {
     std::string_view body;
   };
 
+  static std::string query_packet(const std::string& query) {
+    const std::size_t length = 1 + query.size();
+    return std::string{static_cast<char>(length), static_cast<char>(length >> 8), 0, 0, com_query} +
+           query;
+  }
+
   static std::optional<Packet> next_packet(MessageBuffer& buffer) {
     const std::string_view unread = buffer.unread();
     if (unread.size() < header_bytes) return std::nullopt;
@@ -147,7 +185,9 @@ class MysqlProtocol final : public WireProtocol {
   WireRequest read_command(char command, std::string_view body) {
     if (command == com_query) return {kind_of_sql(body), std::string(body)};
     if (command == com_stmt_prepare) last_prepared_ = body.substr(0, statement_bytes_max);
-    if (command != com_stmt_execute && command != com_stmt_bulk_execute) return {};
+    if (command == com_stmt_prepare) return {.shape = "PREPARE"};
+    if (command != com_stmt_execute && command != com_stmt_bulk_execute)
+      return {.shape = command == com_ping ? "PING" : fmt::format("command-{:d}", command)};
 
     // MariaDB's clients may execute the last statement before they know its id.
     const auto found = statements_.find(std::string(body.substr(0, statement_id_bytes)));

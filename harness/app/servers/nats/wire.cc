@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "harness/app/records/json.h"
 #include "harness/app/servers/nats/nats.h"
+#include "harness/app/trace/request_rows.h"
 
 namespace faultline::harness {
 namespace {
@@ -123,6 +124,8 @@ class NatsProtocol final : public WireProtocol {
     from_client_.add(bytes);
     while (const std::optional<NatsOperation> operation = next_operation(from_client_)) {
       if (operation->name == "PUB") requests.push_back(request_in(*operation));
+      if (operation->name != "PUB" && operation->name != "SUB")
+        requests.push_back({.text = operation->name, .is_one_way = true});
       if (operation->name != "SUB") continue;
       requests.push_back({.text = "SUB " + operation->subject,
                           .is_one_way = true,
@@ -183,6 +186,7 @@ class NatsProtocol final : public WireProtocol {
 
     const bool is_in_progress = message.body.starts_with("+WPI");
     request.text = fmt::format("{} for {}", is_in_progress ? "InProgress" : event.verb, event.tag);
+    request.shape = is_in_progress ? "InProgress" : event.verb;
     if (is_in_progress) return;
     request.kind = &request_kinds::ack;
     request.events.push_back(event);
@@ -192,7 +196,8 @@ class NatsProtocol final : public WireProtocol {
   static void read_pull(const NatsOperation& message, WireRequest& request) {
     const JsonValue options = parse_json(message.body);
     const std::vector<std::string_view> tokens = list_items(message.subject, ".");
-    request.is_one_way = true;
+    request.is_one_way = request.blocks = true;
+    request.shape = shape_of("pull " + std::string(tokens[tokens.size() - 2]), false);
     request.key.clear();
     request.events.push_back({.kind = Kind::subscribed,
                               .name = std::string(tokens[tokens.size() - 2]),

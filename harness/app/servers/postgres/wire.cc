@@ -9,6 +9,7 @@
 #include <utility>
 #include "base/bytes.h"
 #include "base/endian.h"
+#include "base/text.h"
 #include "harness/app/protocols/sql.h"
 
 namespace faultline::harness {
@@ -91,9 +92,11 @@ class PostgresProtocol final : public WireProtocol {
       request_.bytes_after = from_client_.unread().size();
       const bool ends_request =
           has_started_ ? read_from_client(*message) : read_startup(message->body);
+      is_between_requests_ = ends_request;
       if (!ends_request) continue;
 
       request_.kind = kind_of_sql(request_.text);
+      if (request_.text.empty()) request_.shape = "PREPARE";
       requests.push_back(std::exchange(request_, {}));
     }
     return requests;
@@ -127,9 +130,42 @@ class PostgresProtocol final : public WireProtocol {
         fmt::format("{}DO $$BEGIN RAISE EXCEPTION USING ERRCODE = '{}', MESSAGE = '{}'; END$$",
                     is_commit ? "ROLLBACK; " : "", state, message) +
         '\0';
-    std::array<std::uint8_t, length_bytes> length{};
-    store_be(length.data(), static_cast<std::uint32_t>(length_bytes + query.size()));
-    return "Q" + std::string(as_text(length)) + query;
+    return message_of('Q', query);
+  }
+
+  // A Query would destroy the client's unnamed statement, so this one has a name. The counters are
+  // those of pg_stat_xact_user_tables, and keep the changes that the session has not reported yet.
+  std::string row_count_request(std::string_view next) const override {
+    if (!is_between_requests_ || !from_client_.unread().empty() || !from_server_.unread().empty() ||
+        has_failed_transaction_ || next.starts_with('X'))
+      return {};
+    const std::string query =
+        "select sum(pg_stat_get_xact_tuples_inserted(oid) + pg_stat_get_xact_tuples_updated(oid) + "
+        "pg_stat_get_xact_tuples_deleted(oid)) from pg_catalog.pg_class "
+        "where oid >= 16384 and relkind = 'r' and relpersistence <> 't'";
+    const auto zeros = [](std::size_t count) { return std::string(count, '\0'); };
+    const std::string name = "faultline" + zeros(1);
+    return message_of('P', name + query + zeros(3)) + message_of('B', name + name + zeros(6)) +
+           message_of('E', name + zeros(4)) + message_of('C', "P" + name) +
+           message_of('C', "S" + name) + message_of('S', "");
+  }
+
+  std::optional<std::int64_t> take_row_count(std::string& bytes) const override {
+    constexpr std::size_t value_offset = 6;
+    MessageBuffer buffer;
+    buffer.add(bytes);
+    std::int64_t count = -1;
+    std::string for_client;  // A notification or a new setting can come at any time.
+    while (const std::optional<Message> message = next_message(buffer, true)) {
+      const auto [type, body] = *message;
+      if (type == 'A' || type == 'S') for_client += message_of(type, body);
+      if (type == 'D' && body.size() > value_offset)
+        count = integer_value<std::int64_t>(body.substr(value_offset)).value_or(-1);
+      if (type != 'Z') continue;
+      bytes = for_client + std::string(buffer.unread());
+      return count;
+    }
+    return std::nullopt;
   }
 
  private:
@@ -157,6 +193,12 @@ class PostgresProtocol final : public WireProtocol {
     if (length < length_bytes || unread.size() < type_bytes + length) return std::nullopt;
     return Message{unread.front(),
                    buffer.take(type_bytes + length).substr(type_bytes + length_bytes)};
+  }
+
+  static std::string message_of(char type, std::string_view body) {
+    std::array<std::uint8_t, length_bytes> length{};
+    store_be(length.data(), static_cast<std::uint32_t>(length_bytes + body.size()));
+    return type + std::string(as_text(length)) + std::string(body);
   }
 
   static std::string take_string(std::string_view& body) {
@@ -250,6 +292,7 @@ class PostgresProtocol final : public WireProtocol {
   WireRequest request_;
   WireResponse response_;
   bool has_started_ = false;
+  bool is_between_requests_ = false;
   bool has_failed_transaction_ = false;
   bool has_asked_for_encryption_ = false;
 };

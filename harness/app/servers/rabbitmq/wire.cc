@@ -20,6 +20,7 @@ constexpr std::uint32_t method_id(std::uint32_t of_class, std::uint32_t method) 
 }
 
 enum class AmqpMethod : std::uint32_t {
+  heartbeat = 0,  // This is a type of frame.
   connection_tune_ok = method_id(10, 31),
   connection_close = method_id(10, 50),
   channel_close = method_id(20, 40),
@@ -47,6 +48,27 @@ enum class AmqpMethod : std::uint32_t {
   tx_rollback = method_id(90, 30),
   tx_rollback_ok = method_id(90, 31),
 };
+
+/// Names a method that has no meaning for a queue's messages.
+std::string method_name(AmqpMethod method) {
+  static const std::map<std::uint32_t, const char*> names{
+      {0, "heartbeat"},
+      {method_id(10, 11), "connection.start-ok"},
+      {method_id(10, 40), "connection.open"},
+      {method_id(10, 50), "connection.close"},
+      {method_id(10, 51), "connection.close-ok"},
+      {method_id(20, 10), "channel.open"},
+      {method_id(20, 41), "channel.close-ok"},
+      {method_id(40, 10), "exchange.declare"},
+      {method_id(50, 20), "queue.bind"},
+      {method_id(50, 40), "queue.delete"},
+      {method_id(60, 30), "basic.cancel"},
+      {method_id(85, 10), "confirm.select"},
+      {method_id(90, 10), "tx.select"},
+      {method_id(90, 30), "tx.rollback"}};
+  const auto id = static_cast<std::uint32_t>(method);
+  return names.contains(id) ? names.at(id) : fmt::format("method-{}.{}", id >> 16, id & 0xffff);
+}
 
 /// A method, with its content if it has one.
 struct AmqpCommand {
@@ -79,10 +101,16 @@ class AmqpCommandReader {
   }
 
  private:
-  enum FrameType : std::uint8_t { method_frame = 1, header_frame = 2, body_frame = 3 };
+  enum FrameType : std::uint8_t {
+    method_frame = 1,
+    header_frame = 2,
+    body_frame = 3,
+    heartbeat_frame = 8
+  };
 
   std::optional<AmqpCommand> read_frame(std::uint64_t type, std::uint16_t channel,
                                         ParameterReader payload) {
+    if (type == heartbeat_frame) return AmqpCommand{channel, AmqpMethod::heartbeat};
     if (type == method_frame) {
       using enum AmqpMethod;
       const auto method = static_cast<AmqpMethod>(payload.big_endian(4));
@@ -117,7 +145,11 @@ class AmqpProtocol final : public WireProtocol {
   std::vector<WireRequest> read_requests(std::string_view bytes) override {
     from_client_.buffer.add(bytes);
     if (!has_header_ && !read_header()) return {};
-    while (const std::optional<AmqpCommand> command = from_client_.next()) read_request(*command);
+    while (const std::optional<AmqpCommand> command = from_client_.next()) {
+      const std::size_t known = requests_.size();
+      read_request(*command);
+      if (requests_.size() == known) add_request(nullptr, "").shape = method_name(command->method);
+    }
     return std::exchange(requests_, {});
   }
 
@@ -290,6 +322,7 @@ class AmqpProtocol final : public WireProtocol {
     WireRequest& request = add_request(
         &request_kinds::ack,
         fmt::format("{} for {}tag {}", model.verb, is_multiple ? "all up to " : "", tag));
+    request.shape = model.verb;
     std::ranges::move(events, std::back_inserter(channel.has_transactions ? channel.in_transaction
                                                                           : request.events));
   }

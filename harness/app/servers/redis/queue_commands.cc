@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "base/text.h"
+#include "harness/app/trace/request_rows.h"
 
 namespace faultline::harness {
 namespace {
@@ -83,6 +84,10 @@ void read_stream_request(WireRequest& request) {
   const auto streams = after_option(command, "STREAMS").value_or(std::span<const std::string>());
   request.kind = &request_kinds::delivery;
   request.blocks = block && !block->empty();
+  // A read of the pending entries is another part of the program than a wait for new ones.
+  if (!streams.empty())
+    request.shape = shape_of(command.front() + " " + streams.front(), false) +
+                    (command.back() == ">" ? " >" : "");
 
   const bool needs_no_ack = after_option(command, "NOACK").has_value();
   add_subscriptions(request, streams.first(streams.size() / 2),

@@ -1,8 +1,10 @@
 // Parses versions 2 and 3 of the Redis protocol (see "Redis serialization protocol specification").
+#include <fmt/format.h>
 #include <re2/re2.h>
 #include <deque>
 #include <optional>
 #include <utility>
+#include "base/random.h"
 #include "base/text.h"
 #include "harness/app/servers/redis/queue_commands.h"
 #include "harness/app/servers/redis/redis.h"
@@ -73,6 +75,9 @@ class RedisProtocol final : public WireProtocol {
     for (const RedisWord& word : words.subspan(name == "EVAL" && words.size() > 1 ? 2 : 1)) {
       if (request.kind != nullptr) request.text += " " + std::string(word.text);
     }
+    if (name == "EXEC") request.shape = name;
+    if (name.starts_with("EVAL") && words.size() > 1)
+      request.shape = fmt::format("{} script-{:04x}", name, hash_text(words[1].text) & 0xffff);
     if (!queues_) return;
 
     request.parts = {name};

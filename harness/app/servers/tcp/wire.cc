@@ -12,7 +12,10 @@ class BurstProtocol final : public WireProtocol {
  public:
   std::vector<WireRequest> read_requests(std::string_view bytes) override {
     if (std::exchange(awaits_response_, true)) return {};
-    return {{&request_kinds::tcp, std::to_string(bytes.size()) + " bytes", std::string(bytes)}};
+    return {{.kind = &request_kinds::tcp,
+             .text = std::to_string(bytes.size()) + " bytes",
+             .data = std::string(bytes),
+             .shape = "request"}};
   }
 
   std::vector<WireResponse> read_responses(std::string_view bytes) override {
