@@ -132,9 +132,11 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
     const Reached* request = applications->last_reached(fault.when);
     hit_rows.try_emplace(static_cast<std::size_t>(fault.turn), world->now(),
                          request != nullptr ? request->context.row : "");
-    if (request != nullptr)
-      hits.try_emplace(fault.turn, RequestPath{applications->server_with_id(request->server_id),
-                                               request->context.path});
+    if (request == nullptr) return;
+    const std::string server = request->server_id == local_files_id
+                                   ? local_files
+                                   : applications->server_with_id(request->server_id);
+    hits.try_emplace(fault.turn, RequestPath{server, request->context.path});
   };
   const RunResult run =
       run_applications(sampled, setting, options, [&](Run& ended, const RunEnd& end) {

@@ -236,10 +236,12 @@ OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free, const OnStat
   if (std::ranges::all_of(setting.expectations, is_confirming_producer)) {
     Traces traces = TRY(run_baseline(fault_free, setting));
     prepared.runs = 1;
-    // A query that has turned out to write has other probes in the later runs.
+    // State files, and a query that has turned out to write, have other probes in the later runs.
     for (std::size_t index = 0; index < traces.size(); ++index) {
       setting.expectations[index].writing_queries = traces[index].writing_queries;
       if (!traces[index].writing_queries.empty()) prepared.runs = 2;
+      if (!setting.expectations[index].state_files.emplace(state_files_in(traces[index])).empty())
+        prepared.runs = 2;
     }
     if (prepared.runs == 2) traces = TRY(run_baseline(fault_free, setting));
     TRY(check_each(setting, [&](std::size_t index) {

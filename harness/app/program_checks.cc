@@ -107,6 +107,9 @@ void check_faults_of_program(const Scenario& scenario, Problems& problems) {
                          std::optional<FaultKind> kind) {
     if (kind && gives_error(*kind)) check_error_code(path, fault, problems);
     check_topic(path, fault, scenario, problems);
+    const RequestKind* request = kind_with_probe(fault.when);
+    if (kind && is_of_program(*kind) && request != nullptr && is_of_file(*request))
+      problems.add(path + ".when", "this fault cannot hit a call on a file; use kind = 'kill'");
     if (kind) check_change(path, fault, *kind, scenario, problems);
     if (kind == FaultKind::unresolved_names &&
         std::ranges::any_of(programs_of(scenario), &Program::real_time))

@@ -4,6 +4,7 @@
 #include <csignal>
 
 #include "harness/app/deployment.h"
+#include "harness/app/explain/file_causes.h"
 #include "harness/app/explain/requests.h"
 #include "harness/app/model/applications.h"
 #include "harness/app/prepare.h"
@@ -113,6 +114,8 @@ void Replay::add_finished_requests() {
     for (const std::shared_ptr<ServerLog>& log : trace.logs)
       add_finished(requests_[log.get()], log->request_count(),
                    [&](std::size_t index) { return log->request(trace, index); });
+    add_finished(requests_[&trace.file_calls], trace.file_calls.size(),
+                 [&](std::size_t index) { return logged(trace, trace.file_calls[index]); });
     add_finished(requests_[&trace], trace.calls.size(), [&](std::size_t index) {
       const ServerCall& call = trace.calls[index];
       return !call.is_idle || !call.returned.empty() ? logged(trace, call)

@@ -20,8 +20,10 @@ class SupervisedMachine final : public Machine, private Inspector {
     const std::shared_ptr<Container> container = container_;
     const auto supervisor = std::make_shared<Supervisor>(env, *container, on_line, ++starts_);
     running_ = supervisor;
-    return supervisor->run();
+    return supervisor->run(nullptr, std::exchange(file_watcher_, nullptr));
   }
+
+  void watch_files(FileWatcher& watcher) override { file_watcher_ = &watcher; }
 
   Result<Exit> exec(Env& env, const Command& command, const OnLine& on_line) override {
     const std::shared_ptr<Container> container = container_;
@@ -115,6 +117,7 @@ class SupervisedMachine final : public Machine, private Inspector {
   std::shared_ptr<Container> container_;
   std::weak_ptr<Supervisor> running_;
   std::weak_ptr<Supervisor> last_command_;
+  FileWatcher* file_watcher_ = nullptr;
   std::uint64_t starts_ = 0;
 };
 

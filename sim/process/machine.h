@@ -100,8 +100,12 @@ struct MachineNotes {
   bool was_preempted = false;  // That happened in real time, so the run does not repeat.
   /// The calls that were served in the longest start, if that left a single process.
   std::uint64_t start_calls = 0;
+  /// The files that any command has opened or tried to open only for reading, or has read from.
+  /// Only a machine with a `start_seed` has them.
+  std::set<std::string> read_paths{};
 };
 
+class FileWatcher;
 class Inspector;
 
 class Machine {
@@ -130,6 +134,10 @@ class Machine {
   virtual Result<Exit> exec(Env& /*env*/, const Command& /*command*/, const OnLine& /*on_line*/) {
     return Error(Errc::unsupported, "in real time no other command runs beside the program");
   }
+
+  /// The next run() tells `watcher` of its changes to files. In real time this does nothing.
+  /// Requires: the machine has no disk, and the watcher outlives that run().
+  virtual void watch_files(FileWatcher& /*watcher*/) {}
 
   /// Removes a file that the program has written to `shared_directory`. Returns up to `bytes_max`
   /// bytes of its content, or an empty string if it does not exist.

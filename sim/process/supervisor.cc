@@ -57,11 +57,14 @@ void Supervisor::take_line(Output output, std::string_view line) {
   early_lines_->push_back({scheduler_.now(), output, std::string(line)});
 }
 
-Supervisor::~Supervisor() noexcept(false) { handlers_.processes.kill_all(); }
+Supervisor::~Supervisor() noexcept(false) {
+  if (file_watcher_ != nullptr) container_.is_at_file_change = false;
+  handlers_.processes.kill_all();
+}
 
 // The fibers for sockets and syncs are stopped here, because the destructor must not suspend.
-Result<Exit> Supervisor::run(const Command* other) {
-  Result<Exit> end = run_to_end(other);
+Result<Exit> Supervisor::run(const Command* other, FileWatcher* file_watcher) {
+  Result<Exit> end = run_to_end(other, file_watcher);
   handlers_.relay.close();
   handlers_.data.close();
   return end;
@@ -106,7 +109,7 @@ bool Supervisor::is_reading(dev_t terminal) const {
   });
 }
 
-Result<Exit> Supervisor::run_to_end(const Command* other) {
+Result<Exit> Supervisor::run_to_end(const Command* other, FileWatcher* file_watcher) {
   // An additional command shares the program's clocks, which must not go backwards.
   if (other == nullptr) scheduler_.reset_clocks();
   if (other == nullptr && container_.options().start_seed) {
@@ -117,8 +120,10 @@ Result<Exit> Supervisor::run_to_end(const Command* other) {
     if (!scheduler_.end) TRY(handlers_.processes.start(other));
   }
 
+  file_watcher_ = file_watcher;
   bool may_files_be_ready = true;
   while (!scheduler_.end) {
+    if (other != nullptr) TRY(await_file_changes());
     read_clocks();
     wake_threads(may_files_be_ready);
     if (Thread* thread = scheduler_.choose_thread()) {
@@ -227,7 +232,7 @@ bool Supervisor::serve_call(Thread& thread) {
   }
 
   std::optional<Outcome> outcome =
-      thread.call->result ? Outcome(*thread.call->result) : dispatch(thread);
+      thread.call->result ? Outcome(*thread.call->result) : dispatch_watched(thread);
   if (container_.options().traces_calls && !scheduler_.end)
     env_.trace.emit(program_call, {{"call", describe_call(thread, container_, *outcome)}});
   if (Wait* wait = std::get_if<Wait>(&*outcome))

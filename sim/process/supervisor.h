@@ -10,6 +10,7 @@
 #include "runtime/sync.h"
 #include "sim/process/calls/handlers.h"
 #include "sim/process/copies/start_cache.h"
+#include "sim/process/file_watcher.h"
 
 namespace faultline::sim::process {
 
@@ -24,7 +25,7 @@ class Supervisor {
 
   /// These implement Machine::run() and Machine::terminate(). With `other`, run() implements
   /// Machine::exec().
-  Result<Exit> run(const Command* other = nullptr);
+  Result<Exit> run(const Command* other, FileWatcher* file_watcher = nullptr);
   void terminate();
   bool signal_handlers(int signal);
   /// Makes an idle program read its clocks again.
@@ -50,7 +51,7 @@ class Supervisor {
     bool is_polling = false;
   };
 
-  Result<Exit> run_to_end(const Command* other);
+  Result<Exit> run_to_end(const Command* other, FileWatcher* file_watcher);
   void use_random(const RandomSource& random);
   void take_line(Output output, std::string_view line);
   void read_clocks();
@@ -62,6 +63,11 @@ class Supervisor {
   bool serve_call(Thread& thread);
   Outcome dispatch(Thread& thread);
   void run_to_next_stop(Thread& thread);
+
+  // --- supervisor_files.cc ---
+  Outcome dispatch_watched(Thread& thread);
+  Result<Outcome> hold_around(Thread& thread, const FileChange& change);
+  Result<> await_file_changes();
 
   // --- supervisor_start.cc ---
   Result<> start_ahead();
@@ -83,6 +89,8 @@ class Supervisor {
   Silence silence_;
   bool holds_timers_ = false;
   std::uint64_t calls_ = 0;
+  FileWatcher* file_watcher_ = nullptr;  // It is set when the start has ended.
+  Duration waited_for_files_{};
 
   bool is_ahead_ = false;  // The program's first use of the network ends its start.
   std::optional<std::vector<EarlyLine>> early_lines_;  // Set until the world has caught up.

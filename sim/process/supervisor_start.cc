@@ -32,6 +32,7 @@ void add_notes(MachineNotes& to, const MachineNotes& notes) {
   to.was_preempted = to.was_preempted || notes.was_preempted;
   to.start_calls = std::max(to.start_calls, notes.start_calls);
   to.unknown_hosts.insert(notes.unknown_hosts.begin(), notes.unknown_hosts.end());
+  to.read_paths.insert(notes.read_paths.begin(), notes.read_paths.end());
 }
 
 }  // namespace

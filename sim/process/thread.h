@@ -119,6 +119,7 @@ struct Thread {
   int spins = 0;  // The number of times that the thread was preempted since its last call.
   std::size_t spin_loops = 0;  // How often it was found to spin.
   std::uint64_t turns = 0;     // How often it has been run up to a stop.
+  Time held_until{};           // See FileWatcher::before().
   Duration processor_time{};
 
   std::optional<Call> call;          // The call at which the thread has stopped.

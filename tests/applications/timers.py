@@ -67,7 +67,8 @@ def sweep():
         for record in polled():
             file = folder / record.value().decode()
             if not file.exists():
-                file.write_text(str(time.time()))
+                pathlib.Path("next").write_text(str(time.time()))
+                pathlib.Path("next").rename(file)
                 send_file(file)
             consumer.commit(record, asynchronous=False)
 

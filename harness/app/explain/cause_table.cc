@@ -253,6 +253,12 @@ std::span<const Fix> general_fixes() {
       {early_mark, either, "marked-before-processing",
        "If the program skips records that it has seen, mark a record as processed in the same "
        "transaction as its work, or after the work."},
+      {early_position, either, "position-stored-early",
+       "If the program keeps its position in a local file or database, store it only after the "
+       "record's output is written, or in the same transaction."},
+      {rewrite_in_place, either, "file-rewritten-in-place",
+       "A file that is truncated and written again is empty in between. Write a temporary file, "
+       "sync it, and rename it to the file's name."},
       {early_outbox_mark, either, "outbox-marked-early",
        "Mark or delete a row of the outbox only after the broker has acknowledged its event."},
       {dual_write, either, "dual-write",

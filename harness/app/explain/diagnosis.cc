@@ -8,6 +8,7 @@
 
 #include <fmt/ranges.h>
 #include "harness/app/check/controls.h"
+#include "harness/app/explain/file_causes.h"
 #include "harness/app/explain/follower.h"
 #include "harness/app/explain/output_files.h"
 #include "harness/app/explain/requests.h"
@@ -302,7 +303,8 @@ class VerdictReporter {
                            found->occurrence, found->name};
   }
 
-  void report(std::string_view rule, const std::string& impact, const Explanation& explanation) {
+  void report(std::string_view rule, const std::string& impact, const Explanation& cause) {
+    const Explanation explanation = with_kill_at_file(cause, seen_);
     const Fix fix = explanation.fix != nullptr ? *explanation.fix : Fix();
     const AppFinding& found = result_.findings.emplace_back(
         AppFinding{std::string(rule), where() + impact, explanation.text, std::string(fix.id),

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include "harness/app/explain/file_causes.h"
 #include "harness/app/records/text.h"
 
 namespace faultline::harness {
@@ -142,6 +143,9 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
   } else if (histories.is_traceable() || histories.is_passed_over()) {
     found = find_cause(symptom, histories.run, histories.baseline, words).explanation;
   }
+  if (symptom == Symptom::loss && input && found.fix == nullptr)
+    found = loss_at_file(run_, baseline_, *input, histories.run, histories.is_traceable(), name)
+                .value_or(found);
 
   std::erase_if(histories.run, std::mem_fn(&Step::is_circumstance));
   for (std::size_t index = 0; index < histories.run.size(); ++index) {

@@ -1,6 +1,7 @@
 #include "harness/app/explain/requests.h"
 
 #include <fmt/format.h>
+#include "harness/app/explain/file_causes.h"
 #include "harness/app/records/text.h"
 
 namespace faultline::harness {
@@ -55,6 +56,7 @@ std::vector<LoggedRequest> requests_in(const AppTrace& seen) {
   for (const ServerCall& call : seen.calls) {
     if (!call.is_idle || !call.error.empty()) all.push_back(logged(seen, call));
   }
+  for (const FileCall& call : seen.file_calls) all.push_back(logged(seen, call));
   return all;
 }
 

@@ -35,6 +35,8 @@ enum class Mistake : std::uint8_t {
   job_not_retried,
   no_rewind,
   early_mark,
+  early_position,
+  rewrite_in_place,
   early_outbox_mark,
   dual_write,
   early_confirmation,

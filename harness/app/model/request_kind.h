@@ -24,7 +24,7 @@ enum class Purpose : std::uint8_t {
 
 struct RequestKind {
   /// The family says how a request is made to fail, and which faults apply to it.
-  enum class Family : std::uint8_t { other, sql, http, queue, document };
+  enum class Family : std::uint8_t { other, sql, http, queue, document, file };
 
   constexpr RequestKind(Purpose its_purpose, std::string_view before_name,
                         std::string_view after_name, Family its_family = Family::other,
@@ -67,6 +67,24 @@ inline constexpr RequestKind publish{Purpose::write, "before publish", "after pu
 inline constexpr RequestKind subscribe{Purpose::other, "before subscribe", "after subscribe",
                                        queue};
 
+// The system calls on the program's state files (trace/file_trace.h). Only kills apply to them.
+constexpr RequestKind on_file(std::string_view before, std::string_view after) {
+  RequestKind kind{Purpose::other, before, after, file};
+  kind.before = {before, "a program is about to do this to a file with its state", true};
+  kind.after = {after, "a program has just done this to a file with its state", true};
+  return kind;
+}
+inline constexpr RequestKind file_removal = on_file("before file removal", "after file removal");
+inline constexpr RequestKind file_rename = on_file("before file rename", "after file rename");
+inline constexpr RequestKind file_truncation =
+    on_file("before file truncation", "after file truncation");
+inline constexpr RequestKind file_write = on_file("before file write", "after file write");
+inline constexpr RequestKind file_creation = on_file("before file creation", "after file creation");
+inline constexpr RequestKind file_sync = on_file("before file sync", "after file sync");
+/// These have the order of FileChange::Kind.
+inline constexpr const RequestKind* of_files[] = {&file_removal, &file_rename,   &file_truncation,
+                                                  &file_write,   &file_creation, &file_sync};
+
 }  // namespace request_kinds
 
 /// A process gets records of the program's own state, such as a changelog or a table of settings.
@@ -82,6 +100,7 @@ using RequestKinds = std::span<const RequestKind* const>;
 
 inline bool is_http(const RequestKind& kind) { return kind.family == RequestKind::Family::http; }
 inline bool is_sql(const RequestKind& kind) { return kind.family == RequestKind::Family::sql; }
+inline bool is_of_file(const RequestKind& kind) { return kind.family == RequestKind::Family::file; }
 inline bool is_of_queue(const RequestKind& kind) {
   return kind.family == RequestKind::Family::queue;
 }

@@ -62,6 +62,7 @@ RequestKinds all_request_kinds() {
     add_of_servers(Purpose::write);
     kinds.insert(kinds.end(), {&publish, &ack, &delivery});
     std::ranges::copy(cluster().request_kinds(), std::back_inserter(kinds));
+    std::ranges::copy(of_files, std::back_inserter(kinds));
     add_of_servers(Purpose::lookup);
     kinds.insert(kinds.end(), {&subscribe, &other_request});
     return kinds;

@@ -184,6 +184,8 @@ std::span<const CategoryInfo> fault_categories() { return all_fault_categories; 
 
 std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
                                 const FaultSetting& setting) {
+  if (is_of_file(*moment.request) && category != FaultCategory::kill) return {};
+
   const FaultMaker make(moment);
   if (targets_process(category)) return faults_of_process(category, make, setting);
   if (category == FaultCategory::lost_response && moment.is_after)

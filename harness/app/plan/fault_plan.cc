@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "harness/app/model/applications.h"
 #include "harness/app/plan/broker_faults.h"
+#include "harness/app/plan/file_kills.h"
 #include "harness/app/plan/input_runs.h"
 #include "harness/app/plan/occurrences.h"
 #include "harness/faults/topology.h"
@@ -275,6 +276,7 @@ class Planner {
     if (category == FaultCategory::cut_off)
       add_round(category, moments, Occurrence::busiest, SIZE_MAX);
     if (category == FaultCategory::kill && !moments.empty()) add_more_kills(moments);
+    if (category == FaultCategory::kill) add_file_kills();
     if (category == FaultCategory::bad_record && can_insert_record()) {
       BadRecordRuns runs = bad_record_runs(setting_);
       queue = std::move(runs.usual);
@@ -399,6 +401,12 @@ class Planner {
     queues_[FaultCategory::kill].push_back(
         run_at(FaultCategory::kill, forms_of(FaultCategory::kill, commit, setting_).front(),
                {armed, armed + trickle_time}));
+  }
+
+  void add_file_kills() {
+    std::size_t count = 0;
+    for (PlannedRun& run : file_kills(setting_))
+      (count++ < required_file_kills_max ? queues_ : rare_)[run.category].push_back(run);
   }
 
   void add_more_kills(const std::vector<Moment>& moments) {

@@ -32,7 +32,8 @@ std::vector<FaultForm> forms_at_row(FaultCategory category, const RequestRow& ro
                                     const FaultSetting& setting) {
   const Moment before{row.kind, false, row.server, &row};
   // Such a request may never get a response, and the program is to be hit while it waits.
-  if (category == FaultCategory::lost_response && (row.blocks || row.after.empty()))
+  if (category == FaultCategory::lost_response && !is_of_file(*row.kind) &&
+      (row.blocks || row.after.empty()))
     return {{FaultMaker(before).fault(FaultKind::lost_response, actor)}};
 
   std::vector<FaultForm> forms;

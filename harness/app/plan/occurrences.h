@@ -33,6 +33,7 @@ struct InjectionTime {
   Duration reached{};
   /// Set if any burst of input offers such an occurrence, unlike the first or the last one.
   std::optional<RequestPath> target{};
+  std::int64_t occurrence = 1;  // See FaultSpec.
 };
 
 /// Requires: the baseline has reached the probe.

@@ -55,7 +55,10 @@ PlannedRun PlannedRun::with_seed(std::uint64_t other) const {
 }
 
 PlannedRun run_at(FaultCategory category, FaultForm form, const InjectionTime& time) {
-  for (FaultSpec& fault : form) fault.at = {time.armed, time.armed};
+  for (FaultSpec& fault : form) {
+    fault.at = {time.armed, time.armed};
+    fault.occurrence = time.occurrence;
+  }
   return {.category = category,
           .faults = std::move(form),
           .wait = time.reached - time.armed,

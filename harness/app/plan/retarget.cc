@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/app/plan/occurrences.h"
+#include "harness/app/plan/file_kills.h"
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
@@ -32,8 +32,21 @@ Scenario moved_to(const Moment& moment, const InjectionTime& time, const Scenari
     const Duration at = has_same_trigger ? time.armed : std::max(fault.at.low + shift, Duration{});
     fault.at = {at, at};
     if (has_same_trigger) fault.when = moment.probe().name;
+    if (has_same_trigger) fault.occurrence = time.occurrence;
   }
   return moved;
+}
+
+// A changed program may use other calls and files, so each of its gaps is tried.
+std::vector<Scenario> moved_to_files(const Scenario& saved, const FaultSpec& anchor,
+                                     std::span<const Baseline> baselines) {
+  std::vector<Scenario> variants;
+  for (const Baseline& baseline : baselines) {
+    const std::vector<FileGap> gaps = file_gaps_in(baseline.trace);
+    for (std::size_t index = 0; index < std::min(gaps.size(), required_file_kills_max); ++index)
+      variants.push_back(moved_to(gaps[index].moment, gaps[index].time, saved, anchor));
+  }
+  return variants;
 }
 
 }  // namespace
@@ -52,6 +65,7 @@ std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> 
   const RequestKind* kind = anchor == nullptr ? nullptr : kind_with_probe(anchor->when);
   // A fault in a turn counts requests, so a change of the program's pace does not move it.
   if (kind == nullptr || anchor->turn > 0) return {};
+  if (is_of_file(*kind)) return moved_to_files(saved, *anchor, baselines);
 
   // A fault that names its request finds it at any time.
   if (!anchor->request.empty()) {

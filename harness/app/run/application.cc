@@ -35,7 +35,7 @@ Application::Application(ApplicationContext& context,
       hooks_(std::move(hooks)),
       trace_(expectation.identity),
       brokers_(clients_of(brokers, program_, trace_)),
-      instances_(context, program_, trace_, brokers_,
+      instances_(context, expectation, trace_, brokers_,
                  [this] {
                    update_trace();
                    return has_work_left(trace_, expectation_, now());

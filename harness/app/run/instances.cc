@@ -3,15 +3,16 @@
 #include <re2/re2.h>
 #include <algorithm>
 #include "harness/app/model/applications.h"
+#include "harness/app/run/file_probes.h"
 #include "harness/campaign/program_files.h"
 
 namespace faultline::harness {
 
-Instances::Instances(ApplicationContext& context, const Program& program, AppTrace& trace,
+Instances::Instances(ApplicationContext& context, const Expectation& expectation, AppTrace& trace,
                      const std::vector<std::unique_ptr<BrokerClient>>& brokers,
                      std::function<bool()> has_work_left)
-    : context_(context), program_(program), trace_(trace), brokers_(brokers) {
-  for (const std::string& name : program.nodes()) add(name, has_work_left);
+    : context_(context), expectation_(expectation), trace_(trace), brokers_(brokers) {
+  for (const std::string& name : program_.nodes()) add(name, has_work_left);
 }
 
 /// Records an error as this application's failure. Cancellation is ignored.
@@ -90,6 +91,9 @@ Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& n
   // A restart changes the process id, so a record that has it must differ between the baselines.
   if (context_.varies_start && !program_.real_time)
     TRY(own.machine()->exec(env, {{"/bin/sh", "-c", ":"}}, [](auto, auto) {}));
+
+  FileProbes files(interceptor, expectation_);
+  if (FileProbes::is_needed(expectation_)) own.machine()->watch_files(files);
   Env intercepted = with_network(env, *network);
   return run(intercepted);
 }
@@ -213,9 +217,14 @@ void Instances::remove() {
   for (ProgramNode& node : nodes_) {
     node.remove();
     take_assertions(node);
-    trace_.was_preempted = trace_.was_preempted || node.notes().was_preempted;
-    trace_.start_calls = std::max(trace_.start_calls, node.notes().start_calls);
-    trace_.missing_addresses.merge(node.notes().unknown_hosts);
+    sim::process::MachineNotes notes = node.notes();
+    trace_.was_preempted = trace_.was_preempted || notes.was_preempted;
+    trace_.start_calls = std::max(trace_.start_calls, notes.start_calls);
+    trace_.missing_addresses.merge(notes.unknown_hosts);
+    if (!trace_.changed_files.empty())
+      std::ranges::transform(notes.read_paths,
+                             std::inserter(trace_.read_files, trace_.read_files.end()),
+                             FilePaths(program_));
   }
 }
 

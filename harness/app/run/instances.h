@@ -3,6 +3,7 @@
 
 #include "harness/app/run/application_network.h"
 #include "harness/app/run/thread_dumper.h"
+#include "harness/app/trace/expectation.h"
 #include "harness/app/trace/kept_files.h"
 
 namespace faultline::harness {
@@ -24,7 +25,7 @@ class Instances {
  public:
   /// Adds the nodes. A consumer that exits with status 0 is started again if `has_work_left`
   /// returns true. Requires: the arguments outlive the world's run.
-  Instances(ApplicationContext& context, const Program& program, AppTrace& trace,
+  Instances(ApplicationContext& context, const Expectation& expectation, AppTrace& trace,
             const std::vector<std::unique_ptr<BrokerClient>>& brokers,
             std::function<bool()> has_work_left);
   Instances(const Instances&) = delete;
@@ -75,7 +76,8 @@ class Instances {
   void hide_names(const ProgramNode& node, Duration length);
 
   ApplicationContext& context_;
-  const Program& program_;
+  const Expectation& expectation_;
+  const Program& program_ = expectation_.program;
   AppTrace& trace_;
   const std::vector<std::unique_ptr<BrokerClient>>& brokers_;
 

@@ -48,6 +48,11 @@ process.on("SIGQUIT", () => {
 });
 )";
 
+bool is_probe_of_file(std::string_view name) {
+  const RequestKind* kind = kind_with_probe(name);
+  return kind != nullptr && is_of_file(*kind);
+}
+
 }  // namespace
 
 void ThreadDumper::prepare(sim::process::MachineOptions& options) {
@@ -64,8 +69,11 @@ std::optional<Time> ThreadDumper::hold_until(const Probe& probe, const Reached& 
   // A fault at a later request would end the process before the dump.
   if (sender_ != nullptr) return reached.at;
   if (probe.name != request_.probe || reached.occurrence != request_.occurrence ||
-      sender.node != request_.node)
-    return std::nullopt;
+      sender.node != request_.node) {
+    // The dumper's code shifts the times, so the kill at a file might come before its call.
+    const bool is_at_file = is_probe_of_file(request_.probe) && is_probe_of_file(probe.name);
+    return is_at_file ? std::optional(reached.at) : std::nullopt;
+  }
   sender_ = &sender;
   dump_at_ = reached.at + time_until_release + time_after_release;
   return releases_ ? reached.at + time_until_release : dump_at_ + 2 * printing_time;

@@ -58,6 +58,8 @@ struct Expectation {
   std::set<std::string> empty_outputs{};  // The items of `writes` that get no record.
   /// The probes that the program reaches only after the first part of its input.
   std::set<std::string_view> late_probes{};
+  /// See state_files_in(). If this is unset, the run collects the evidence.
+  std::optional<std::set<std::string>> state_files{};
 
   std::set<std::string> writing_queries{};  // See WireTrace.
   InputProgress progress{};                 // How far the program gets with its input.

@@ -15,6 +15,7 @@
 #include <functional>
 #include "harness/app/records/comparison.h"
 #include "harness/app/trace/assertions.h"
+#include "harness/app/trace/file_trace.h"
 #include "harness/app/trace/input_schedule.h"
 #include "harness/app/trace/skipped_time.h"
 #include "harness/app/trace/turn.h"
@@ -195,7 +196,13 @@ struct OutputTrace {
   std::map<std::string, GeneratedColumns> generated;  // The key is the output.
 };
 
-struct AppTrace : RunTrace, ProgressTrace, ProcessTrace, InputTrace, OutputTrace, WireTrace {
+struct AppTrace : RunTrace,
+                  ProgressTrace,
+                  ProcessTrace,
+                  InputTrace,
+                  OutputTrace,
+                  WireTrace,
+                  FileTrace {
   explicit AppTrace(Identity of_records) : OutputTrace(std::move(of_records)) {}
 
   Time last_input() const { return input.empty() ? began : input.back().written; }

@@ -256,8 +256,8 @@ void add_calls_of_files(TableBuilder& table) {
   table.handle(SYS_fallocate, serve<&FileNames::fallocate>);
 
   table.because("They sync the simulated disk, or let the program write past it.");
-  table.handle_with_disk(SYS_fsync, serve<&DataDirectory::fsync>);
-  table.handle_with_disk(SYS_fdatasync, serve<&DataDirectory::fsync>);
+  table.handle(SYS_fsync, serve<&DataDirectory::fsync>);
+  table.handle(SYS_fdatasync, serve<&DataDirectory::fsync>);
   table.handle(SYS_sync, serve<&DataDirectory::sync>);
   table.handle(SYS_syncfs, serve<&DataDirectory::syncfs>);
   table.handle_with_disk(SYS_mmap, serve<&DataDirectory::mmap>,

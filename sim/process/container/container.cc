@@ -266,6 +266,11 @@ void Container::note_change(std::string path) {
   if (!has_untracked_changes) changed_paths.insert(std::move(path));
 }
 
+void Container::note_read(const std::string& path) {
+  constexpr std::size_t paths_max = 100'000;
+  if (options_.start_seed && notes.read_paths.size() < paths_max) notes.read_paths.insert(path);
+}
+
 // Writes the container's own copy of /etc/hosts. The open must not follow a symbolic link, because
 // the kernel would resolve the link in the real root.
 Result<> Container::set_resolvable(bool resolvable) {

@@ -46,6 +46,8 @@ class Container {
 
   /// Notes that a program may have changed the file, or the directory's list of files.
   void note_change(std::string path);
+  /// See MachineNotes::read_paths.
+  void note_read(const std::string& path);
 
   /// See Machine::take_file().
   std::string take_file(const std::string& name, std::size_t bytes_max) const;
@@ -74,6 +76,7 @@ class Container {
   /// See note_change(). Only a machine with a `start_seed` has them.
   std::set<std::string> changed_paths;
   bool has_untracked_changes = false;
+  bool is_at_file_change = false;  // A FileWatcher holds the program.
   MachineNotes notes;
   Duration skipped_time{};  // See Machine::skip_time().
 

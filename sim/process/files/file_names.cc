@@ -43,6 +43,7 @@ void FileNames::note_change(const FileName& name) {
 Outcome FileNames::openat(Thread& thread, int directory, Address path, int flags) {
   const std::string absolute = path_at(thread, directory, path);
   const Descriptor file = find_file(container_, absolute);
+  if ((flags & O_ACCMODE) == O_RDONLY) container_.note_read(absolute);
   const bool creates = (flags & O_CREAT) != 0;
   const bool is_exclusive = creates && (flags & O_EXCL) != 0;
   if (!file && creates) {

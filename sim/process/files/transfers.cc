@@ -67,7 +67,7 @@ Wait wait_after_attempt(const Thread& thread, Descriptor file, short events) {
 
 }  // namespace
 
-Transfers::Transfers(Scheduler& scheduler, const Container& container, const OnLine& on_line,
+Transfers::Transfers(Scheduler& scheduler, Container& container, const OnLine& on_line,
                      Hardware& hardware, Timers& timers, DataDirectory& data, Sockets& sockets)
     : scheduler_(scheduler),
       container_(container),
@@ -110,6 +110,9 @@ Outcome Transfers::receive(Thread& thread, OpenFile from, const Message& message
   if (S_ISREG(mode)) {
     if (from.status.st_blocks > 0) scheduler_.cost().on_load();
     if (data_.holds(from.status)) return data_.read(thread, from.file, message.regions, position);
+    // Logs are often opened with O_RDWR too, so only the read itself counts.
+    if ((::fcntl(from.file.number(), F_GETFL) & O_ACCMODE) == O_RDWR)
+      container_.note_read(from.file.path());
     if (from.status.st_size > 0 || position) return Native{};
     const std::optional<long> count = read_proc_file(tracee, from.file, message.regions);
     return count ? Outcome(*count) : Native{};

@@ -17,8 +17,8 @@ namespace faultline::sim::process {
 
 class Transfers {
  public:
-  Transfers(Scheduler& scheduler, const Container& container, const OnLine& on_line,
-            Hardware& hardware, Timers& timers, DataDirectory& data, Sockets& sockets);
+  Transfers(Scheduler& scheduler, Container& container, const OnLine& on_line, Hardware& hardware,
+            Timers& timers, DataDirectory& data, Sockets& sockets);
 
   Outcome read(Thread& thread, int file, Address buffer, std::size_t size);
   Outcome readv(Thread& thread, int file, Address vector, unsigned count);
@@ -74,7 +74,7 @@ class Transfers {
                    const Attempt& attempt);
 
   Scheduler& scheduler_;
-  const Container& container_;
+  Container& container_;
   Hardware& hardware_;
   Timers& timers_;
   DataDirectory& data_;

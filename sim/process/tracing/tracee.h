@@ -23,6 +23,7 @@ constexpr SignalSet signal_bit(int signal) { return SignalSet{1} << (signal - 1)
 /// with EINTR (signal(7)).
 /// ERESTARTSYS restarts the call after a handler only if the handler has SA_RESTART.
 inline constexpr long restart_if_asked = -512;
+inline constexpr long restart_always = -513;         // ERESTARTNOINTR
 inline constexpr long restart_unless_caught = -514;  // ERESTARTNOHAND
 /// Whether the result says that a signal has ended the call's wait.
 bool is_interruption(long result);

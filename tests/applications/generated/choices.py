@@ -12,7 +12,8 @@ import random
 VALUES = {
     "input": ("topic", "topic", "http"),
     "keys": ("long", "short"),
-    "extra": ("none", "none", "attempt", "age", "rank", "rank-in-memory"),
+    "extra": ("none", "none", "attempt", "age", "rank", "rank-in-memory")
+    + ("rank-renamed", "rank-rewritten"),
     "read": ("one", "many"),
     "start": ("earliest", "latest"),
     "work": ("inline", "pool", "batch-size", "batch-timer", "filter", "aggregate"),
@@ -56,6 +57,7 @@ FLAWS = {
     "gives up at SIGTERM": ("commit-on-close", "delivery-error-ignored", "failed-write-skipped"),
     "commits early on a timer": ("commit-before-processing", "no-flush", "auto-commit"),
     "commits at a rebalance": ("commit-on-revoke", "commit-before-processing", "no-flush"),
+    "rewrites its state": ("file-rewritten-in-place", "state-out-of-step"),
     "has state in memory": ("state-out-of-step",),
     "responds early": ("confirmed-before-write",),
 }
@@ -94,6 +96,7 @@ class Choices:
             self.errors == "drop-at-stop",
             self.commit == "before-on-timer",
             self.commit == "on-revoke",
+            self.extra == "rank-rewritten",
             self.extra == "rank-in-memory",
             self.commit == "before" and self.input == "http",
         )
@@ -133,6 +136,9 @@ class Choices:
             self.extra != "none" and self.guarantee == "last-value",
             self.extra == "attempt" and self.guarantee != "at-least-once",
             self.extra == "age" and self.errors in ("retry-topic", "sweeper"),
+            # Before its first commit, a program computes all lost ranks again.
+            self.extra == "rank-rewritten"
+            and (self.commit.startswith("timer") or self.work == "batch-timer"),
             self.errors == "refuse" and (self.input != "http" or self.commit != "after"),
         )
         return not any(conflicts) and (self.input == "topic" or self.can_serve())

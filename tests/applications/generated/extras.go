@@ -4,6 +4,7 @@ package main
 import (
 	"bytes"
 	"os"
+	"strings"
 	"time"
 )
 
@@ -38,7 +39,7 @@ func attemptOf(order Order) int {
 // arrived is called once for each delivery of an order.
 func arrived(order Order, sent time.Time) Order {
 	order.sent = sent
-	if choices.Extra == "rank" || choices.Extra == "rank-in-memory" {
+	if strings.HasPrefix(choices.Extra, "rank") {
 		return withRank(order)
 	}
 	return order

@@ -12,6 +12,7 @@ type Journal struct {
 	mutex  sync.Mutex
 	file   *os.File
 	orders []Order
+	saving string // The file is "rewritten" or "renamed" for each order. Otherwise it grows.
 }
 
 func OpenJournal(name string) *Journal {
@@ -44,8 +45,23 @@ func (j *Journal) Add(order Order) bool {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	j.orders = append(j.orders, order)
-	if j.file != nil {
+	if j.saving != "" {
+		j.saveAll()
+	} else if j.file != nil {
 		check(json.NewEncoder(j.file).Encode(order))
 	}
 	return true
+}
+
+func (j *Journal) saveAll() {
+	var text []byte
+	for _, order := range j.orders {
+		text = append(text, encoded(order)...)
+	}
+	if j.saving == "rewritten" {
+		check(os.WriteFile(j.file.Name(), text, 0o644))
+		return
+	}
+	check(os.WriteFile("next", text, 0o644))
+	check(os.Rename("next", j.file.Name()))
 }

@@ -269,8 +269,9 @@ func main() {
 	timer = time.Duration(choices.TimerMs) * time.Millisecond
 	seen = OpenJournal("seen")
 	ranked = &Journal{}
-	if choices.Extra == "rank" {
+	if strings.HasPrefix(choices.Extra, "rank") && choices.Extra != "rank-in-memory" {
 		ranked = OpenJournal("ranked")
+		_, ranked.saving, _ = strings.Cut(choices.Extra, "-")
 	}
 	openOutput()
 	startRecovery()
