@@ -245,7 +245,8 @@ class ProgramChecker {
     if (channel.kind == IoChannel::Kind::topic) return check_topic_channel(key, item);
 
     require(!program_.real_time, key, "in real time there are only topics and printed lines");
-    require(program_.confirms.empty(), "confirms", "this works only with topics");
+    require(program_.confirms.empty() || (!is_input && is_queue(scenario_, channel)), "confirms",
+            "this works only with topics, and with queues that the program writes");
     const auto has_last_values = [](const Program& one) {
       return one.guarantee == checkers::Guarantee::last_value;
     };
@@ -332,7 +333,7 @@ class ProgramChecker {
     require(!is_last_value || !prints || !program_.id.empty(), "id",
             "last-value of printed lines needs a pattern that finds the key");
     require(program_.confirms.empty() || !(is_last_value || prints), "confirms",
-            "this works only with at-least-once or exactly-once of topics");
+            "this works only with at-least-once or exactly-once of topics or queues");
     require(program_.id != "key" || !(is_last_value || prints || program_.ordered), "id",
             "'key' cannot tell the records of one key apart, and a printed line has none; name a "
             "part of the value");

@@ -86,6 +86,8 @@ program_test(results_sample applications/results_program.py -k ctrl_c -k two_che
 slow_test(app_results applications/results_program.py)
 program_test(files_sample applications/files_program.py Sample)
 slow_test(app_files applications/files_program.py Others)
+program_test(confirms_sample applications/confirms_program.py -k redis)
+slow_test(app_confirms applications/confirms_program.py -k jetstream -k rabbitmq)
 program_test(trust_program applications/trust_program.py FoundFile Variables Secrets)
 slow_test(server_scripts applications/trust_program.py ServerScripts)
 slow_test(app_servers applications/services_program.py Servers)

@@ -1,6 +1,7 @@
 #include "harness/app/explain/call_steps.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <algorithm>
 
 namespace faultline::harness {
@@ -14,11 +15,17 @@ bool contains(const std::vector<std::size_t>& inputs, std::optional<std::size_t>
 
 class CallSteps {
  public:
-  CallSteps(const AppTrace& trace, const IoChannel& output, std::optional<std::size_t> input,
+  CallSteps(const AppTrace& trace, const IoChannel& output, const FollowedRecord& followed,
             const Attribution& attribution, Steps& steps)
-      : trace_(trace), output_(output), input_(input), attribution_(attribution), steps_(steps) {}
+      : trace_(trace),
+        output_(output),
+        input_(followed.input),
+        id_(followed.record.id),
+        attribution_(attribution),
+        steps_(steps) {}
 
   void add_all() {
+    if (!input_ && !trace_.confirmed.empty()) return add_publishes();
     for (const ServerCall& call : trace_.calls) add_call(call);
   }
 
@@ -78,6 +85,27 @@ class CallSteps {
                         .request = &request});
   }
 
+  /// A producer's record has no input, so its own id finds the publishes.
+  void add_publishes() {
+    const RE2 id(R"((^|\W))" + RE2::QuoteMeta(id_) + R"((\W|$))", RE2::Latin1);
+    const auto has_id = [&](const ServerCall& call) {
+      return call.kind == &request_kinds::publish &&
+             RE2::PartialMatch(call.data.empty() ? call.text : call.data, id);
+    };
+    // A short id, such as a number, may also be a part of other messages.
+    std::set<std::pair<std::string_view, std::string_view>> messages;
+    for (const ServerCall& call : trace_.calls) {
+      if (has_id(call)) messages.emplace(call.text, call.data);
+    }
+    if (messages.size() > 1 && id_.find_first_not_of("0123456789") == std::string::npos) return;
+
+    const std::size_t first = steps_.size();
+    for (const ServerCall& call : trace_.calls) {
+      if (has_id(call)) add_write(call, Action::written, statement_of(call));
+    }
+    for (Step& step : std::span(steps_).subspan(first)) step.traits.add(Trait::buffered);
+  }
+
   void add_call(const ServerCall& call) {
     if (call.kind == nullptr) return contains(call.inputs, input_) ? add_request(call) : void();
     if (call.handles_input) return;  // The queue's log has its step.
@@ -132,6 +160,7 @@ class CallSteps {
   const AppTrace& trace_;
   const IoChannel& output_;
   const std::optional<std::size_t> input_;
+  const std::string& id_;
   const Attribution& attribution_;
 
   Steps& steps_;
@@ -142,10 +171,9 @@ class CallSteps {
 
 }  // namespace
 
-void add_call_steps(const AppTrace& trace, const IoChannel& output,
-                    std::optional<std::size_t> input, const Attribution& attribution,
-                    Steps& steps) {
-  CallSteps(trace, output, input, attribution, steps).add_all();
+void add_call_steps(const AppTrace& trace, const IoChannel& output, const FollowedRecord& followed,
+                    const Attribution& attribution, Steps& steps) {
+  CallSteps(trace, output, followed, attribution, steps).add_all();
 }
 
 }  // namespace faultline::harness

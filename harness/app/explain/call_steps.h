@@ -7,7 +7,7 @@
 namespace faultline::harness {
 
 /// `output` is where the record belongs.
-void add_call_steps(const AppTrace& trace, const IoChannel& output,
-                    std::optional<std::size_t> input, const Attribution& attribution, Steps& steps);
+void add_call_steps(const AppTrace& trace, const IoChannel& output, const FollowedRecord& followed,
+                    const Attribution& attribution, Steps& steps);
 
 }  // namespace faultline::harness

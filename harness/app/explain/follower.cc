@@ -79,6 +79,17 @@ struct RecordFollower::Histories {
             first_step(run, Action::dropped) != nullptr);
   }
 
+  /// A producer that is started again publishes the record again. That copy counts for its own
+  /// confirmation, and does not explain why the first process has none.
+  void narrow_to_confirming_process() {
+    const Step* confirmed = first_step(run, Action::committed);
+    const Step* written = first_step(run, Action::written);
+    if (confirmed == nullptr || written == nullptr || !written->traits.has(Trait::publish) ||
+        written->start <= confirmed->start)
+      return;
+    std::erase_if(run, [start = confirmed->start](const Step& step) { return step.start > start; });
+  }
+
   /// A record may need several statements. The first one that is missing in the run is its write,
   /// and the others count as `stored`.
   void narrow_to_missing_write() {
@@ -159,6 +170,7 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
 }
 
 Explanation RecordFollower::cause_of_loss(Histories histories) const {
+  if (!program_.confirms.empty()) histories.narrow_to_confirming_process();
   histories.narrow_to_missing_write();
   add_outages(histories.run, run_, histories.baseline, baseline_);
   if (run_.disturbance.bad_input && is_only_fault_)

@@ -109,7 +109,7 @@ const FedRecord* input_in(const AppTrace& trace, const FollowedRecord& followed)
 Steps history_of(const AppTrace& trace, const FollowedRecord& followed, const IoChannel& output,
                  const Attribution& attribution) {
   Steps steps;
-  add_call_steps(trace, output, followed.input, attribution, steps);
+  add_call_steps(trace, output, followed, attribution, steps);
   const FedRecord* source = input_in(trace, followed);
   for (const std::shared_ptr<ServerLog>& log : trace.logs)
     log->add_steps(trace, followed, source, steps);

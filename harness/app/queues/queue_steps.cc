@@ -202,8 +202,10 @@ void QueueLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) 
     add(first->holds.begin()->second).traits.add(Trait::holding).add(Trait::reclaims, reclaims);
 }
 
-ServerLog::Hint QueueLog::hint(const Program& program, const AppTrace&) const {
+ServerLog::Hint QueueLog::hint(const Program& program, const AppTrace& trace) const {
   constexpr std::size_t names_max = 5;
+  if (!program.confirms.empty() && trace.confirmed.empty() && !trace.output.empty())
+    return {"No line that it printed matches --confirms."};
   if (!messages.empty() && !first_delivery)
     return {fmt::format("It received none of the messages for '{}'; check the name in --reads.",
                         messages.front().name),

@@ -260,6 +260,12 @@ void Application::prepare_removal(const std::set<SequenceColumn>& advanced) {
 }
 
 void Application::read_to_end() {
+  // A producer may have confirmed further records since its queues were read.
+  if (!program_.confirms.empty() && !trace_.has_finished && !hooks_.has_failed()) {
+    output_.run_queries();
+    if (trace_.unreadable_output) trace_.failure = trace_.unreadable_output;
+  }
+
   const bool may_have_written_since = !trace_.has_finished && !expectation_.has_input;
   if (hooks_.has_failed() || (was_read_at_removal_ && !may_have_written_since)) return;
   if (const Result<> read = output_.read_to_end(); !read) trace_.failure = read.error();

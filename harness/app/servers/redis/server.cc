@@ -58,6 +58,9 @@ std::vector<Fix> redis_fixes() {
       {ack_of_failure, input, "redis-ack-after-failure",
        "After a failure, leave the message pending and claim it again with XAUTOCLAIM, or push it "
        "to a key that you name with --dead-letter[celery: (in Celery: autoretry_for)]."},
+      {unconfirmed, output, "redis-no-confirm",
+       "Treat a message as sent only after Redis has replied to its XADD or its push. A pipeline "
+       "sends nothing until it is executed."},
       {starts_at_end, input, "redis-starts-at-end",
        "The id $ skips all entries that were added while the program was away. Read with "
        "XREADGROUP, in a group that is created once with the id 0."},
