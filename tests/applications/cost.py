@@ -1,10 +1,9 @@
-"""./dev bench app cost: the processor time that correct programs need for their baselines and
-required runs, with all child processes. With --against, another build of Faultline has its turn
+"""./dev bench app cost: the processor time that correct programs need for a default search,
+with all child processes. With --against, another build of Faultline has its turn
 after each measurement. The examples are built in build/cost."""
 
 import argparse
 import ctypes
-import json
 import os
 import pathlib
 import platform
@@ -20,7 +19,6 @@ from services import SERVICES, copy_to
 HERE = pathlib.Path(__file__).resolve().parent
 BUILT = HERE.parents[1] / "build/cost"
 README_EXAMPLE = HERE.parents[1] / "examples/applications/python/app.py"
-FAILURE = "first-failure"
 
 
 def python(folder):
@@ -63,7 +61,7 @@ PROGRAMS = {
     "jetstream": queue_example("jetstream"),
     "spring": spring,
     "celery-rabbitmq": queue_example("celery-rabbitmq"),
-    FAILURE: faulty_example,
+    "first-failure": faulty_example,
 }
 
 
@@ -96,15 +94,6 @@ def search(program, folder, arguments, clock):
     return used, wall, verdict
 
 
-def required_runs(program, folder, arguments):
-    command = [program, "app", "--json", "--runs", "1", *map(str, arguments)]
-    done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
-    result = json.loads(done.stdout or "{}")
-    if "required_runs" not in result:
-        sys.exit(done.stderr)
-    return result["required_runs"]
-
-
 def main(arguments):
     parser = argparse.ArgumentParser(prog="./dev bench app cost", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"of {', '.join(PROGRAMS)}")
@@ -122,8 +111,6 @@ def main(arguments):
         folder = BUILT / name
         folder.mkdir(parents=True, exist_ok=True)
         test = ("--jobs", options.jobs, *PROGRAMS[name](folder))
-        if name != FAILURE:
-            test = ("--runs", required_runs(program, folder, test), *test)
 
         costs = []
         for label, build in zip((name, "  the other build"), builds):
