@@ -34,24 +34,40 @@ const RequestErrors* errors_at(const RequestKind& request) {
   return found;
 }
 
+/// Returns the names of the errors that any server gives at this probe of the request.
+std::set<std::string_view> error_names_at(const RequestKind& request, std::string_view probe) {
+  std::set<std::string_view> names;
+  for (const ServerKind* kind : server_kinds()) {
+    const RequestErrors* own = errors_of(*kind, request);
+    if (own == nullptr) continue;
+    if (probe == request.after.name) {
+      names.insert(own->after.begin(), own->after.end());
+      continue;
+    }
+    names.insert(own->once.begin(), own->once.end());
+    names.insert(own->lasting.begin(), own->lasting.end());
+    if (!own->of_one_record.empty()) names.insert(own->of_one_record);
+  }
+  return names;
+}
+
 void check_error_code(const std::string& path, const FaultParameters& fault, Problems& problems) {
   const RequestKind* kind = kind_with_probe(fault.when);
   if (kind == nullptr || std::ranges::count(cluster().request_kinds(), kind) > 0)
     return cluster().check_error(path, fault, problems);
   if (is_sql(*kind)) return check_sql_error(path, fault, problems);
 
-  const RequestErrors* errors = errors_at(*kind);
+  const std::set<std::string_view> names = error_names_at(*kind, fault.when);
+  if (names.contains(fault.error)) return;
   if (is_http(*kind)) {
     const int status = fault.error.empty() ? 503 : integer_value<int>(fault.error).value_or(0);
     if (status < 400 || status > 599)
       problems.add(path + ".error", "expected a status of HTTP from 400 to 599");
-  } else if (errors == nullptr || fault.when != kind->before.name) {
-    problems.add(path + ".when",
-                 "only a request to a broker, in SQL or over HTTP can get an error response");
-  } else if (std::ranges::count(errors->once, fault.error) == 0 &&
-             fault.error != errors->of_one_record) {
-    problems.add(path + ".error", unknown_word("error of this request", fault.error,
-                                               {errors->once.front(), errors->of_one_record}));
+  } else if (names.empty()) {
+    problems.add(path + ".when", "no server gives an error at this moment");
+  } else {
+    problems.add(path + ".error",
+                 unknown_word("error of this request", fault.error, {names.begin(), names.end()}));
   }
 }
 

@@ -9,7 +9,8 @@ namespace {
 
 // Kafka's codes and HTTP's statuses need no explanation. The errors of databases are in lower case.
 std::string spoken_error(const std::string& error) {
-  return error.front() >= 'a' ? "the database error '" + spoken(error) + "'" : error;
+  const bool is_own_name = error.front() >= 'a' && error.find('.') == std::string::npos;
+  return is_own_name ? "the database error '" + spoken(error) + "'" : error;
 }
 
 std::string verb_of(const FaultSpec& fault) {

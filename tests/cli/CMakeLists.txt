@@ -52,6 +52,8 @@ slow_test(assess_program cli/assess_program.py)
 program_test(servers_sample applications/servers_program.py
   -k a_loss_is_found -k that_syncs -k could_not_see -k mistakes)
 slow_test(servers_program applications/servers_program.py)
+program_test(failover_sample applications/failover_program.py -k in_its_wait -k has_no_effect)
+slow_test(failover_program applications/failover_program.py)
 
 program_test(app_sample applications/app_program.py
   -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_fix -k late_duplicate

@@ -46,7 +46,7 @@ struct QueueEvent {
   std::string verb{};
   std::string tag{};
   std::string body{};
-  /// The list to which Redis has moved the message, or the consumer of JetStream that delivers it.
+  /// The list to which Redis has moved the message, or the consumer that delivers it.
   std::string via{};
   QueueStyle style = QueueStyle::broker;
   int database = 0;  // Of Redis.

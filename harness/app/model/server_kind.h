@@ -17,6 +17,8 @@ namespace faultline::harness {
 
 class BuiltInServer;     // dependencies/built_in.h
 class SimulatedCluster;  // cluster.h
+class DueErrors;         // protocols/error_injector.h
+class ErrorInjector;     // protocols/error_injector.h
 class InputIds;          // records/input_ids.h
 class WireProtocol;      // protocols/wire_protocol.h
 struct QueueRules;       // queues/queue_rules.h
@@ -73,6 +75,9 @@ struct ServerKind {
   std::unique_ptr<WireProtocol> (*make_wire)(bool has_queues) = nullptr;
   std::vector<const RequestKind*> requests{};  // In order of importance, and without a queue's.
   std::vector<RequestErrors> errors{};
+  /// Without this, the wire reader gives the errors.
+  std::unique_ptr<ErrorInjector> (*make_injector)(DueErrors& due) = nullptr;
+  bool requires_each_error = false;  // See plan/server_errors.h.
   bool is_over_http = false;
 
   const QueueRules* queues = nullptr;

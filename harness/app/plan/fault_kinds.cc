@@ -4,6 +4,7 @@
 
 #include "harness/app/model/applications.h"
 #include "harness/app/plan/broker_faults.h"
+#include "harness/app/plan/server_errors.h"
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
@@ -75,22 +76,30 @@ std::vector<FaultForm> refusals_of_server(FaultCategory category, const Moment& 
   const auto is_its = [&](const ServerCall& call) {
     return call.kind == moment.request && call.server == moment.server;
   };
-  const auto first = std::ranges::find_if(setting.baseline.calls, is_its);
-  const RequestErrors* errors = first != setting.baseline.calls.end()
-                                    ? errors_of(*first->server_kind, *moment.request)
-                                    : nullptr;
+  const auto first =
+      moment.request == &request_kinds::other_request
+          ? std::ranges::find(setting.baseline.calls, moment.server, &ServerCall::server)
+          : std::ranges::find_if(setting.baseline.calls, is_its);
+  const RequestErrors* errors =
+      first != setting.baseline.calls.end() && first->server_kind != nullptr
+          ? errors_of(*first->server_kind, *moment.request)
+          : nullptr;
   if (errors == nullptr) return {};
 
   const FaultMaker make(moment);
   const bool lasts = category == FaultCategory::lasting_error;
+  const auto is_possible = [&](std::string_view error) {
+    return can_get_error(*first->server_kind, error, moment, setting.baseline);
+  };
   std::vector<FaultForm> forms;
   if (category == FaultCategory::error_response) {
-    for (const std::string_view error : moment.is_after ? errors->after : errors->once)
-      forms.push_back({make.error(error)});
+    for (const std::string_view error : moment.is_after ? errors->after : errors->once) {
+      if (is_possible(error)) forms.push_back({make.error(error)});
+    }
   }
   if (moment.is_after) return forms;
   for (const std::string_view error : errors->lasting) {
-    if (lasts) forms.push_back({make.error(error, short_fault_time)});
+    if (lasts && is_possible(error)) forms.push_back({make.error(error, short_fault_time)});
   }
 
   const auto names_input = [&](const ServerCall& call) {
@@ -114,14 +123,14 @@ bool reads_only_queues(const FaultSetting& setting) {
   return !setting.program.reads.empty() && std::ranges::all_of(setting.program.reads, is_own);
 }
 
-/// Returns the faults of the connection to a queue.
+/// Returns the faults of the connection to a queue, and the errors of its server.
 std::vector<FaultForm> faults_of_queue(FaultCategory category, const Moment& moment,
                                        const FaultSetting& setting) {
   const FaultMaker make(moment);
   const Purpose purpose = moment.request->purpose;
   if (category == FaultCategory::lost_request && !moment.is_after && purpose != Purpose::fetch)
     return {{make.fault(FaultKind::lost_response, actor)}};
-  if (category != FaultCategory::silence) return {};
+  if (category != FaultCategory::silence) return refusals_of_server(category, moment, setting);
 
   FaultSpec cut = make.lasting(FaultKind::partition, actor, beyond_session(setting.baseline));
   cut.peer = moment.server;

@@ -9,6 +9,7 @@
 #include "harness/app/plan/file_kills.h"
 #include "harness/app/plan/input_runs.h"
 #include "harness/app/plan/occurrences.h"
+#include "harness/app/plan/server_errors.h"
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
@@ -114,6 +115,7 @@ class Planner {
     FaultPlan plan{.settings = {}, .categories = {}, .random = random_scenario()};
     add_findings_of_baselines();
     for (const FaultCategory category : categories_) add_required(category);
+    add_errors_of_servers();
     add_stops_during_retries();
 
     if (queues_[std::nullopt].empty()) plan.runs = most_telling_kills();
@@ -316,6 +318,13 @@ class Planner {
       queues_[FaultCategory::lasting_error].back().follows_up = hits_one;
       if (hits_one && !held_record_) held_record_ = {moment, form.front()};
     }
+  }
+
+  void add_errors_of_servers() {
+    std::vector<PlannedRun> planned = queues_[FaultCategory::lasting_error];
+    std::ranges::copy(queues_[FaultCategory::error_response], std::back_inserter(planned));
+    for (const PlannedRun& run : runs_for_other_errors(planned, categories_, setting_))
+      queues_[run.category].push_back(run);
   }
 
   /// The most important write is held up for as long as the program retries it. The others get

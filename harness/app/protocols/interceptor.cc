@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/app/model/cluster.h"
 #include "harness/campaign/masked_output.h"
 
 namespace faultline::harness {
@@ -111,10 +112,11 @@ std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
 }
 
 void Interceptor::inject(const FaultSpec& fault) {
-  // Not each request to a database can be made to fail.
+  // Not each request to a server of --with can be made to fail.
   const RequestKind* target = kind_with_probe(fault.when);
-  const bool is_sql_error = gives_error(fault.kind) && target != nullptr && is_sql(*target);
-  if (fault.kind == FaultKind::refuse_record || fault.form == one_record_form || is_sql_error)
+  const bool is_server_error = gives_error(fault.kind) && target != nullptr &&
+                               std::ranges::count(cluster().request_kinds(), target) == 0;
+  if (fault.kind == FaultKind::refuse_record || fault.form == one_record_form || is_server_error)
     seen.idle_faults.insert(fault.id);
   if (!fault.lasts) return waiting_faults_.push_back(&fault);
   shared.lasting_errors.emplace_back(&fault, after(run.world.now(), fault.lasts->low));

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "harness/app/model/applications.h"
 #include "harness/app/protocols/http_reader.h"
+#include "harness/app/protocols/server_link.h"
 #include "harness/app/protocols/sql.h"
 #include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/protocols/write_detector.h"
@@ -22,7 +23,8 @@ class ServerConnection final : public InterceptedStream {
         server_(server),
         server_starts_(server.node.starts()),
         watcher_(std::move(watcher)),
-        protocol_(server.kind.make_wire(/*has_queues=*/watcher_ != nullptr)) {}
+        protocol_(server.kind.make_wire(/*has_queues=*/watcher_ != nullptr)),
+        link_(interceptor, server, this->inner()) {}
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
     std::string bytes;
@@ -58,7 +60,7 @@ class ServerConnection final : public InterceptedStream {
       ServerCall* call = sent.emplace_back(TRY(hold_request(request))).call;
       const bool has_items = !request.items.empty();
       if (call != nullptr && (has_items || call->kind->family == RequestKind::Family::document)) {
-        if (is_alone) refuse_in_store(*call, sent.back(), bytes);
+        if (is_alone && !request.is_one_way) refuse_in_store(*call, sent.back(), bytes);
       } else if (call != nullptr && is_http(*call->kind)) {
         refuse_http(*call);
       }
@@ -72,11 +74,15 @@ class ServerConnection final : public InterceptedStream {
     set_awaits_response(awaits_response() && !injected_ && !is_opaque());
     if (injected_) return taken;
 
+    std::vector<std::string> rows;
+    for (const Awaited& one : sent) rows.push_back(one.before.context.row);
+    link_.prepare(std::move(bytes), requests, std::move(rows),
+                  !protocol_->foreign_protocol().empty());
     for (std::size_t index = 0; index < sent.size(); ++index) {
       if (sent[index].call != nullptr) sent[index].call->has_left = true;
       watch(requests[index].events, sent[index]);
     }
-    TRY(write_all(inner(), as_bytes(bytes), no_deadline));
+    TRY(link_.send());
     TRY(finish_one_way(sent));
     return taken;
   }
@@ -271,8 +277,9 @@ class ServerConnection final : public InterceptedStream {
                   protocol_->failing_request(error, call.kind == &request_kinds::sql_commit));
   }
 
+  /// A word may follow the status.
   static unsigned status_of(const FaultSpec& fault) {
-    return integer_value<unsigned>(fault.error).value_or(503);
+    return integer_value<unsigned>(fault.error.substr(0, fault.error.find(' '))).value_or(503);
   }
 
   Awaited record(const RequestKind* kind, const std::string& text, const std::string& data) {
@@ -377,7 +384,7 @@ class ServerConnection final : public InterceptedStream {
     Result<std::size_t> count = Error(Errc::timed_out);
     while (!count && count.error() == Errc::timed_out) {
       if (server_.node.starts() != server_starts_) TRY(break_connection());
-      count = inner().read_some(buffer, interceptor().env.clock.now() + keep_alive_interval);
+      count = link_.read_some(buffer, interceptor().env.clock.now() + keep_alive_interval);
     }
     return count;
   }
@@ -424,7 +431,11 @@ class ServerConnection final : public InterceptedStream {
     }
     if (!arrivals.empty() && !awaits_response()) set_awaits_response(false);
 
-    for (const Arrival& arrival : arrivals) TRY(pass(arrival, &arrival == &arrivals.back()));
+    for (const Arrival& arrival : arrivals) {
+      TRY(pass(arrival, &arrival == &arrivals.back()));
+      TRY(link_.after_response(arrival.response,
+                               arrival.awaited ? arrival.awaited->call : nullptr));
+    }
     return count;
   }
 
@@ -565,6 +576,7 @@ class ServerConnection final : public InterceptedStream {
   const std::unique_ptr<WireProtocol> protocol_;
 
   // These members change, and exist only in memory.
+  ServerLink link_;
   std::deque<Awaited> awaited_;
   WriteDetector detector_{*protocol_, seen_.writing_queries};
   Time last_empty_poll_{};

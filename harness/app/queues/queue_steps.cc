@@ -118,6 +118,7 @@ Step step_of(const QueueLog& log, const AppTrace& trace, const TrackedMessage& m
   step.request = &call;
   step.responded = call.responded;
   step.traits.add(Trait::one_way, call.is_one_way);
+  if (!call.error.empty()) step.text += ", and got " + call.error;
   if (call.responded) return step;
 
   step.outcome = Step::Outcome::unknown;
@@ -141,6 +142,15 @@ std::optional<Step> abandonment_in(const QueueLog& log) {
               .start = start,
               .text = fmt::format("reads the new queue '{}', and no longer '{}'", *added, *left),
               .kind = &log.kind};
+}
+
+/// Returns the program's last request to a polled server, if it has failed in the first half of the
+/// stall or before. A program that still retries has a later one.
+const ServerCall* final_refusal_in(const QueueLog& log, const AppTrace& trace, Time since) {
+  const auto last = std::find_if(trace.calls.rbegin(), trace.calls.rend(),
+                                 [&](const ServerCall& call) { return call.server == log.server; });
+  if (!log.rules.is_polled || last == trace.calls.rend() || last->error.empty()) return nullptr;
+  return last->sent - since < trace.ended - last->sent ? &*last : nullptr;
 }
 
 }  // namespace
@@ -174,8 +184,16 @@ void QueueLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) 
   const auto first = std::ranges::find_if(messages, [this](const TrackedMessage& one) {
     return one.is_confirmed && !is_acknowledged(one);
   });
-  if (cancellation && !trace.starts.back().ended &&
-      (first != messages.end() || trace.requests.is_waiting))
+  const ServerCall* refusal = final_refusal_in(*this, trace, since);
+  if (refusal != nullptr && !trace.starts[refusal->start].ended && first != messages.end())
+    steps.push_back({.action = Action::unsubscribed,
+                     .at = refusal->sent,
+                     .start = refusal->start,
+                     .text = "its last request got " + refusal->error,
+                     .kind = &kind,
+                     .server = server});
+  else if (cancellation && !trace.starts.back().ended &&
+           (first != messages.end() || trace.requests.is_waiting))
     steps.push_back({.action = Action::unsubscribed,
                      .at = cancellation->at,
                      .start = cancellation->start,

@@ -124,6 +124,12 @@ struct Interference {
   std::set<std::string> url_variables;      // The variables that hold the URL of a database.
 };
 
+/// Where an ErrorInjector could have given an error.
+struct PossibleError {
+  Time last{};                   // Within the first part of the input, if there is such a time.
+  std::set<std::string> rows{};  // An empty name stands for any row.
+};
+
 struct WireTrace {
   /// Records that `probe` was reached. An empty `server` means any broker.
   void add_moment(const Probe& probe, const std::string& server, Reached reached) {
@@ -142,6 +148,9 @@ struct WireTrace {
   std::vector<std::shared_ptr<ServerLog>> logs;  // One for each broker.
   std::vector<InputCommit> commits;
   std::string last_server_error;
+  /// The key is the server, the error, and the probe before the request, or empty for any request.
+  std::map<std::tuple<std::string, std::string_view, std::string_view>, PossibleError>
+      possible_errors;
   Retries retries;
   /// Each HOST or HOST:PORT that the program tried and failed to reach.
   std::set<std::string> missing_addresses;

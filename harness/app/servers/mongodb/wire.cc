@@ -1,4 +1,4 @@
-// Reads MongoDB's commands, and lets a write or single documents of it fail. The forms of the
+// Reads MongoDB's commands, and lets one or single documents of it fail. The forms of the
 // errors are those of the drivers' specifications of CRUD, retryable writes and transactions.
 #include <algorithm>
 #include <map>
@@ -19,15 +19,19 @@ const char* items_member_of(const std::string& command) {
 }
 
 constexpr auto document = RequestKind::Family::document;
-constexpr RequestKind mongo_commit{
-    Purpose::write, "before MongoDB commit", "after MongoDB commit", {}, true};
+constexpr RequestKind mongo_commit{Purpose::write, "before MongoDB commit", "after MongoDB commit",
+                                   document, true};
 constexpr RequestKind mongo_write{Purpose::write, "before MongoDB write", "after MongoDB write",
                                   document};
-constexpr RequestKind mongo_read{Purpose::lookup, "before MongoDB read", "after MongoDB read"};
+constexpr RequestKind mongo_read{Purpose::lookup, "before MongoDB read", "after MongoDB read",
+                                 document};
 
 /// The `error` of a fault at a write. The second one hits single documents.
 constexpr std::string_view mongo_not_primary = "not_writable_primary";
 constexpr std::string_view mongo_time_limit = "exceeded_time_limit";
+/// The primary steps down during the request. It has applied a write or a commit, but cannot tell
+/// whether the other members have it.
+constexpr std::string_view mongo_step_down = "interrupted_by_step_down";
 
 const RequestKind* kind_of_mongo_command(const std::string& command) {
   const auto is_among = [&](std::initializer_list<std::string_view> names) {
@@ -45,6 +49,7 @@ JsonValue mongo_error(std::string_view name) {
     return JsonValue{{"code", code}, {"codeName", code_name}, {"errmsg", "injected by Faultline"}};
   };
   if (name == mongo_not_primary) return error(10107, "NotWritablePrimary");
+  if (name == mongo_step_down) return error(11602, "InterruptedDueToReplStateChange");
   if (name == mongo_time_limit) return error(262, "ExceededTimeLimit");
   return error(121, "DocumentValidationFailure");
 }
@@ -77,12 +82,15 @@ class MongoProtocol final : public WireProtocol {
     if (request.is_one_way || request.body.empty()) return {};
     JsonValue& body = request.body;
     const bool is_in_transaction = body.contains("autocommit");
+    const RequestKind* kind = kind_of_mongo_command(body.begin().key());
+    const bool is_staged = is_in_transaction && !is_commit(kind);
     kept_.clear();
     refused_ = items;
     error_ = mongo_error(error);
     if (!error.empty() && items.empty() && body.contains("txnNumber"))
-      error_["errorLabels"] = {is_in_transaction ? "TransientTransactionError"
-                                                 : "RetryableWriteError"};
+      error_["errorLabels"] = {is_staged ? "TransientTransactionError" : "RetryableWriteError"};
+    is_applied_ = error == mongo_step_down && kind != &mongo_read && !is_staged;
+    if (is_applied_) return last_;
 
     // An ordered write ends at its first error, and any error aborts a transaction.
     const bool is_ordered =
@@ -121,6 +129,14 @@ class MongoProtocol final : public WireProtocol {
 
     MongoMessage response = decode_mongo_message(*whole, MongoJson::canonical);
     JsonValue& body = response.body;
+    if (is_applied_) {
+      if (error_.contains("errorLabels") && mongo_number(body, "ok") == 1)
+        body["errorLabels"] = error_["errorLabels"];
+      error_.erase("errorLabels");
+      body["writeConcernError"] = error_;
+      return encode_mongo_message(response);
+    }
+
     if (kept_.empty()) body = {{"n", 0}, {"nModified", 0}, {"ok", 1.0}};
     if (refused_.empty()) {
       body = {{"ok", 0.0}};
@@ -235,6 +251,7 @@ class MongoProtocol final : public WireProtocol {
   std::vector<std::size_t> kept_;  // The original index of each item that the server got.
   JsonValue error_;
   bool is_ordered_ = true;
+  bool is_applied_ = false;
 };
 
 }  // namespace
@@ -246,7 +263,14 @@ const ServerKind& mongodb_kind() {
       .usual_address = ":2701.$|mongo",
       .make_wire = make_reader<MongoProtocol>,
       .requests = {&mongo_commit, &mongo_write, &mongo_read},
-      .errors = {{&mongo_write, {mongo_not_primary}, {}, {mongo_not_primary}, mongo_time_limit}},
+      .errors = {{&mongo_write,
+                  {mongo_not_primary},
+                  {},
+                  {mongo_not_primary, mongo_step_down},
+                  mongo_time_limit},
+                 {&mongo_commit, {mongo_not_primary}, {}, {mongo_step_down, mongo_not_primary}},
+                 {&mongo_read, {}, {}, {mongo_step_down}}},
+      .requires_each_error = true,
       .run_client = run_mongodb_client,
       .fixes = {{Mistake::ack_of_failure,
                  Fix::Side::output,

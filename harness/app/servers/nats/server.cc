@@ -62,7 +62,8 @@ std::vector<Fix> nats_fixes() {
        {Trait::publish}},
       {no_reconnect, input, "nats-no-reconnect",
        "Clients give up after 60 attempts to reconnect. Set MaxReconnects to -1, or end the "
-       "program when the connection is closed. Go on pulling after an error."},
+       "program when the connection is closed. Go on pulling after an error, and create an "
+       "ephemeral consumer again when it is gone."},
       {never_acknowledged, input, "nats-never-acked",
        "Call Ack, Nak or Term for each message, also after an error. Pending messages count "
        "towards MaxAckPending."},
@@ -87,6 +88,9 @@ const ServerKind& nats_kind() {
                                .protocol = "nats",
                                .usual_address = ":4222$|nats",
                                .make_wire = make_nats_protocol,
+                               .errors = nats_errors(),
+                               .make_injector = make_nats_injector,
+                               .requires_each_error = true,
                                .queues = &rules,
                                .fixes = nats_fixes(),
                                .needs = {{"said: (stream|consumer) not found",

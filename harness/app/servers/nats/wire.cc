@@ -21,45 +21,9 @@ namespace {
 constexpr std::string_view ack_prefix = "$JS.ACK.";
 constexpr std::string_view api_prefix = "$JS.API.";
 
-struct NatsOperation {
-  std::string name;  // Such as "PUB". The forms with headers have the same name.
-  std::string subject{};
-  std::string reply{};
-  std::string headers{};
-  std::string body{};
-};
-
 std::optional<NatsOperation> next_operation(MessageBuffer& buffer) {
-  constexpr std::string_view line_end = "\r\n";
-  const std::size_t end = buffer.unread().find(line_end);
-  if (end == std::string_view::npos) return std::nullopt;
-  const std::string_view line = buffer.unread().substr(0, end);
-  const std::vector<std::string_view> words = list_items(line, " \t");
-
-  NatsOperation operation{words.empty() ? "" : in_capitals(words.front())};
-  const bool has_headers = operation.name == "HPUB" || operation.name == "HMSG";
-  if (has_headers) operation.name.erase(0, 1);
-  if (words.size() > 1) operation.subject = words[1];
-  // The name, the subject, the subscription's id in a MSG, and the sizes.
-  const std::size_t words_min = (operation.name == "MSG" ? 4U : 3U) + (has_headers ? 1U : 0U);
-  if ((operation.name != "PUB" && operation.name != "MSG") || words.size() < words_min) {
-    if (operation.name == "-ERR") operation.body = line;
-    buffer.take(end + line_end.size());
-    return operation;
-  }
-
-  const auto size_at = [&](std::size_t from_end) -> std::size_t {
-    return integer_value<std::uint32_t>(words[words.size() - from_end]).value_or(0);
-  };
-  const std::size_t size = size_at(1);
-  const std::size_t header_bytes = has_headers ? std::min(size, size_at(2)) : 0;
-  if (buffer.unread().size() < end + size + 2 * line_end.size()) return std::nullopt;
-  if (words.size() > words_min) operation.reply = words[words.size() - (has_headers ? 3 : 2)];
-
-  buffer.take(end + line_end.size());
-  operation.headers = buffer.take(header_bytes);
-  operation.body = buffer.take(size - header_bytes);
-  buffer.take(line_end.size());
+  std::optional<NatsOperation> operation = nats_operation_in(buffer.unread());
+  if (operation) buffer.take(operation->bytes);
   return operation;
 }
 
@@ -161,7 +125,7 @@ class NatsProtocol final : public WireProtocol {
                         .is_one_way = message.reply.empty()};
     if (message.subject.starts_with(ack_prefix)) {
       read_ack(message, request);
-    } else if (message.subject.find(".CONSUMER.MSG.NEXT.") != std::string::npos) {
+    } else if (message.is_pull()) {
       read_pull(message, request);
     } else if (message.subject.starts_with(api_prefix)) {
       if (message.subject.find(".CREATE.") != std::string::npos)
@@ -222,6 +186,8 @@ class NatsProtocol final : public WireProtocol {
       if (asked.mapped().starts_with(api_prefix)) response.events = events_in_info(json);
       return response;
     }
+    if (status.ends_with("409 Leadership Change") || status.ends_with("409 Consumer Deleted"))
+      return {.text = status, .is_pushed = true, .events = {{Kind::cancelled, "", status}}};
     if (!status.empty() || message.subject.starts_with("_INBOX."))
       return {.text = status, .is_pushed = true};
 
@@ -246,6 +212,41 @@ class NatsProtocol final : public WireProtocol {
 };
 
 }  // namespace
+
+std::optional<NatsOperation> nats_operation_in(std::string_view bytes) {
+  constexpr std::string_view line_end = "\r\n";
+  const std::size_t end = bytes.find(line_end);
+  if (end == std::string_view::npos) return std::nullopt;
+  const std::string_view line = bytes.substr(0, end);
+  const std::vector<std::string_view> words = list_items(line, " \t");
+
+  NatsOperation operation{words.empty() ? "" : in_capitals(words.front())};
+  const bool has_headers = operation.name == "HPUB" || operation.name == "HMSG";
+  if (has_headers) operation.name.erase(0, 1);
+  if (words.size() > 1) operation.subject = words[1];
+  // The name, the subject, the subscription's id in a MSG, and the sizes.
+  const std::size_t words_min = (operation.name == "MSG" ? 4U : 3U) + (has_headers ? 1U : 0U);
+  if ((operation.name != "PUB" && operation.name != "MSG") || words.size() < words_min) {
+    if (operation.name == "-ERR") operation.body = line;
+    operation.bytes = end + line_end.size();
+    return operation;
+  }
+
+  const auto size_at = [&](std::size_t from_end) -> std::size_t {
+    return integer_value<std::uint32_t>(words[words.size() - from_end]).value_or(0);
+  };
+  const std::size_t size = size_at(1);
+  const std::size_t header_bytes = has_headers ? std::min(size, size_at(2)) : 0;
+  if (bytes.size() < end + size + 2 * line_end.size()) return std::nullopt;
+  if (words.size() > words_min) operation.reply = words[words.size() - (has_headers ? 3 : 2)];
+
+  if (operation.name == "MSG") operation.subscription = words[2];
+  const std::string_view content = bytes.substr(end + line_end.size(), size);
+  operation.headers = content.substr(0, header_bytes);
+  operation.body = content.substr(header_bytes);
+  operation.bytes = end + size + 2 * line_end.size();
+  return operation;
+}
 
 std::unique_ptr<WireProtocol> make_nats_protocol(bool) { return std::make_unique<NatsProtocol>(); }
 

@@ -47,6 +47,17 @@ JsonValue search_error(unsigned status) {
   return {{"type", type}, {"reason", "injected by Faultline"}};
 }
 
+/// Above the flood-stage watermark of its disk, the server blocks all writes. A bulk request then
+/// has the status 200, and each of its items has 429.
+constexpr std::string_view cluster_block = "429 cluster_block";
+
+JsonValue cluster_block_error() {
+  return {{"type", "cluster_block_exception"},
+          {"reason",
+           "blocked by: [TOO_MANY_REQUESTS/12/disk usage exceeded flood-stage watermark, index has "
+           "read-only-allow-delete block];"}};
+}
+
 class OpenSearchProtocol final : public WireProtocol {
  public:
   std::vector<WireRequest> read_requests(std::string_view bytes) override {
@@ -83,9 +94,13 @@ class OpenSearchProtocol final : public WireProtocol {
 
   std::string refusing_request(const std::set<std::size_t>& items,
                                std::string_view error) override {
-    if (items.empty()) return {};
+    const bool is_blocked = error == cluster_block;
+    if (items.empty() && !is_blocked) return {};
     refused_ = items;
-    refusal_status_ = integer_value<unsigned>(error).value_or(400);
+    for (std::size_t index = 0; items.empty() && index < items_.size(); ++index)
+      refused_.insert(index);
+    refusal_status_ = integer_value<unsigned>(error).value_or(is_blocked ? 429 : 400);
+    refusal_ = is_blocked ? cluster_block_error() : search_error(refusal_status_);
     of_server_.emplace(HttpReader::Direction::responses);
 
     // The response must have all items in plain text, or they could not be put in their places.
@@ -96,7 +111,7 @@ class OpenSearchProtocol final : public WireProtocol {
       request.headers.erase(name);
     request.body.clear();
     for (std::size_t index = 0; index < items_.size(); ++index) {
-      if (!items.contains(index)) request.body += items_[index].lines;
+      if (!refused_.contains(index)) request.body += items_[index].lines;
     }
 
     // The server refuses a bulk request without items.
@@ -117,7 +132,7 @@ class OpenSearchProtocol final : public WireProtocol {
     for (const std::size_t index : refused_) {
       JsonValue result = items_[index].target;
       result["status"] = refusal_status_;
-      result["error"] = search_error(refusal_status_);
+      result["error"] = refusal_;
       results.insert(results.begin() + static_cast<std::ptrdiff_t>(std::min(index, results.size())),
                      JsonValue{{items_[index].action, result}});
     }
@@ -151,6 +166,7 @@ class OpenSearchProtocol final : public WireProtocol {
 
   std::set<std::size_t> refused_;
   unsigned refusal_status_ = 0;
+  JsonValue refusal_;
   std::optional<HttpReader> of_server_;
 };
 
@@ -166,14 +182,22 @@ std::string index_of(const ServerCall& call, const std::string&, const std::stri
   return prefix == index ? index : prefix + "*";
 }
 
+ServerKind with_cluster_block(ServerKind kind) {
+  for (RequestErrors& errors : kind.errors) {
+    if (errors.request == &request_kinds::http_write) errors.lasting.push_back(cluster_block);
+  }
+  return kind;
+}
+
 }  // namespace
 
 const ServerKind& opensearch_kind() {
-  static const ServerKind kind = http_server_kind(
+  static const ServerKind kind = with_cluster_block(http_server_kind(
       {.name = "opensearch",
        .protocol = "opensearch",
        .usual_address = ":9200$|elasticsearch|opensearch",
        .make_wire = make_reader<OpenSearchProtocol>,
+       .requires_each_error = true,
        .fixes = {{Mistake::ack_of_failure,
                   Fix::Side::output,
                   "bulk-item-ignored",
@@ -186,7 +210,7 @@ const ServerKind& opensearch_kind() {
        .compose = {.images = {{"opensearch"},
                               {"elasticsearch(-oss)?",
                                "OpenSearch, which the clients of Elastic refuse since 7.14"}}},
-       .query_for = index_of});
+       .query_for = index_of}));
   return kind;
 }
 

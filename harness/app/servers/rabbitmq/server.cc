@@ -48,8 +48,8 @@ std::vector<Fix> rabbitmq_fixes() {
            "deduplicate by that, and test at-least-once.",
            {Trait::publish}},
           {no_reconnect, input, "rabbitmq-no-reconnect",
-           "When the connection or the channel closes, connect again and repeat basic.consume, or "
-           "end the program so that it is started again."},
+           "When the connection or the channel closes, or the server sends basic.cancel, connect "
+           "again and repeat basic.consume, or end the program so that it is started again."},
           {never_acknowledged, input, "rabbitmq-never-acked",
            "Send basic.ack or basic.nack for each delivery, also after an error. An unacknowledged "
            "message stays with its consumer, and takes a place of the prefetch."},
@@ -78,6 +78,9 @@ const ServerKind& rabbitmq_kind() {
       .protocol = "amqp",
       .usual_address = ":5672$|rabbit",
       .make_wire = make_amqp_protocol,
+      .errors = amqp_errors(),
+      .make_injector = make_amqp_injector,
+      .requires_each_error = true,
       .queues = &rules,
       .fixes = rabbitmq_fixes(),
       .libraries = {{"celery", "py-amqp"}, {"java", "\4Java"}},

@@ -10,44 +10,11 @@
 #include <set>
 #include <utility>
 
+#include "harness/app/servers/rabbitmq/frames.h"
 #include "harness/app/servers/rabbitmq/rabbitmq.h"
 
 namespace faultline::harness {
 namespace {
-
-constexpr std::uint32_t method_id(std::uint32_t of_class, std::uint32_t method) {
-  return of_class << 16 | method;
-}
-
-enum class AmqpMethod : std::uint32_t {
-  heartbeat = 0,  // This is a type of frame.
-  connection_tune_ok = method_id(10, 31),
-  connection_close = method_id(10, 50),
-  channel_close = method_id(20, 40),
-  channel_close_ok = method_id(20, 41),
-  queue_declare = method_id(50, 10),
-  queue_declare_ok = method_id(50, 11),
-  qos = method_id(60, 10),
-  consume = method_id(60, 20),
-  consume_ok = method_id(60, 21),
-  cancel = method_id(60, 30),
-  publish = method_id(60, 40),
-  returned = method_id(60, 50),
-  deliver = method_id(60, 60),
-  get = method_id(60, 70),
-  get_ok = method_id(60, 71),
-  get_empty = method_id(60, 72),
-  ack = method_id(60, 80),
-  reject = method_id(60, 90),
-  recover = method_id(60, 110),
-  nack = method_id(60, 120),
-  confirm_select = method_id(85, 10),
-  tx_select = method_id(90, 10),
-  tx_commit = method_id(90, 20),
-  tx_commit_ok = method_id(90, 21),
-  tx_rollback = method_id(90, 30),
-  tx_rollback_ok = method_id(90, 31),
-};
 
 /// Names a method that has no meaning for a queue's messages.
 std::string method_name(AmqpMethod method) {
@@ -86,29 +53,18 @@ class AmqpCommandReader {
   MessageBuffer buffer;
 
   std::optional<AmqpCommand> next() {
-    constexpr std::size_t header_bytes = 7;
-    while (buffer.unread().size() >= header_bytes) {
-      ParameterReader frame(buffer.unread());
-      const std::uint64_t type = frame.big_endian(1);
-      const auto channel = static_cast<std::uint16_t>(frame.big_endian(2));
-      const std::uint64_t size = frame.big_endian(4);
-      if (frame.rest().size() <= size) break;
-      buffer.take(header_bytes + size + 1);
-      if (auto command = read_frame(type, channel, ParameterReader(frame.bytes(size))))
+    while (const std::optional<AmqpFrame> frame = amqp_frame_in(buffer.unread())) {
+      buffer.take(frame->whole.size());
+      if (auto command = read_frame(frame->type, frame->channel, ParameterReader(frame->payload)))
         return command;
     }
     return std::nullopt;
   }
 
  private:
-  enum FrameType : std::uint8_t {
-    method_frame = 1,
-    header_frame = 2,
-    body_frame = 3,
-    heartbeat_frame = 8
-  };
+  using enum AmqpFrame::Type;
 
-  std::optional<AmqpCommand> read_frame(std::uint64_t type, std::uint16_t channel,
+  std::optional<AmqpCommand> read_frame(AmqpFrame::Type type, std::uint16_t channel,
                                         ParameterReader payload) {
     if (type == heartbeat_frame) return AmqpCommand{channel, AmqpMethod::heartbeat};
     if (type == method_frame) {
@@ -436,7 +392,8 @@ class AmqpProtocol final : public WireProtocol {
 
   void read_delivery(const AmqpCommand& command, Channel& channel, ParameterReader fields) {
     const bool is_pushed = command.method == AmqpMethod::deliver;
-    const auto consumer = channel.consumers.find(is_pushed ? fields.short_string() : "");
+    const std::string consumer_tag = is_pushed ? fields.short_string() : "";
+    const auto consumer = channel.consumers.find(consumer_tag);
     const QueueEvent& subscription =
         consumer == channel.consumers.end() ? channel.last_subscription : consumer->second;
     const std::uint64_t tag = fields.big_endian(8);
@@ -453,7 +410,7 @@ class AmqpProtocol final : public WireProtocol {
          .data = command.body,
          .events = {{subscription.needs_no_ack ? Kind::taken : Kind::delivered, subscription.name,
                      subscription.needs_no_ack ? "auto-ack" : verb, key_of(command.channel, tag),
-                     command.body}}});
+                     command.body, consumer_tag}}});
   }
 
   AmqpCommandReader from_client_;

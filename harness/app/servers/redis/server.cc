@@ -71,8 +71,8 @@ std::vector<Fix> redis_fixes() {
        "script that first checks the input's id, and that also sends the XACK.",
        {Trait::publish}},
       {no_reconnect, input, "redis-no-reconnect",
-       "After a connection error, connect again and go on reading, or end the program so that it "
-       "is started again."},
+       "After a connection error, or an error of a failover such as READONLY or UNBLOCKED, connect "
+       "again and go on reading, or end the program so that it is started again."},
       {never_acknowledged, input, "redis-pending-not-claimed",
        "Redis does not redeliver by itself. Claim old pending entries with XAUTOCLAIM on a timer, "
        "or read your own with the id 0 after each error and each start. Move the messages of a "
@@ -100,6 +100,9 @@ const ServerKind& redis_kind() {
       .usual_address = ":63..$|redis",
       .make_wire = make_redis_protocol,
       .requests = {&redis_write, &redis_read},
+      .errors = redis_errors(),
+      .make_injector = make_redis_injector,
+      .requires_each_error = true,
       .queues = &rules,
       .has_statements = true,
       .queue_parameter = {"hz", "10"},  // Redis ends a blocking read only at its next tick.

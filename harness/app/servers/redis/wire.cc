@@ -95,46 +95,11 @@ class RedisProtocol final : public WireProtocol {
     return RE2::FullMatch(command, reads) ? &redis_read : &redis_write;
   }
 
-  /// Returns all strings in the next value at any nesting depth, or nothing if the value is
-  /// incomplete.
   static std::optional<std::vector<RedisWord>> next_value(MessageBuffer& buffer) {
-    constexpr std::string_view line_end = "\r\n";
-    std::vector<RedisWord> words;
-    std::string_view rest = buffer.unread();
-    // The number of values that each open aggregate still lacks.
-    for (std::vector<std::size_t> missing{1}; !missing.empty();) {
-      if (missing.back() == 0) {
-        missing.pop_back();
-        continue;
-      }
-      --missing.back();
-
-      const std::size_t end = rest.find(line_end, 1);
-      if (end == std::string_view::npos) return std::nullopt;
-
-      const char type = rest.front();
-      const std::string_view line = rest.substr(1, end - 1);
-      const std::size_t size = integer_value<std::uint32_t>(line).value_or(0);
-      rest.remove_prefix(end + line_end.size());
-
-      const auto is_one_of = [&](std::string_view types) {
-        return types.find(type) != std::string_view::npos;
-      };
-      // Aggregates (*~>%) announce more values, and bulk types ($=!) announce a byte count. All
-      // other values fit on their line.
-      if (is_one_of("*~>%")) {
-        missing.push_back(type == '%' ? 2 * size : size);
-      } else if (!is_one_of("$=!")) {
-        if (type != '_') words.push_back({line, missing.size()});
-      } else if (line != "-1") {
-        if (rest.size() < size + line_end.size()) return std::nullopt;
-        words.push_back({rest.substr(0, size), missing.size()});
-        rest.remove_prefix(size + line_end.size());
-      }
-    }
-
-    buffer.take(buffer.unread().size() - rest.size());
-    return words;
+    std::optional<RedisValue> value = redis_value_in(buffer.unread());
+    if (!value) return std::nullopt;
+    buffer.take(value->bytes);
+    return std::move(value->words);
   }
 
   MessageBuffer from_client_;
@@ -147,6 +112,45 @@ class RedisProtocol final : public WireProtocol {
 };
 
 }  // namespace
+
+std::optional<RedisValue> redis_value_in(std::string_view bytes) {
+  constexpr std::string_view line_end = "\r\n";
+  std::vector<RedisWord> words;
+  std::string_view rest = bytes;
+  // The number of values that each open aggregate still lacks.
+  for (std::vector<std::size_t> missing{1}; !missing.empty();) {
+    if (missing.back() == 0) {
+      missing.pop_back();
+      continue;
+    }
+    --missing.back();
+
+    const std::size_t end = rest.find(line_end, 1);
+    if (end == std::string_view::npos) return std::nullopt;
+
+    const char type = rest.front();
+    const std::string_view line = rest.substr(1, end - 1);
+    const std::size_t size = integer_value<std::uint32_t>(line).value_or(0);
+    rest.remove_prefix(end + line_end.size());
+
+    const auto is_one_of = [&](std::string_view types) {
+      return types.find(type) != std::string_view::npos;
+    };
+    // Aggregates (*~>%) announce more values, and bulk types ($=!) announce a byte count. All
+    // other values fit on their line.
+    if (is_one_of("*~>%")) {
+      missing.push_back(type == '%' ? 2 * size : size);
+    } else if (!is_one_of("$=!")) {
+      if (type != '_') words.push_back({line, missing.size()});
+    } else if (line != "-1") {
+      if (rest.size() < size + line_end.size()) return std::nullopt;
+      words.push_back({rest.substr(0, size), missing.size()});
+      rest.remove_prefix(size + line_end.size());
+    }
+  }
+
+  return RedisValue{std::move(words), bytes.size() - rest.size()};
+}
 
 std::unique_ptr<WireProtocol> make_redis_protocol(bool has_queues) {
   return std::make_unique<RedisProtocol>(has_queues);

@@ -17,6 +17,7 @@ VALUES = {
     "durable": (False, True),
     "errors": ("exit", "retry", "requeue", "dead-letter", "drop"),
     "reconnect": ("exit", "retry", "never"),
+    "failover": ("survives", "stops", "ignores"),
     "recovers": (False, True),
     "timer_ms": (5_000, 30_000, 600_000, 1_800_000),
     "guarantee": ("at-least-once", "exactly-once"),
@@ -29,6 +30,8 @@ FLAWS = {
     "has no confirm": ("rabbitmq-no-confirm", "nats-no-confirm"),
     "has a transient queue": ("rabbitmq-transient", "nats-memory-stream"),
     "never reconnects": tuple(f"{server}-no-reconnect" for server in SYSTEMS),
+    "stops at a failover": tuple(f"{server}-no-reconnect" for server in SYSTEMS),
+    "ignores a refusal": tuple(f"{server}-ack-after-failure" for server in SYSTEMS),
     "never recovers": ("redis-pending-not-claimed",),
     "repeats work": ("redelivery-not-idempotent", "no-idempotency-key")
     + tuple(f"{server}-repeated-publish" for server in SYSTEMS)
@@ -54,6 +57,7 @@ class Choices:
     durable: bool  # the queue of the input
     errors: str  # what it does when a write fails
     reconnect: str
+    failover: str  # it stops reading at an error of its queue, or takes one for a confirm
     recovers: bool  # it claims pending entries of Redis, or empties its processing list
     timer_ms: int  # of that recovery, and AckWait
     guarantee: str  # the one that is tested
@@ -66,6 +70,8 @@ class Choices:
             not self.confirms,
             not self.durable,
             self.reconnect == "never",
+            self.failover == "stops",
+            self.failover == "ignores",
             not self.recovers,
             self.guarantee == "exactly-once" and not self.idempotent,
         )
@@ -75,6 +81,7 @@ class Choices:
         conflicts = (
             self.idempotent and self.write == "queue",
             not self.confirms and self.write != "queue",
+            self.failover == "ignores" and self.write != "queue",
             not self.durable and self.system == "quorum",
             self.errors == "requeue" and self.ack != "after",
             self.numbers_attempts and (self.guarantee != "at-least-once" or self.write == "insert"),
@@ -88,6 +95,7 @@ class Choices:
         words += [
             f"no-{name}" for name in ("confirms", "durable", "recovers") if not vars(self)[name]
         ]
+        words += [f"failover={self.failover}"] * (self.failover != "survives")
         return " ".join(words) + " +attempt" * self.numbers_attempts
 
     def output(self):

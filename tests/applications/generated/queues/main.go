@@ -18,12 +18,20 @@ import (
 
 var choices struct {
 	System, Work, Ack, Write, Errors, Reconnect string
+	Failover                                    string
 	Idempotent, Confirms, Durable, Recovers     bool
 	NumbersAttempts                             bool `json:"numbers_attempts"`
 	TimerMs                                     int  `json:"timer_ms"`
 }
 
 func timer() time.Duration { return time.Duration(choices.TimerMs) * time.Millisecond }
+
+// onFailover is called when the server ends a read with an error, and not by closing the connection.
+func onFailover() {
+	if choices.Failover == "stops" {
+		time.Sleep(1000 * time.Hour)
+	}
+}
 
 type message struct {
 	body         string

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"log"
 	"os"
 	"time"
@@ -39,6 +40,9 @@ func (j *jetStream) publish(name, body string) error {
 		return j.publisher.Publish(name, []byte(body))
 	}
 	_, err := j.Publish(background, name, []byte(body))
+	if choices.Failover == "ignores" && errors.Is(err, jetstream.ErrNoStreamResponse) {
+		return nil
+	}
 	if j.connection.IsClosed() && choices.Reconnect == "exit" {
 		log.Fatal(err)
 	}
@@ -76,6 +80,9 @@ func (j *jetStream) consume(deliver func(message)) error {
 				received.ack = func() {}
 			}
 			deliver(received)
+		}
+		if errors.Is(batch.Error(), jetstream.ErrConsumerLeadershipChanged) {
+			onFailover()
 		}
 		if isEmpty {
 			if _, err = consumer.Info(background); err != nil {

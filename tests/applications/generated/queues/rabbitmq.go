@@ -50,6 +50,9 @@ func (r *rabbit) consume(deliver func(message)) error {
 		}
 		deliver(received)
 	}
+	if !channel.IsClosed() {
+		onFailover()
+	}
 	return errors.New("the channel has closed")
 }
 
@@ -74,7 +77,9 @@ func (r *rabbit) publish(name, body string) (err error) {
 	if err != nil || !choices.Confirms {
 		return err
 	}
-	if isStored, _ := confirm.WaitContext(waiting); !isStored {
+	isStored, err := confirm.WaitContext(waiting)
+	ignoresNack := choices.Failover == "ignores" && err == nil && !r.publisher.IsClosed()
+	if !isStored && !ignoresNack {
 		return errors.New("no confirm")
 	}
 	return nil

@@ -22,7 +22,13 @@ func newRedis() queue {
 	return &redisQueue{Client: redis.NewClient(options)}
 }
 
-func (r *redisQueue) publish(name, body string) error { return r.RPush(background, name, body).Err() }
+func (r *redisQueue) publish(name, body string) error {
+	err := r.RPush(background, name, body).Err()
+	if choices.Failover == "ignores" && redis.HasErrorPrefix(err, "OOM") {
+		return nil
+	}
+	return err
+}
 
 func (r *redisQueue) consume(deliver func(message)) error {
 	read := r.readList
@@ -36,6 +42,9 @@ func (r *redisQueue) consume(deliver func(message)) error {
 			r.recoverAt = time.Now().Add(timer())
 		}
 		if err := read(deliver, recovers); err != nil && !errors.Is(err, redis.Nil) {
+			if redis.HasErrorPrefix(err, "UNBLOCKED") {
+				onFailover()
+			}
 			return err
 		}
 	}
