@@ -9,7 +9,8 @@ namespace {
 
 // A stream that the program declares is left to it, also if it does not survive a fault.
 bool lacks_stream(const QueueLog& log, const std::string& name, const QueueEvent& event) {
-  if (!log.declarations.empty() && log.last_restart) return false;
+  const auto is_transient = [](const auto& one) { return one.second.is_transient; };
+  if (log.last_restart && std::ranges::any_of(log.declarations, is_transient)) return false;
   if (event.kind == QueueEvent::Kind::published) return matches_subject(name, event.name);
   return event.style == QueueStyle::broadcast && matches_subject(event.name, name);
 }
