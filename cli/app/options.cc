@@ -148,7 +148,7 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
                 "Run nothing, and merge the --json results of all shards: --merge shard-*.json");
   sub->add_flag("--fatal-faults", options.fatal_faults,
                 "Also inject faults that a correct program need not survive: fatal error codes,\n"
-                "and the loss of the application's files");
+                "unclean elections, and the loss of the application's files");
   add_value("--budget", options.budget_ns, "TIME",
             fmt::format("Search for this long; default: the required runs, and {} more",
                         harness::default_further_runs))

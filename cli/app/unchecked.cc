@@ -62,6 +62,9 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
                                        count_text(kind.partial, "run"), kind.name)});
   }
 
+  for (const auto& [what, runs] : search.untested)
+    rows.push_back({"not tested", fmt::format("in {}, {}", count_text(runs, "run"), what)});
+
   std::uint64_t missed = 0;
   std::vector<std::string> kinds;
   for (const harness::KindResult& kind : search.kinds) {

@@ -91,6 +91,8 @@ void check_change(const std::string& path, const FaultParameters& fault, FaultKi
   const bool has_form = !fault.form.empty();
   if (has_form && kind == FaultKind::lasting_error && fault.form != one_record_form)
     problems.add(path + ".form", "expected one-record");
+  if (has_form && kind == FaultKind::add_instance && fault.form != short_lived_form)
+    problems.add(path + ".form", "expected short-lived");
   if (has_form && kind == FaultKind::bad_record && !is_bad_form(fault.form))
     problems.add(
         path + ".form",
@@ -118,6 +120,21 @@ void check_change(const std::string& path, const FaultParameters& fault, FaultKi
         "expected the moment before a write, such as 'before SQL write' or 'before HTTP write'");
 }
 
+void check_timing(const std::string& path, const FaultParameters& fault, FaultKind kind,
+                  Problems& problems) {
+  const bool awaits_takeover = kind == FaultKind::pause && !fault.release_when.empty();
+  if (awaits_takeover && fault.release_when != takeover_probe.name)
+    problems.add(path + ".release_when", "expected takeover");
+  if (awaits_takeover && (fault.node != actor || (fault.delay && fault.delay->high > Duration{})))
+    problems.add(path + ".node", "a pause until a takeover needs node = \"actor\", and no delay");
+
+  const RequestKind* request = kind_with_probe(fault.when);
+  const bool is_before_write = request != nullptr && request->purpose == Purpose::write &&
+                               request->before.name == fault.when;
+  if ((awaits_takeover || (gives_error(kind) && fault.latency)) && !is_before_write)
+    problems.add(path + ".when", "expected the moment before a write, such as 'before SQL write'");
+}
+
 void check_faults_of_program(const Scenario& scenario, Problems& problems) {
   const auto check = [&](const std::string& path, const FaultParameters& fault,
                          std::optional<FaultKind> kind) {
@@ -127,6 +144,7 @@ void check_faults_of_program(const Scenario& scenario, Problems& problems) {
     if (kind && is_of_program(*kind) && request != nullptr && is_of_file(*request))
       problems.add(path + ".when", "this fault cannot hit a call on a file; use kind = 'kill'");
     if (kind) check_change(path, fault, *kind, scenario, problems);
+    if (kind) check_timing(path, fault, *kind, problems);
     if (kind == FaultKind::unresolved_names &&
         std::ranges::any_of(programs_of(scenario), &Program::real_time))
       problems.add(path + ".kind", "in real time the program has the machine's own resolver");

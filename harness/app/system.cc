@@ -21,7 +21,7 @@ namespace {
 Catalog with_applications(Catalog catalog) {
   for (const RequestKind* kind : all_request_kinds())
     catalog.probes.insert(catalog.probes.end(), {&kind->before, &kind->after});
-  catalog.probes.push_back(&restore_probe);
+  catalog.probes.insert(catalog.probes.end(), {&restore_probe, &takeover_probe});
   catalog.rules.assign(program_rules::all().begin(), program_rules::all().end());
 
   return catalog;
@@ -66,8 +66,9 @@ std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
 }
 
 bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
-  const bool is_request_probe =
-      probe.name == restore_probe.name || kind_with_probe(probe.name) != nullptr;
+  const bool is_request_probe = probe.name == restore_probe.name ||
+                                probe.name == takeover_probe.name ||
+                                kind_with_probe(probe.name) != nullptr;
   return probe.on_client ? is_request_probe == has_programs(scenario)
                          : cluster_.can_reach(probe, scenario);
 }

@@ -222,6 +222,9 @@ bool Nemesis::inject_on(const FaultSpec& fault, const std::string& name, Active&
     case FaultKind::rename_host:
       if (running) hit_server(fault, name);
       return running;
+    case FaultKind::pause:
+      if (!fault.release_when.empty()) deployment_.on_fault(fault, name);
+      return true;
     case FaultKind::directory_failure:
     case FaultKind::directory_loss: deployment_.on_fault(fault, name); return true;
     case FaultKind::disk_full: active.full_at[name] = world_.disk_used_bytes(node); return true;

@@ -24,7 +24,9 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::stop: return "was stopped gracefully";
     case FaultKind::wipe: return "lost its disk";
     case FaultKind::rename_host: return "was moved to another address";
-    case FaultKind::pause: return "was paused";
+    case FaultKind::pause:
+      return fault.release_when.empty() ? "was paused"
+                                        : "was paused until a " + fault.release_when + ", at most";
     case FaultKind::slow_node: return fmt::format("ran {} times slower", fault.factor->low);
     case FaultKind::disk_full: return "had a full disk";
     case FaultKind::read_only: return "had a read-only disk";
@@ -67,7 +69,9 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::late_response:
       return "had a response delayed by " + in_seconds(fault.latency->low);
     case FaultKind::error_response:
-      return "was given " + (fault.error.empty() ? "a retriable error" : spoken_error(fault.error));
+      return "was given " +
+             (fault.error.empty() ? "a retriable error" : spoken_error(fault.error)) +
+             (fault.latency ? " with a delay of " + in_seconds(fault.latency->low) : "");
     case FaultKind::half_sent_request:
       return "had half of a request delayed by " + in_seconds(fault.latency->low);
     case FaultKind::throttle:

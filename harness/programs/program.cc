@@ -43,7 +43,8 @@ EnumNames<Warning> names_of(Warning) {
                                                            {stopped_commits, "stopped-commits"},
                                                            {failed_sends, "failed-sends"},
                                                            {aborted_input, "aborted-input"},
-                                                           {blocked, "blocked"}});
+                                                           {blocked, "blocked"},
+                                                           {stop_duplicates, "stop-duplicates"}});
   return names;
 }
 

@@ -37,7 +37,8 @@ enum class Warning : std::uint8_t {
   stopped_commits,
   failed_sends,
   aborted_input,
-  blocked
+  blocked,
+  stop_duplicates
 };
 EnumNames<Warning> names_of(Warning);
 

@@ -97,7 +97,9 @@ class FaultSampler {
     }
     fix_parameter(source, "for", fault.lasts, info.lasts);
     fix_parameter(source, "restart_after", fault.restart_after, info.restart_after);
-    fix_parameter(source, "latency", fault.latency, info.latency);
+    // An error has a latency only if it states one.
+    fix_parameter(source, "latency", fault.latency,
+                  fault.kind == FaultKind::error_response ? fault.latency : info.latency);
     fix_parameter(source, "by", fault.by, info.by);
     fix_parameter(source, "count", fault.count, info.count);
     fix_parameter(source, "ppm", fault.ppm, info.ppm);

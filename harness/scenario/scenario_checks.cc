@@ -142,7 +142,7 @@ class ScenarioChecker {
     check("delay", fault.delay.has_value(), waits_for_target(topology_, fault));
     check("for", fault.lasts.has_value(), info.lasts.has_value());
     check("restart_after", fault.restart_after.has_value(), info.restart_after.has_value());
-    check("latency", fault.latency.has_value(), info.latency.has_value());
+    check("latency", fault.latency.has_value(), info.latency || kind == FaultKind::error_response);
     check("by", fault.by.has_value(), info.by.has_value());
     check("count", fault.count.has_value(), info.count.has_value());
     check("ppm", fault.ppm.has_value(), info.ppm.has_value());
@@ -151,11 +151,13 @@ class ScenarioChecker {
     const Probe* probe = catalog_.find_probe(fault.when);
     const bool is_at_program = probe != nullptr && probe->on_client && !topology_.programs.empty();
     check("request", !fault.request.empty(), holds_message(kind) || is_at_program);
-    check("release_when", !fault.release_when.empty(), holds_message(kind));
+    check("release_when", !fault.release_when.empty(),
+          holds_message(kind) || (kind == FaultKind::pause && is_at_program));
     check("error", !fault.error.empty(), gives_error(kind));
     check("topic", !fault.topic.empty(), kind == FaultKind::no_leader || changes_input(kind));
     check("form", !fault.form.empty(),
-          kind == FaultKind::bad_record || kind == FaultKind::lasting_error);
+          kind == FaultKind::bad_record || kind == FaultKind::lasting_error ||
+              kind == FaultKind::add_instance);
     check("share", fault.share.has_value(), info.share.has_value());
 
     for (const std::string_view key : refused)

@@ -74,6 +74,8 @@ program_test(shortcuts_sample applications/shortcuts_program.py
 program_test(matrix_program applications/matrix_program.py Rows)
 slow_test(matrix_databases applications/matrix_program.py Databases)
 slow_test(app_shortcuts applications/shortcuts_program.py)
+program_test(timing_sample applications/timing_program.py Quick)
+slow_test(app_timing applications/timing_program.py Slow)
 program_test(generated_sample applications/generated_program.py kafka:4 nats:2)
 set_tests_properties(generated_sample PROPERTIES SKIP_RETURN_CODE 77)
 

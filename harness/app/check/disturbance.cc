@@ -141,6 +141,12 @@ std::optional<Excuse> DisturbedRun::excuse_for(const Mismatch& one) const {
     return Excuse::bad_record;
   }
 
+  const auto is_truncated = [this](std::size_t input) {
+    return disturbance_.truncated.contains(input);
+  };
+  if (one.expected && std::ranges::any_of(one.expected->inputs, is_truncated))
+    return Excuse::truncated;
+
   const auto is_affected = [this](std::size_t input) { return affected_.contains(input); };
   if (record.inputs.empty() ? has_affected_key(record)
                             : std::ranges::any_of(record.inputs, is_affected))

@@ -68,10 +68,16 @@ std::vector<Warning> warnings_in(const AppTrace& trace, const Expectation& expec
                                    (!trace.client.awaits_redelivery || verdict.has_settled);
   const bool lacks_confirmations =
       !expectation.is_endless && !verdict.is_stuck && !unconfirmed_ids(trace, expectation).empty();
+  // A producer without input begins anew after each start.
+  const bool has_stop_duplicates =
+      trace.turns.empty() && !trace.mere_stops.empty() && expectation.has_input &&
+      expectation.program.guarantee == checkers::Guarantee::at_least_once &&
+      verdict.difference.duplicates() > 0;
   const std::pair<Warning, bool> signs[] = {
       {Warning::standstill,
        !verdict.is_stall && trace.longest_standstill.length >= expectation.limits.standstill},
       {Warning::stopped_commits, has_stopped_commits},
+      {Warning::stop_duplicates, has_stop_duplicates},
       {Warning::failed_sends, lacks_confirmations && trace.client.abandoned_sends.empty()},
       {Warning::aborted_input, !expectation.output_from_aborted.empty()}};
 
@@ -152,6 +158,8 @@ std::vector<Warning> warnings_during(const AppTrace& trace, Period period) {
   if (first_hung_start(trace, period) != nullptr) warnings.push_back(Warning::hang);
   if (std::ranges::any_of(trace.client.abandoned_sends, is_within))
     warnings.push_back(Warning::failed_sends);
+  if (first_duplicating_stop(trace, period) != nullptr)
+    warnings.push_back(Warning::stop_duplicates);
   return warnings;
 }
 
@@ -161,6 +169,20 @@ const ProgramStart* first_hung_start(const AppTrace& trace, Period period) {
            !trace.disrupted_stops.contains(*start.terminated);
   });
   return hung == trace.starts.end() ? nullptr : &*hung;
+}
+
+const ProgramStart* first_duplicating_stop(const AppTrace& trace, Period period) {
+  std::size_t earlier = 0;
+  for (const TurnTrace& turn : trace.turns) {
+    const bool has_more = turn.end == TurnTrace::End::caught_up && turn.duplicated > earlier;
+    earlier = std::max(earlier, turn.duplicated);
+    for (const std::size_t index : trace.mere_stops) {
+      const Time stopped = trace.starts[index].terminated.value_or(no_deadline);
+      if (has_more && turn.period.contains(stopped) && period.contains(stopped))
+        return &trace.starts[index];
+    }
+  }
+  return nullptr;
 }
 
 std::set<std::string> unconfirmed_ids(const AppTrace& trace, const Expectation& expectation) {

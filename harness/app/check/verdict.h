@@ -39,6 +39,8 @@ std::vector<Warning> warnings_during(const AppTrace& trace, Period period);
 
 /// Returns the first process that hung after SIGTERM while the servers were available, or nullptr.
 const ProgramStart* first_hung_start(const AppTrace& trace, Period period = {});
+/// Returns the first process whose mere SIGTERM has added duplicates in its turn, or nullptr.
+const ProgramStart* first_duplicating_stop(const AppTrace& trace, Period period = {});
 /// Returns the ids that a producer confirms in the baseline, and has not confirmed in this run.
 std::set<std::string> unconfirmed_ids(const AppTrace& trace, const Expectation& expectation);
 

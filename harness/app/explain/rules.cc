@@ -28,6 +28,8 @@ std::span<const checkers::Rule> program_rules::all() {
        "the program neither fetches nor commits an offset below the committed one", source},
       {send_failed, safety, "program",
        "the program retries each send until the cluster has acknowledged it", source},
+      {duplicated_at_stop, safety, "program",
+       "the program writes no record twice if its only fault is SIGTERM", source},
       {crashed, safety, "program", "the program does not exit with an error", source},
       {stalled, liveness, "program",
        "while its servers are available, the program makes progress within its client's timeouts",
@@ -62,6 +64,8 @@ std::span<const WarningInfo> warning_infos() {
        "it processed records of aborted transactions"},
       {Warning::blocked, program_rules::blocked,
        "its input was stuck behind a bad or refused record, or after a change"},
+      {Warning::stop_duplicates, program_rules::duplicated_at_stop,
+       "it wrote records twice after a mere SIGTERM, as in each deployment"},
   };
   return all;
 }

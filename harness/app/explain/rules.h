@@ -28,6 +28,7 @@ inline constexpr std::string_view commits_stopped = "commits-stopped";
 inline constexpr std::string_view send_failed = "send-failed";
 inline constexpr std::string_view from_aborted = "output-from-aborted";
 inline constexpr std::string_view blocked = "input-blocked";
+inline constexpr std::string_view duplicated_at_stop = "duplicated-at-stop";
 
 inline constexpr checkers::RuleSet runs{"runs of a program", {not_run, stalled, assertion_failed}};
 inline constexpr checkers::RuleSet output{"records expected from a program",

@@ -43,6 +43,13 @@ ExplainedWarning explain_blocked(const AppTrace& seen) {
           explain_stall(seen, /*is_blocked=*/true)};
 }
 
+ExplainedWarning explain_stop_duplicates(const AppTrace& seen) {
+  const ProgramStart* in_turn = first_duplicating_stop(seen);
+  const ProgramStart& stopped = in_turn != nullptr ? *in_turn : seen.starts[seen.mere_stops.at(0)];
+  return {"the program wrote records twice after a mere SIGTERM",
+          {"it " + how_it_ended(stopped) + last_line_of(stopped)}};
+}
+
 }  // namespace
 
 ExplainedWarning explain_warning(Warning warning, const AppTrace& seen,
@@ -65,6 +72,7 @@ ExplainedWarning explain_warning(Warning warning, const AppTrace& seen,
                        : ExplainedWarning{"the program has left messages unacknowledged",
                                           explain_stall(seen)};
     case Warning::blocked: return explain_blocked(seen);
+    case Warning::stop_duplicates: return explain_stop_duplicates(seen);
     default: return of_broker.value();
   }
 }

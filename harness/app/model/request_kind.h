@@ -93,8 +93,15 @@ inline constexpr Probe restore_probe{"during restore",
                                      "input, and whose offsets it has never committed",
                                      true, true};
 
+/// This probe ends a `pause` that names it in `release_when`.
+inline constexpr Probe takeover_probe{
+    "takeover", "an instance has made the write before which another one is paused", true};
+
 /// With this `form`, a lasting error hits only the writes to a server that name one input.
 inline constexpr std::string_view one_record_form = "one-record";
+
+/// With this `form`, an added instance is killed for good before it first asks for input.
+inline constexpr std::string_view short_lived_form = "short-lived";
 
 using RequestKinds = std::span<const RequestKind* const>;
 

@@ -10,6 +10,7 @@
 #include "harness/app/plan/input_runs.h"
 #include "harness/app/plan/occurrences.h"
 #include "harness/app/plan/server_errors.h"
+#include "harness/app/plan/timing_runs.h"
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
@@ -289,6 +290,7 @@ class Planner {
         queue.push_back(input_run(category, FaultKind::repeat_record, topic, setting_));
     }
     std::ranges::move(cluster().faults().own_runs(category, setting_), std::back_inserter(queue));
+    std::ranges::move(timing_runs(category, data_moments_, setting_), std::back_inserter(queue));
   }
 
   void add_at_each(FaultCategory category, std::span<const Moment> moments) {
@@ -562,7 +564,7 @@ bool suits_combinations(const FaultSpec& fault) {
   using enum FaultKind;
   return fault.kind != power_loss && fault.kind != missing_topic &&
          fault.kind != missing_partition && fault.kind != refuse_record &&
-         !changes_input(fault.kind);
+         !changes_input(fault.kind) && fault.release_when.empty();
 }
 
 Scenario FaultPlan::scenario(const PlannedRun& run) const {

@@ -68,15 +68,6 @@ std::size_t busiest_of(std::span<const Reached> times, const AppTrace& baseline)
   return static_cast<std::size_t>(std::ranges::max_element(amounts) - amounts.begin());
 }
 
-// The fault is armed halfway between the previous occurrence and the target occurrence, so that a
-// small shift in timing does not make it miss the target.
-InjectionTime time_for(const Reached& target, const AppTrace& baseline) {
-  const auto since_begin = [&](Time time) {
-    return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
-  };
-  return {since_begin(target.previous + (target.at - target.previous) / 2), since_begin(target.at)};
-}
-
 RequestPath path_of(const Reached& reached, const Moment& moment, const AppTrace& baseline) {
   const auto is_unfinished = [&](const FedRecord& record) {
     return record.written <= reached.at &&
@@ -87,9 +78,16 @@ RequestPath path_of(const Reached& reached, const Moment& moment, const AppTrace
           fed_ahead > 0 || std::ranges::any_of(baseline.input, is_unfinished)};
 }
 
-std::string_view subject_in(std::string_view path) { return path.substr(0, path.find(" | ")); }
-
 }  // namespace
+
+// The fault is armed halfway between the previous occurrence and the target occurrence, so that a
+// small shift in timing does not make it miss the target.
+InjectionTime time_for(const Reached& target, const AppTrace& baseline) {
+  const auto since_begin = [&](Time time) {
+    return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
+  };
+  return {since_begin(target.previous + (target.at - target.previous) / 2), since_begin(target.at)};
+}
 
 InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrace& baseline) {
   if (occurrence == Occurrence::first)
@@ -108,10 +106,10 @@ InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrac
 std::vector<PathTime> other_paths_of(const Moment& moment, const AppTrace& baseline) {
   const std::vector<Reached>& all = *moment.times_in(baseline);
   const std::span<const Reached> early = eligible_times(times_at_work(moment, baseline), baseline);
-  const std::string& usual = early[busiest_of(early, baseline)].context.path;
+  const RequestContext& usual = early[busiest_of(early, baseline)].context;
   std::map<std::string_view, std::vector<Reached>> by_path;
   for (const Reached& one : all) {
-    if (one.context.path != usual) by_path[one.context.path].push_back(one);
+    if (one.context.path != usual.path) by_path[one.context.path].push_back(one);
   }
 
   std::vector<PathTime> paths;
@@ -119,7 +117,7 @@ std::vector<PathTime> other_paths_of(const Moment& moment, const AppTrace& basel
     const std::span<const Reached> eligible = eligible_times(times, baseline);
     const Reached& busiest = eligible[busiest_of(eligible, baseline)];
     paths.push_back({time_for(busiest, baseline), times.size(),
-                     subject_in(path) != subject_in(usual),
+                     busiest.context.subject() != usual.subject(),
                      std::get<0>(WorkUnderWay(baseline).at(busiest.at, reading_time)) > 0,
                      busiest.at >= baseline.first_part_ended.value_or(no_deadline)});
     paths.back().time.target = path_of(busiest, moment, baseline);

@@ -75,6 +75,8 @@ struct PlannedRun {
   /// The run takes no shortcut (search/worker.h), because its times matter to another run.
   bool is_exact = false;
   bool checks_repetition = false;  // The run is made twice, and the hashes are compared.
+  /// What is not tested if a fault does not apply, and why. Empty if that needs only its request.
+  std::string if_missed{};
 
   /// Returns the time in which faults may begin and last.
   Duration duration() const;

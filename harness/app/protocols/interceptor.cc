@@ -32,11 +32,12 @@ std::string Interceptor::add_row(const std::string& shape, RequestRow row) {
 }
 
 RequestContext Interceptor::context_of(const RequestKind& kind, const std::string& target,
-                                       std::string row) const {
+                                       std::string row, std::vector<std::size_t> inputs) const {
   // The steps of one piece of work follow each other more closely than this.
   constexpr Duration pause_min = 200ms;
   RequestContext context = situation_;
   context.row = std::move(row);
+  context.inputs = std::move(inputs);
   context.is_terminating = seen.starts[start].terminated.has_value();
   context.path = target + " | " + situation_.path +
                  (run.world.now() - last_transfer_ >= pause_min ? " | pause" : "");
@@ -73,8 +74,32 @@ void Interceptor::note_retry(const RequestKind* kind, bool moves_data) {
   }
 }
 
-void Interceptor::note_success(const RequestKind& kind) {
+void Interceptor::note_success(const RequestKind& kind, const RequestContext& context) {
   if (retried_ == &kind) seen.retries.end_attempts();
+  if (!takes_over(kind, context)) return;
+
+  seen.idle_faults.erase(shared.paused_write->fault->id);
+  shared.paused_write.reset();
+  shared.taken_over = run.world.now();
+  reachable(takeover_probe);
+}
+
+void Interceptor::await_takeover(const FaultSpec& pause) {
+  const RequestKind* write = kind_with_probe(pause.when);
+  ENSURE(write != nullptr);
+  seen.idle_faults.insert(pause.id);
+  shared.paused_write = {&pause, after(run.world.now(), pause.lasts->low), start,
+                         shared.last_reached.at(&write->before).context};
+}
+
+bool Interceptor::takes_over(const RequestKind& kind, const RequestContext& context) const {
+  if (!shared.paused_write || run.is_over()) return false;
+  const auto& [fault, until, paused_start, paused] = *shared.paused_write;
+  // Only the trace of the paused instance's application has the fault.
+  const bool is_other_instance = seen.idle_faults.contains(fault->id) && start != paused_start;
+  return is_other_instance && run.world.now() < until && kind.has_probe(fault->when) &&
+         context.subject() == paused.subject() &&
+         std::ranges::find_first_of(context.inputs, paused.inputs) != context.inputs.end();
 }
 
 Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
@@ -102,6 +127,7 @@ Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
     return reached;
   }
   reachable(probe, server_id);
+  on_probe(probe);
   TRY(sleep_until(env.clock.now() + time_at_probe));
   return reached;
 }
@@ -112,6 +138,9 @@ std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
 }
 
 void Interceptor::inject(const FaultSpec& fault) {
+  if (fault.kind == FaultKind::pause) return await_takeover(fault);
+  if (fault.latency) seen.idle_faults.insert(fault.id);
+
   // Not each request to a server of --with can be made to fail.
   const RequestKind* target = kind_with_probe(fault.when);
   const bool is_server_error = gives_error(fault.kind) && target != nullptr &&
@@ -134,6 +163,8 @@ const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpe
 
   const FaultSpec* fault = *found;
   waiting_faults_.erase(found);
+  if (fault->latency) seen.idle_faults.erase(fault->id);
+  if (fault->latency && gives_error(fault->kind)) error_latency_ = fault->latency->low;
   return fault;
 }
 

@@ -51,6 +51,16 @@ struct Interception {
   std::optional<RefusedInput> refused{};
   Disturbance disturbance{};
 
+  /// The write before which an instance is paused until a takeover.
+  struct PausedWrite {
+    const FaultSpec* fault = nullptr;
+    Time until{};
+    std::size_t start = 0;  // An index into AppTrace::starts.
+    RequestContext context{};
+  };
+  std::optional<PausedWrite> paused_write{};
+  std::optional<Time> taken_over{};
+
   struct OpenTransaction {
     std::size_t first_call = 0;  // An index into AppTrace::calls.
     std::set<std::size_t> inputs{};
@@ -75,13 +85,13 @@ class Interceptor {
   /// Returns the context of a request that is sent now. `target` is its statement or its topics.
   /// `row` is a result of add_row().
   RequestContext context_of(const RequestKind& kind, const std::string& target,
-                            std::string row = {}) const;
+                            std::string row = {}, std::vector<std::size_t> inputs = {}) const;
   /// Returns the name of the row for requests of this shape, and adds the row if it is new.
   std::string add_row(const std::string& shape, RequestRow row);
   std::string row_name(const std::string& shape, const std::string& server) const;
   /// Notes the response to a request that has moved data.
   void note_transfer(const RequestKind& kind, const std::string& target);
-  void note_success(const RequestKind& kind);
+  void note_success(const RequestKind& kind, const RequestContext& context);
   void note_failure(const RequestKind& kind, bool was_refused);
   /// Notes a connection that has succeeded or failed.
   void note_connection(bool is_to_server, bool has_failed);
@@ -97,6 +107,8 @@ class Interceptor {
   /// Removes and returns the first waiting fault that fits, or else a lasting error that fits.
   /// Returns nullptr if there is none.
   const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
+  /// Returns once how late the error is that take_fault() has just returned.
+  Duration take_error_latency() { return std::exchange(error_latency_, {}); }
 
   /// Returns whether a fault breaks the connection before this request leaves. The program cannot
   /// tell that from the loss of the response, and may not wait for one.
@@ -130,6 +142,7 @@ class Interceptor {
   const std::size_t start;
   std::string row_prefix{};  // It names the application, if the test has several.
   std::size_t connecting = 0;
+  std::function<void(const Probe&)> on_probe = [](const Probe&) {};
   /// The process has closed a connection with an unanswered request while time was skipped.
   bool has_abandoned_request = false;
 
@@ -137,10 +150,13 @@ class Interceptor {
   friend class InterceptedStream;
 
   void note_retry(const RequestKind* kind, bool moves_data);
+  void await_takeover(const FaultSpec& pause);
+  bool takes_over(const RequestKind& kind, const RequestContext& context) const;
 
   std::set<const InterceptedStream*> streams_;
   std::deque<const FaultSpec*> waiting_faults_;
   std::size_t delayed_ = 0;
+  Duration error_latency_{};
   RequestContext situation_;  // Its `path` is that of the last transfer.
   Time last_transfer_{};
   const RequestKind* retried_ = nullptr;  // Of the last failed attempt. Null for a connection.

@@ -80,6 +80,7 @@ class ServerConnection final : public InterceptedStream {
                   !protocol_->foreign_protocol().empty());
     for (std::size_t index = 0; index < sent.size(); ++index) {
       if (sent[index].call != nullptr) sent[index].call->has_left = true;
+      error_latency_ += interceptor().take_error_latency();
       watch(requests[index].events, sent[index]);
     }
     TRY(link_.send());
@@ -92,6 +93,8 @@ class ServerConnection final : public InterceptedStream {
     has_ended_ = !count || *count == 0;
     if (has_ended_ && watcher_ != nullptr) watcher_->on_end();
     if (!injected_) return count;
+    TRY(delay_error());
+    if (late_call_ != nullptr) std::exchange(late_call_, nullptr)->responded = now();
     if (!std::exchange(is_injecting_, true)) TRY(interceptor().slow_down_retry());
     return take_from(*injected_, buffer);
   }
@@ -194,8 +197,14 @@ class ServerConnection final : public InterceptedStream {
     return std::ranges::count(call.inputs, held.first->second) > 0;
   }
 
+  Result<> delay_error() {
+    if (error_latency_ == Duration{}) return {};
+    return interceptor().delay(std::exchange(error_latency_, {}));
+  }
+
   const FaultSpec* take_error(const ServerCall& call) {
     const FaultSpec* once = take_fault(FaultKind::error_response, call);
+    error_latency_ += interceptor().take_error_latency();
     const FaultSpec* fault = once != nullptr ? once : take_fault(FaultKind::lasting_error, call);
     if (fault != nullptr) seen_.idle_faults.erase(fault->id);
     return fault;
@@ -348,7 +357,8 @@ class ServerConnection final : public InterceptedStream {
         shape, {&kind, server_.node.name(), request.blocks, request.is_one_way});
     awaited.before = TRY(interceptor().reach(
         kind.before, server_.id,
-        interceptor().context_of(kind, call != nullptr ? statement_of(*call) : "", row)));
+        call != nullptr ? interceptor().context_of(kind, statement_of(*call), row, call->inputs)
+                        : interceptor().context_of(kind, "", row)));
     if (!request.is_one_way) awaited_.push_back(awaited);
     return awaited;
   }
@@ -415,6 +425,7 @@ class ServerConnection final : public InterceptedStream {
     Result<std::size_t> count = await_response(buffer);
     if (!count || *count == 0) return count;
 
+    TRY(delay_error());
     if (watcher_ != nullptr) TRY(watcher_->await_input());
     if (ServerCall* call =
             awaited_.empty() || !awaited_.front().key.empty() ? nullptr : awaited_.front().call)
@@ -547,7 +558,8 @@ class ServerConnection final : public InterceptedStream {
     if (has_failed) call.error = shown(response);
     if (const FaultSpec* fault = is_http(*call.kind) ? take_error(call) : nullptr)
       respond_with_error(call, status_of(*fault));
-    if (call.error.empty() && response.failed_items.empty()) interceptor().note_success(*call.kind);
+    if (call.error.empty() && response.failed_items.empty())
+      interceptor().note_success(*call.kind, before.context);
     return {};
   }
 
@@ -563,7 +575,8 @@ class ServerConnection final : public InterceptedStream {
     interceptor().note_failure(*call.kind, true);
     injected_ =
         http_bytes({.status = status, .body = protocol_->error_body(status), .keeps_alive = false});
-    call.responded = now();
+    if (error_latency_ > Duration{}) late_call_ = &call;
+    if (late_call_ == nullptr) call.responded = now();
     call.error = "status " + std::to_string(status);
     reset();
   }
@@ -588,8 +601,10 @@ class ServerConnection final : public InterceptedStream {
   // If this is set, the program reads only these bytes and then the end of the stream.
   std::optional<std::string> injected_;
   bool is_injecting_ = false;
-  std::string held_;       // See WireProtocol::has_partial_request().
-  bool is_split_ = false;  // The server has got the beginning of a request.
+  Duration error_latency_{};         // The next bytes for the program are so late.
+  ServerCall* late_call_ = nullptr;  // `injected_` is its response, and is still held back.
+  std::string held_;                 // See WireProtocol::has_partial_request().
+  bool is_split_ = false;            // The server has got the beginning of a request.
   bool is_replaced_ = false;
   std::string rewritten_;  // The program has yet to read this response to a replaced request.
 };

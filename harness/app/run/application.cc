@@ -141,6 +141,11 @@ void Application::update_trace() {
       if (!record.first_acknowledged && is_acknowledged(record)) record.first_acknowledged = now();
     }
   }
+  for (const FedRecord& record : trace_.input) {
+    if (record.is_truncated)
+      context_.interception.disturbance.truncated.insert(record.inputs.begin(),
+                                                         record.inputs.end());
+  }
   trace_.disturbance = context_.interception.disturbance;
   trace_.has_finished = instances_.have_finished();
   trace_.client.awaits_redelivery = false;
@@ -149,8 +154,9 @@ void Application::update_trace() {
 }
 
 bool Application::is_acknowledged(const FedRecord& record) const {
-  return std::ranges::any_of(
-      inputs_, [&](const Input* input) { return input->is_acknowledged(record.receipt); });
+  return record.is_truncated || std::ranges::any_of(inputs_, [&](const Input* input) {
+           return input->is_acknowledged(record.receipt);
+         });
 }
 
 bool Application::on_fault(const FaultSpec& fault, const std::string& node) {

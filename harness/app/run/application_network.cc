@@ -33,7 +33,8 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
 }
 
 void ApplicationNetwork::inject(const FaultSpec& fault) {
-  if (!fault.lasts || gives_error(fault.kind)) return interceptor_.inject(fault);
+  if (!fault.lasts || gives_error(fault.kind) || fault.kind == FaultKind::pause)
+    return interceptor_.inject(fault);
   for (const std::unique_ptr<BrokerProxy>& proxy : proxies_) proxy->inject(fault);
 }
 

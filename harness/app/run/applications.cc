@@ -10,6 +10,7 @@ namespace faultline::harness {
 namespace {
 
 constexpr Duration outage_after_healing_max = 30min;
+constexpr Duration time_after_takeover = 2s;  // Each run goes on for so long after its fault.
 
 }  // namespace
 
@@ -128,6 +129,17 @@ void Applications::start_workload() {
 }
 
 bool Applications::drive_workload() {
+  // The scenario's duration allows for the longest wait, which is not needed after the takeover.
+  const std::vector<FaultSpec>& faults = run_.scenario.faults;
+  if (faults.size() == 1 && faults.front().turn == 0 &&
+      faults.front().release_when == takeover_probe.name) {
+    const std::optional<Time>& taken_over = context_.interception.taken_over;
+    run_.wait_until(
+        [&] { return taken_over && run_.world.now() >= *taken_over + time_after_takeover; },
+        run_.began() + run_.scenario.duration);
+    return true;
+  }
+
   const auto in_turns = std::ranges::find_if(
       applications_, [](const Application& one) { return one.expectation().program.input_turns; });
   if (in_turns != applications_.end()) in_turns->take_turns();

@@ -80,6 +80,8 @@ Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& n
   Interceptor interceptor(env, context_.run, trace_, context_.interception);
   if (sole_application(context_.run.scenario) == nullptr)
     interceptor.row_prefix = program_.name + ": ";
+  if (short_lived_.contains(node))
+    interceptor.on_probe = [&](const Probe& probe) { follow_short_lived(node, probe); };
   std::vector<std::unique_ptr<BrokerProxy>> proxies;
   for (const std::unique_ptr<BrokerClient>& broker : brokers_)
     proxies.push_back(broker->proxy(interceptor));
@@ -154,6 +156,10 @@ bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {
   } else if (fault.kind == FaultKind::add_instance) {
     add_instance(fault);
   } else if (fault.kind == FaultKind::stop) {
+    const bool is_alone =
+        std::ranges::count(context_.run.scenario.faults, fault.turn, &FaultSpec::turn) == 1;
+    if (is_alone && !networks_[node].expired())
+      trace_.mere_stops.push_back(networks_[node].lock()->interceptor().start);
     instance->stop(fault.restart_after->low);
   } else if (const std::shared_ptr<ApplicationNetwork> network = networks_[node].lock()) {
     network->inject(fault);
@@ -168,7 +174,27 @@ void Instances::add_instance(const FaultSpec& fault) {
     return;
   }
   spare->start_spare();
-  if (program_.count == 1) context_.interception.disturbance.has_second_instance = true;
+  const bool is_short_lived = fault.form == short_lived_form;
+  if (is_short_lived) short_lived_.insert(spare->name());
+  Disturbance& disturbance = context_.interception.disturbance;
+  if (program_.count == 1)
+    (is_short_lived ? disturbance.has_idle_instance : disturbance.has_second_instance) = true;
+}
+
+void Instances::follow_short_lived(const std::string& name, const Probe& probe) {
+  const RequestKind* request = kind_with_probe(probe.name);
+  if (request == nullptr) return;
+  if (request->purpose == Purpose::write && program_.count == 1)
+    context_.interception.disturbance.has_second_instance = true;
+  if (request->purpose != Purpose::fetch || short_lived_.erase(name) == 0) return;
+
+  ProgramNode& node = *std::ranges::find(nodes_, name, &ProgramNode::name);
+  context_.run.events.add(
+      {"program.ended", name, "was killed before it had read any input", {about_program()}});
+  context_.run.world.schedule(now(), [this, &node] {
+    node.finish();
+    if (context_.run.world.is_running(node.id())) context_.run.world.kill(node.id());
+  });
 }
 
 /// Makes host name resolution fail on `node` for at least `length`.

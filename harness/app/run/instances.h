@@ -73,6 +73,7 @@ class Instances {
   void note_error(std::string_view line);
   void take_assertions(const ProgramNode& node);
   void add_instance(const FaultSpec& fault);
+  void follow_short_lived(const std::string& name, const Probe& probe);
   void hide_names(const ProgramNode& node, Duration length);
 
   ApplicationContext& context_;
@@ -83,6 +84,7 @@ class Instances {
 
   std::deque<ProgramNode> nodes_;
   bool is_removed_ = false;
+  std::set<std::string> short_lived_;  // See short_lived_form.
   /// This map and the next are keyed by instance.
   std::map<std::string, std::weak_ptr<ApplicationNetwork>> networks_;
   std::map<std::string, Time> names_hidden_until_;

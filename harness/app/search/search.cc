@@ -389,7 +389,8 @@ class AppSearcher {
   std::vector<UnconfirmedWarning> unconfirmed_warnings() const {
     std::map<Warning, UnconfirmedWarning::second_type> shown;
     // Input is blocked only after minutes without progress, which no rest accounts for.
-    std::set<Warning> confirmed{Warning::blocked};
+    // Timers are exact until a stopped process has ended.
+    std::set<Warning> confirmed{Warning::blocked, Warning::stop_duplicates};
     for (const auto& [number, entry] : results_) {
       const std::vector<PlannedRun> runs = with_sequels(runs_[number], entry.results, plan_);
       for (std::size_t index = 0; index < entry.results.size(); ++index) {

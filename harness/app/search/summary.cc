@@ -94,7 +94,8 @@ void SearchSummary::add(
   if (planned.checks_repetition && !first.has_failed()) search_.is_deterministic = !first.diverges;
   if (first.diverges) search_.difference = first.difference;
   if (has_missed(planned, first)) {
-    if (is_required) ++kind.missed;
+    if (is_required)
+      ++(planned.if_missed.empty() ? kind.missed : search_.untested[planned.if_missed]);
     kind.has_missed_settling = kind.has_missed_settling || planned.settles;
   }
   if (first.was_batched) ++search_.batched;

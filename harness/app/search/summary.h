@@ -86,8 +86,9 @@ struct AppSearch {
   std::string batching_obstacle{};  // Why the program cannot be tested in batches, if it cannot.
   /// Why runs were inconclusive, each with the number of runs.
   std::map<std::string, std::uint64_t> doubts{};
-  bool needs_option = false;                       // See the function of that name.
-  std::map<std::string, std::uint64_t> excuses{};  // The sums of AppRunResult::excuses.
+  std::map<std::string, std::uint64_t> untested{};  // Likewise for PlannedRun::if_missed.
+  bool needs_option = false;                        // See the function of that name.
+  std::map<std::string, std::uint64_t> excuses{};   // The sums of AppRunResult::excuses.
   std::set<std::string> blocking_records{};  // The forms of the bad records that blocked its input.
   /// Maps the message of each assertion to whether some run has met the assertion.
   std::map<std::string, bool> assertions{};

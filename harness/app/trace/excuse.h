@@ -13,8 +13,9 @@ enum class Excuse : std::uint8_t {
   failed_request,
   dead_letter,
   bad_record,
-  same_key,  // The record has the key of the bad record, and may depend on it.
-  delay,     // A control run changes the same members. So does one for the next excuse.
+  same_key,   // The record has the key of the bad record, and may depend on it.
+  truncated,  // The broker has lost the record's input.
+  delay,      // A control run changes the same members. So does one for the next excuse.
   redelivery,
   late,  // The program has stalled before the record, and a restart would deliver its input again.
   /// A Disturbance may explain the difference, although nothing shows that it does. The run counts
@@ -29,11 +30,22 @@ enum class Excuse : std::uint8_t {
   stopped_by_library,      // See ClientFacts.
 };
 
-inline constexpr std::string_view excuse_names[] = {
-    "at-least-once", "failed-request", "dead-letter",       "bad-record",
-    "same-key",      "delay",          "redelivery",        "late",
-    "untraced",      "failed-input",   "untraced-records",  "undeclared-dead-letter",
-    "unset-time",    "aborted-input",  "stopped-by-library"};
+inline constexpr std::string_view excuse_names[] = {"at-least-once",
+                                                    "failed-request",
+                                                    "dead-letter",
+                                                    "bad-record",
+                                                    "same-key",
+                                                    "truncated",
+                                                    "delay",
+                                                    "redelivery",
+                                                    "late",
+                                                    "untraced",
+                                                    "failed-input",
+                                                    "untraced-records",
+                                                    "undeclared-dead-letter",
+                                                    "unset-time",
+                                                    "aborted-input",
+                                                    "stopped-by-library"};
 
 inline std::string_view name_of(Excuse excuse) {
   return excuse_names[static_cast<std::size_t>(excuse)];

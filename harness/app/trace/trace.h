@@ -48,6 +48,7 @@ struct FedRecord {
   std::string channel{};              // The item of `reads`.
   bool is_acknowledged = false;  // At the end of the run, the broker will not deliver it again.
   std::optional<Time> first_acknowledged{};  // Up to a tenth of a second after the commit.
+  bool is_truncated = false;  // The broker has lost it, and may give its position to another.
 
   bool is_request() const { return receipt.queue.empty(); }
   bool has_offset() const { return !is_request() && receipt.is_offset; }
@@ -86,9 +87,14 @@ struct Disturbance {
   std::string new_partition{};
   /// An instance was added to a program that the user tests with one, and that may rely on it.
   bool has_second_instance = false;
+  /// The same, but the instance has neither read nor written. So it explains no other output.
+  bool has_idle_instance = false;
+  std::set<std::size_t> truncated{};  // See FedRecord::is_truncated.
 
-  bool has_moved_input() const { return !new_partition.empty() || has_second_instance; }
-  bool is_any() const { return bad_input || has_moved_input(); }
+  bool has_moved_input() const {
+    return !new_partition.empty() || has_second_instance || !truncated.empty();
+  }
+  bool is_any() const { return bad_input || has_idle_instance || has_moved_input(); }
 };
 
 /// A period in which the program had work but made no progress, although its servers were
@@ -123,6 +129,9 @@ struct RunTrace {
   std::vector<Outage> outages;
   /// The time of each SIGTERM after which some server could not serve.
   std::set<Time> disrupted_stops;
+  /// The processes that got a SIGTERM which is the only fault of its run or its turn, as indices
+  /// into `starts`.
+  std::vector<std::size_t> mere_stops;
   Disturbance disturbance;  // It is the same for all applications of a run.
   InputProgress progress;
   bool has_finished = false;  // Every instance has exited by itself with status 0.

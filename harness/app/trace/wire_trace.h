@@ -103,6 +103,10 @@ struct RequestContext {
   const RequestKind* last_failed = nullptr;  // The last request of the process that has failed.
   bool was_refused = false;                  // That request got an error, and not silence.
   std::string row{};                         // Its key in WireTrace::rows.
+  std::vector<std::size_t> inputs{};         // The inputs whose ids the request contains.
+
+  /// Returns the statement or the topics.
+  std::string_view subject() const { return std::string_view(path).substr(0, path.find(" | ")); }
 };
 
 /// One occurrence of a probe, at time `at`. It triggers the faults that were armed between

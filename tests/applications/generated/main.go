@@ -276,6 +276,7 @@ func main() {
 	openOutput()
 	startRecovery()
 
+	runTimingVariant()
 	if choices.Input == "http" {
 		serve()
 	}

@@ -15,11 +15,12 @@ import statistics
 import subprocess
 
 from . import choices as of_kafka
+from . import timing
 from .queues import choices as of_queues
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILT = HERE.parents[2] / "build/generated"
-FLAWS = {"kafka": of_kafka.FLAWS} | dict.fromkeys(of_queues.SYSTEMS, of_queues.FLAWS)
+FLAWS = {"kafka": of_kafka.FLAWS | timing.FLAWS} | dict.fromkeys(of_queues.SYSTEMS, of_queues.FLAWS)
 SCORES = ("right", "false alarm", "wrong held", "inconclusive")
 NO_SHORTCUTS = ("--no-batching", "--no-coalescing")
 CAUSES = ("right cause", "false cause", "no cause")
@@ -113,7 +114,7 @@ def main(arguments):
     version = hashlib.sha256(program.read_bytes() + built.read_bytes())
     results = built.parent / "results" / version.hexdigest()[:12]
     if options.broker == "kafka":
-        programs = of_kafka.sample(options.seed, options.count)
+        programs = timing.mixed_into(of_kafka.sample(options.seed, options.count), options.seed)
     else:
         programs = of_queues.sample(options.seed, options.count, options.broker)
     programs = [choices for choices in programs if choices.flaws() or not options.faulty]

@@ -4,6 +4,7 @@
 #include "harness/app/model/applications.h"
 #include "harness/app/plan/input_runs.h"
 #include "harness/app/servers/kafka/request_probes.h"
+#include "harness/app/servers/kafka/unclean_election.h"
 #include "harness/app/servers/kafka/wire_log.h"
 #include "harness/systems/kafka/spec/like.h"
 
@@ -207,7 +208,32 @@ std::vector<PlannedRun> loss_of_replicas(const Moment& send, const FaultSetting&
   return {run};
 }
 
-/// Returns runs with a new partition, and with a group that keeps rebalancing.
+/// An instance joins while the program holds input, and the first instance waits for its JoinGroup
+/// as if another member were slow. It stays in the group, and no SIGTERM makes it flush.
+std::optional<PlannedRun> slow_rebalance(const FaultSetting& setting) {
+  const AppTrace& baseline = setting.baseline;
+  const Moment fetch{probes_of(protocol::ApiKey::fetch), true};
+  const Moment join{probes_of(protocol::ApiKey::join_group), true};
+  if (fetch.times_in(baseline) == nullptr || join.times_in(baseline) == nullptr) return {};
+  const std::vector<FaultForm> changes = forms_of(FaultCategory::change, fetch, setting);
+  if (changes.empty()) return {};
+
+  const ClientTimeouts& timeouts = baseline.client.timeouts;
+  const Duration latency =
+      std::min({timeouts.session / 2, timeouts.rebalance / 2, short_fault_time});
+  FaultForm form = changes.front();
+  // Otherwise the second instance would excuse each wrong value (check/disturbance.h).
+  if (setting.program.count == 1) form.front().form = short_lived_form;
+  form.push_back(FaultMaker::with_latency(
+      FaultMaker(join).fault(FaultKind::late_response, setting.program.nodes().front()), latency));
+  PlannedRun run =
+      run_at(FaultCategory::change, form, time_of(Occurrence::busiest, fetch, baseline));
+  // The new instance needs as long as the first one to start.
+  run.wait += latency + (join.times_in(baseline)->front().at - baseline.began);
+  return run;
+}
+
+/// Returns runs with a new partition, a group that keeps rebalancing, and a slow rebalance.
 std::vector<PlannedRun> changes_of_group(const FaultSetting& setting) {
   std::vector<PlannedRun> runs;
   // The last value of a key is not defined if its records are in two partitions.
@@ -221,6 +247,7 @@ std::vector<PlannedRun> changes_of_group(const FaultSetting& setting) {
     runs.push_back(run_at(FaultCategory::change,
                           {FaultMaker(heartbeat).error("REBALANCE_IN_PROGRESS", short_fault_time)},
                           time_of(Occurrence::middle, heartbeat, setting.baseline)));
+  if (const std::optional<PlannedRun> slow = slow_rebalance(setting)) runs.push_back(*slow);
   return runs;
 }
 
@@ -236,6 +263,7 @@ class KafkaFaults final : public BrokerFaults {
                                    const FaultSetting& setting) const override {
     const Moment send{probes_of(protocol::ApiKey::produce), false};
     if (category == FaultCategory::change) return changes_of_group(setting);
+    if (category == FaultCategory::broker_down) return unclean_elections(setting);
     if (send.times_in(setting.baseline) == nullptr) return {};
     if (category == FaultCategory::metadata) return output_holds(send, setting);
     if (category == FaultCategory::lasting_error) return loss_of_replicas(send, setting);

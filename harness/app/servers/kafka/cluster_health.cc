@@ -74,6 +74,20 @@ bool ClusterHealth::has_all_replicas() const {
   });
 }
 
+std::map<std::string, std::int64_t> ClusterHealth::log_ends() const {
+  std::map<std::string, std::int64_t> ends;
+  if (has_program_brokers(run_.scenario) || !has_all_replicas()) return ends;
+  for (const std::string& name : broker_names(run_.scenario)) {
+    for (const auto& replica :
+         cluster_.broker_on(run_.world.node_named(name))->replicas().partitions()) {
+      if (!replica->leads()) continue;
+      std::int64_t& end = ends[to_string(replica->topic_partition())];
+      end = std::max(end, replica->log_end_offset());
+    }
+  }
+  return ends;
+}
+
 void ClusterHealth::note_leaders() {
   if (has_program_brokers(run_.scenario)) return;
 

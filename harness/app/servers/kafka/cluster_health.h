@@ -16,6 +16,8 @@ class ClusterHealth {
   bool can_serve() const;
   /// Returns whether all servers run, and each of them sees all replicas in sync.
   bool has_all_replicas() const;
+  /// Returns the end of each leader's log, by partition. It is empty unless has_all_replicas().
+  std::map<std::string, std::int64_t> log_ends() const;
 
   /// Records whether the brokers disagree about the leaders. This matters because a deposed leader
   /// may report an end offset that is too low. Call this several times a second.

@@ -16,8 +16,9 @@ void InputOffsets::read_new_input() {
     const FedRecord& record = trace_.input[inputs_read_];
     if (!record.has_offset()) continue;
     std::vector<std::int64_t>& offsets = offsets_[record.receipt.queue];
-    offsets.insert(std::ranges::upper_bound(offsets, record.receipt.position),
-                   record.receipt.position);
+    // A truncated record will not be delivered again, so it counts as acknowledged.
+    const std::int64_t offset = record.is_truncated ? -1 : record.receipt.position;
+    offsets.insert(std::ranges::upper_bound(offsets, offset), offset);
   }
 }
 

@@ -20,6 +20,11 @@ class InputOffsets {
   std::vector<std::string> unread_partitions();
   /// Returns whether the first process began after the first record of a partition.
   bool begins_at_end();
+  /// Call this when a record has been truncated.
+  void read_anew() {
+    offsets_.clear();
+    inputs_read_ = 0;
+  }
 
  private:
   void read_new_input();

@@ -7,6 +7,7 @@
 #include "harness/app/servers/kafka/request_probes.h"
 #include "harness/app/servers/kafka/request_proxy.h"
 #include "harness/app/servers/kafka/topic_clients.h"
+#include "harness/app/servers/kafka/unclean_election.h"
 
 namespace faultline::harness {
 namespace {
@@ -32,6 +33,7 @@ class KafkaClient final : public BrokerClient {
         wire_(std::make_shared<WireLog>(trace.identity)),
         offsets_(trace, *wire_) {
     trace.logs.push_back(wire_);
+    if (may_lose_input_) trace.idle_faults.emplace(unclean_election_id);
   }
 
   bool carries(const IoChannel& channel) const override { return channel.is_topic(); }
@@ -55,7 +57,10 @@ class KafkaClient final : public BrokerClient {
     return topic_writer(env, cluster_.run.scenario, program_);
   }
 
-  InputProgress progress() override { return offsets_.progress(); }
+  InputProgress progress() override {
+    if (may_lose_input_) note_truncations();
+    return offsets_.progress();
+  }
 
   bool is_acknowledged(const Receipt& receipt) const override {
     return receipt.is_offset && receipt.position < offsets_.acknowledged_offset(receipt.queue);
@@ -116,6 +121,24 @@ class KafkaClient final : public BrokerClient {
   }
 
  private:
+  void note_truncations() {
+    for (const std::size_t index : truncated_among(trace_.input, cluster_.health.log_ends())) {
+      FedRecord& record = trace_.input[index];
+      if (std::exchange(record.is_truncated, true)) continue;
+      offsets_.read_anew();
+
+      const auto has_it = [&](const OffsetSpan& span) {
+        return span.partition == record.receipt.queue && span.end > record.receipt.position;
+      };
+      const auto delivers_it = [&](const Exchange& one) {
+        return one.api == protocol::ApiKey::fetch && one.responded &&
+               std::ranges::any_of(one.offsets, has_it);
+      };
+      if (std::ranges::any_of(wire_->exchanges, delivers_it))
+        trace_.idle_faults.erase(std::string(unclean_election_id));
+    }
+  }
+
   void note_commit(const Exchange& commit) {
     for (const OffsetSpan& span : commit.offsets) {
       if (commit.api == protocol::ApiKey::offset_commit) sent_offsets_[span.partition] = span.end;
@@ -128,6 +151,9 @@ class KafkaClient final : public BrokerClient {
   const Program& program_;
   AppTrace& trace_;
   const std::shared_ptr<WireLog> wire_;
+  const bool may_lose_input_ = std::ranges::any_of(program_.reads, [this](const IoChannel& input) {
+    return allows_unclean_election(cluster_.run.scenario, input);
+  });
   InputOffsets offsets_;
   std::map<std::string, std::int64_t> sent_offsets_;  // Of the last OffsetCommit, by partition.
 };

@@ -58,7 +58,7 @@ bool targets_request(const Interceptor& interceptor, const FaultSpec& fault, Api
 /// fits.
 const InjectedError* error_for(const FaultSpec& fault, const Exchange& exchange,
                                bool is_carried_out) {
-  if (!gives_error(fault.kind)) return nullptr;
+  if (!gives_error(fault.kind) || (fault.latency && is_carried_out)) return nullptr;
   const InjectedError* error = find_injected_error(exchange.api, fault.error);
   return error != nullptr && error->fits(exchange.traits) && error->is_possible(is_carried_out)
              ? error
@@ -70,6 +70,29 @@ std::string topics_of(const Exchange& exchange) {
   for (const ProducedBatch& batch : exchange.batches) topics.insert(topic_in(batch.partition));
   for (const OffsetSpan& span : exchange.offsets) topics.insert(topic_in(span.partition));
   return fmt::format("{}", fmt::join(topics, " "));
+}
+
+std::vector<std::size_t> inputs_sent_in(const Exchange& exchange) {
+  std::vector<std::size_t> inputs;
+  for (const ProducedBatch& batch : exchange.batches) {
+    for (const checkers::OutputRecord& record : batch.records)
+      inputs.insert(inputs.end(), record.inputs.begin(), record.inputs.end());
+  }
+  return inputs;
+}
+
+/// A partition takes any sequence number from a producer that it does not know. So idempotence
+/// cannot keep later batches from overtaking the first one.
+bool has_first_batch(const Exchange& exchange, const WireLog& wire) {
+  std::set<std::pair<std::string_view, std::int64_t>> known;
+  for (const Exchange& earlier : wire.exchanges) {
+    for (const ProducedBatch& batch : earlier.batches) {
+      if (earlier.was_carried_out) known.emplace(batch.partition, batch.producer_id);
+    }
+  }
+  return std::ranges::any_of(exchange.batches, [&](const ProducedBatch& batch) {
+    return batch.producer_id >= 0 && !known.contains({batch.partition, batch.producer_id});
+  });
 }
 
 /// A refused request must not reach the broker. The proxy sends this substitute instead, so that
@@ -139,6 +162,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     Exchange own;
     Exchange* kept = nullptr;  // The exchange in the wire log. If set, it replaces `own`.
     std::optional<protocol::ErrorCode> refusal{};
+    Duration refusal_latency{};
     Duration wait_taken_over{};  // The proxy waits for this time in place of the broker.
     RequestContext context{};
 
@@ -229,13 +253,14 @@ class RequestProxy::Connection final : public InterceptedStream {
         std::string(to_string(api)) + (api == ApiKey::produce ? " " + topics : "");
     asked->context = interceptor().context_of(
         *probes_of(api), topics,
-        interceptor().add_row(shape, {.kind = probes_of(api), .is_one_way = asked->own.acks == 0}));
+        interceptor().add_row(shape, {.kind = probes_of(api), .is_one_way = asked->own.acks == 0}),
+        inputs_sent_in(asked->own));
     set_last_request(*probes_of(api));
     TRY(reach(probes_of(api)->before, *asked));
     if (interceptor().loses_request(*probes_of(api), asked->context)) return break_connection();
     asked->exchange().has_left = true;
 
-    asked->refusal = refusal_of(asked->own);
+    asked->refusal = refusal_of(*asked);
     const bool wants_response = asked->own.acks != 0;
     // Kafka reports an error to a producer with acks=0 by closing the connection.
     if (asked->refusal && !wants_response) return break_connection();
@@ -259,7 +284,8 @@ class RequestProxy::Connection final : public InterceptedStream {
 
   // Returns the error with which the proxy itself refuses the request, or nullopt if the request
   // goes to the broker.
-  std::optional<protocol::ErrorCode> refusal_of(const Exchange& exchange) {
+  std::optional<protocol::ErrorCode> refusal_of(Asked& asked) {
+    const Exchange& exchange = asked.own;
     for (const LastingFault& lasting : proxy_.lasting_faults()) {
       const auto is_unavailable = [&](const ProducedBatch& batch) {
         return lasting.unavailable->covers(batch.partition);
@@ -270,8 +296,10 @@ class RequestProxy::Connection final : public InterceptedStream {
 
     const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
       return targets_request(interceptor(), one, exchange.api) &&
-             error_for(one, exchange, false) != nullptr;
+             error_for(one, exchange, false) != nullptr &&
+             !(one.latency && (exchange.acks == 0 || has_first_batch(exchange, wire_)));
     });
+    asked.refusal_latency = interceptor().take_error_latency();
     return fault == nullptr ? std::nullopt
                             : std::optional(error_for(*fault, exchange, false)->code);
   }
@@ -315,6 +343,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     Asked& asked = entry.mapped();
     const ApiKey api = asked.header.api_key;
     const WireLog::Message response = TRY(read_response(frame, asked));
+    if (asked.refusal_latency > Duration{}) TRY(interceptor().delay(asked.refusal_latency));
 
     const std::vector<LastingFault> lasting = proxy_.lasting_faults();
     for (const LastingFault& one : lasting) {
@@ -349,7 +378,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     if (asked.exchange().error != protocol::ErrorCode::none)
       interceptor().note_failure(*probes_of(api), true);
     if (asked.exchange().error == protocol::ErrorCode::none)
-      interceptor().note_success(*probes_of(api));
+      interceptor().note_success(*probes_of(api), asked.context);
     const bool is_membership_request = api == ApiKey::heartbeat ||
                                        api == ApiKey::consumer_group_heartbeat ||
                                        api == ApiKey::sync_group;
