@@ -71,8 +71,8 @@ set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
 
 program_test(shortcuts_sample applications/shortcuts_program.py
   -k number_of_jobs -k hide_a_stall -k two_faults -k killed_after -k only_a_program)
-program_test(matrix_program applications/matrix_program.py Rows)
-slow_test(matrix_databases applications/matrix_program.py Databases)
+program_test(matrix_sample applications/matrix_program.py -k blocking_wait -k error_handler)
+slow_test(app_matrix applications/matrix_program.py)
 slow_test(app_shortcuts applications/shortcuts_program.py)
 program_test(timing_sample applications/timing_program.py Quick)
 slow_test(app_timing applications/timing_program.py Slow)

@@ -18,7 +18,7 @@ VALUES = {
     "start": ("earliest", "latest"),
     "work": ("inline", "pool", "batch-size", "batch-timer", "filter", "aggregate"),
     "cache": ("none", "none", "after", "before"),
-    "write": ("topic", "topic", "topic", "http", "http", "insert", "update", "delete"),
+    "write": ("topic", "topic", "topic", "http", "http", "put", "insert", "update", "delete"),
     "idempotent": (False, True),
     "errors": ("exit", "drop", "retry", "retry-topic", "sweeper", "dead-letter")
     + ("give-up", "drop-refused", "drop-invalid", "drop-at-stop", "refuse"),
@@ -107,6 +107,15 @@ class Choices:
         is_total, to_topic = self.work == "aggregate", self.write == "topic"
         in_kafka_transaction = to_topic and self.commit == "transaction"
         conflicts = (
+            # The last order of an account must also be its last PUT.
+            self.write == "put"
+            and (
+                (self.work, self.cache, self.commit, self.idempotent)
+                != ("inline", "none", "after", False)
+                or self.errors not in ("exit", "drop", "retry")
+                or self.start == "latest"
+                or self.bad == "drop-batch"
+            ),
             is_total and self.write not in ("topic", "update"),
             # A later total repairs a missing one, and a late one is stale.
             is_total
@@ -165,6 +174,8 @@ class Choices:
     def output(self):
         if self.write == "topic":
             return ["--writes", "invoices"]
+        if self.write == "put":
+            return ["--with", "http://payments:8080", "--writes", "payments:PUT /accounts"]
         if self.write == "http":
             return ["--with", "http://payments:8080", "--writes", "payments:POST /charges"]
 
@@ -195,7 +206,7 @@ def draw(source, flaws):
             first |= {"read": "one", "start": "earliest", "work": "inline", "bad": "skip"}
         for _ in range(20_000):
             drawn = {name: source.choice(values) for name, values in VALUES.items()} | first
-            if drawn["work"] == "aggregate" or drawn["write"] in ("update", "delete"):
+            if drawn["work"] == "aggregate" or drawn["write"] in ("put", "update", "delete"):
                 drawn["guarantee"] = "last-value"
             choices = Choices(**drawn)
             if choices.is_possible() and choices.flaws() == flaws:

@@ -53,6 +53,9 @@ func send(topic, key string, value []byte) error {
 func post(order Order, body []byte) error {
 	request, err := http.NewRequest("POST", "http://payments:8080/charges", bytes.NewReader(body))
 	check(err)
+	if choices.Write == "put" {
+		request.Method, request.URL.Path = "PUT", "/accounts/"+order.Account
+	}
 	if choices.Idempotent {
 		request.Header.Set("Idempotency-Key", order.ID)
 	}
@@ -137,7 +140,7 @@ func write(orders []Order) error {
 	switch choices.Write {
 	case "topic":
 		return send("invoices", order.Account, encoded(message))
-	case "http":
+	case "http", "put":
 		return post(order, encoded(message))
 	}
 	return store(order)

@@ -7,7 +7,17 @@ import json
 import random
 
 SYSTEMS = {"rabbitmq": ("classic", "quorum"), "redis": ("stream", "list"), "nats": ("jetstream",)}
+# The requests of duties.go, and the flaw of a worker that is careless with them.
+DUTIES = {
+    "settings": "starts without settings",
+    "heartbeat": "ends with its heartbeat",
+    "wake-up": "gives up while idle",
+    "function": "drops a failed query",
+    "handler": "acks in its handler",
+}
 VALUES = {
+    "duty": ("none", *DUTIES),
+    "careless": (False, True),
     "work": ("inline", "pool"),
     "ack": ("none", "before", "after"),
     "write": ("queue", "queue", "http", "http", "insert"),
@@ -24,6 +34,11 @@ VALUES = {
 }
 # Each flaw has the mistakes of its broker's page that describe it rightly.
 FLAWS = {
+    DUTIES["settings"]: (),
+    DUTIES["heartbeat"]: (),
+    DUTIES["wake-up"]: ("redis-no-reconnect",),
+    DUTIES["function"]: tuple(f"{server}-ack-after-failure" for server in SYSTEMS),
+    DUTIES["handler"]: tuple(f"{server}-ack-after-failure" for server in SYSTEMS),
     "has no ack": ("rabbitmq-auto-ack", "redis-no-ack", "nats-no-ack"),
     "acks early": ("rabbitmq-early-ack", "redis-early-ack", "nats-early-ack"),
     "drops failed writes": tuple(f"{server}-ack-after-failure" for server in SYSTEMS),
@@ -38,9 +53,9 @@ FLAWS = {
     + ("redis-repeated-write",),
 }
 IMPOSSIBLE = {
-    "rabbitmq": ("never recovers",),
+    "rabbitmq": (DUTIES["wake-up"], "never recovers"),
     "redis": ("has no confirm", "has a transient queue"),
-    "nats": ("never recovers",),
+    "nats": (DUTIES["wake-up"], "never recovers"),
 }
 
 
@@ -48,6 +63,8 @@ IMPOSSIBLE = {
 class Choices:
     server: str
     system: str
+    duty: str
+    careless: bool
     work: str
     ack: str  # before or after the write, or not at all
     write: str
@@ -64,6 +81,7 @@ class Choices:
 
     def flaws(self):
         applies = (
+            *(self.careless and self.duty == duty for duty in DUTIES),
             self.ack == "none",
             self.ack == "before",
             self.errors == "drop",
@@ -79,6 +97,10 @@ class Choices:
 
     def is_possible(self):
         conflicts = (
+            self.careless and self.duty == "none",
+            self.duty == "wake-up" and (self.system != "list" or not self.recovers),
+            self.duty == "function" and (self.write != "insert" or not self.idempotent),
+            self.duty == "handler" and self.errors != "dead-letter",
             self.idempotent and self.write == "queue",
             not self.confirms and self.write != "queue",
             self.failover == "ignores" and self.write != "queue",
@@ -96,6 +118,7 @@ class Choices:
             f"no-{name}" for name in ("confirms", "durable", "recovers") if not vars(self)[name]
         ]
         words += [f"failover={self.failover}"] * (self.failover != "survives")
+        words += [f"duty={self.duty}" + "(careless)" * self.careless] * (self.duty != "none")
         return " ".join(words) + " +attempt" * self.numbers_attempts
 
     def output(self):
@@ -114,6 +137,7 @@ class Choices:
             *("--with", self.server, "--reads", f"{self.server}:orders"),
             *("--guarantee", self.guarantee, *self.output()),
             *(["--dead-letter", f"{self.server}:dead"] if has_dead_letters else []),
+            *("--with", "http://registry:8081") * (self.duty in ("settings", "heartbeat")),
             *("--", "./queues", json.dumps(dataclasses.asdict(self))),
         ]
 

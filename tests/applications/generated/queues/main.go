@@ -20,6 +20,8 @@ var choices struct {
 	System, Work, Ack, Write, Errors, Reconnect string
 	Failover                                    string
 	Idempotent, Confirms, Durable, Recovers     bool
+	Duty                                        string
+	Careless                                    bool
 	NumbersAttempts                             bool `json:"numbers_attempts"`
 	TimerMs                                     int  `json:"timer_ms"`
 }
@@ -72,7 +74,13 @@ func write(id string) error {
 		if choices.Idempotent {
 			statement = "insert into unique_invoices values ($1) on conflict do nothing"
 		}
+		if choices.Duty == "function" {
+			statement = "select add_invoice($1)"
+		}
 		_, err := database.Exec(statement, id)
+		if err != nil && isCarelessIn("function") && strings.Contains(err.Error(), "read-only") {
+			return nil
+		}
 		return err
 	}
 
@@ -92,12 +100,14 @@ func write(id string) error {
 }
 
 func handle(received message) {
+	registered.RLock()
+	defer registered.RUnlock()
 	if choices.Ack == "before" {
 		received.ack()
 		received.ack = func() {}
 	}
 	var order struct{ ID string }
-	if json.Unmarshal([]byte(received.body), &order) != nil || order.ID == "" {
+	if json.Unmarshal([]byte(received.body), &order) != nil || order.ID == "" || !isEnabled {
 		received.ack()
 		return
 	}
@@ -116,6 +126,11 @@ func handle(received message) {
 			received.ack()
 			return
 		case "dead-letter":
+			if isCarelessIn("handler") {
+				received.ack()
+				received.ack = func() {}
+				time.Sleep(5 * time.Millisecond)
+			}
 			if broker.publish("dead", received.body) == nil {
 				received.ack()
 				return
@@ -140,6 +155,7 @@ func main() {
 		broker = newJetStream()
 	}
 
+	beginDuties()
 	deliver := handle
 	if choices.Work == "pool" {
 		work := make(chan message)

@@ -37,6 +37,12 @@ func (r *redisQueue) consume(deliver func(message)) error {
 		read = r.readStream
 	}
 	for {
+		for choices.Duty == "wake-up" && time.Now().Before(r.recoverAt) {
+			if count, err := r.LLen(background, "orders").Result(); count > 0 || err != nil {
+				break
+			}
+			r.awaitWakeUp()
+		}
 		recovers := choices.Recovers && time.Now().After(r.recoverAt)
 		if recovers {
 			r.recoverAt = time.Now().Add(timer())

@@ -113,10 +113,12 @@ TEST_CASE("explorer: a new behaviour after a fault becomes the target of one fur
       CHECK(seeds.insert(run.seed).second);
     }
   }
-  REQUIRE(learned.size() == 1);
+  // The request that the baseline never sends comes first, although it only reads.
+  REQUIRE(learned.size() == 2);
+  CHECK(learned[0].faults.back().when == "after HTTP read");
   CHECK(learned[0].seed == parent.seed);
   CHECK(learned[0].faults.front() == parent.faults.front());
-  CHECK(learned[0].faults.back().when == "after HTTP write");
+  CHECK(learned[1].faults.back().when == "after HTTP write");
 }
 
 TEST_CASE("plan: a write of the program's start is not its busiest") {
