@@ -14,7 +14,7 @@ constexpr std::array<std::string_view, 6> names_of(FaultMatrix::State) {
 }
 
 std::string FaultMatrix::Cell::text() const {
-  const std::string name = variant.empty() ? fault : fault + " " + variant;
+  std::string name = variant.empty() ? fault : fault + " " + variant;
   if (state == State::untested) return name;
   return fmt::format("{} ({})", name, names_of(state).at(static_cast<std::size_t>(state)));
 }

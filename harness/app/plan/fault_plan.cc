@@ -132,6 +132,7 @@ class Planner {
     for (const FaultCategory category : categories_) add_further(category);
     queues_[std::nullopt] = other_cells;
     take_turns(plan.runs, queues_, false);
+    for (const FaultCategory category : categories_) require_one_run(category, plan);
     return plan;
   }
 
@@ -157,6 +158,16 @@ class Planner {
     // They come before all batches, so that the usual failure is known early.
     for (PlannedRun& run : first) run.target.reset();
     return first;
+  }
+
+  /// A verdict needs a run of each kind, also of one that applies to no request with a record.
+  static void require_one_run(FaultCategory category, FaultPlan& plan) {
+    const auto end = plan.runs.begin() + static_cast<std::ptrdiff_t>(plan.required);
+    const auto first = std::ranges::find(plan.runs, category, &PlannedRun::category);
+    if (first < end || first == plan.runs.end()) return;
+    if (std::cmp_less(first - end, plan.rare)) --plan.rare;
+    std::rotate(end, first, first + 1);
+    ++plan.required;
   }
 
   // A duplicate may come long after its fault, but the wait for it is too costly for each run. The

@@ -110,6 +110,13 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets a kill on each si
   CHECK(coverage.matrix().rows.back().phase == "provoked");
 }
 
+TEST_CASE_METHOD(SmallMatrix, "matrix: a kind that applies only to idle requests is required") {
+  add_row("pay-0: subscribe", request_kinds::subscribe);
+  const FaultPlan made =
+      plan_faults({{scenario, program, baseline, expectation}}, nullptr, {FaultCategory::silence});
+  CHECK(made.required == 1);
+}
+
 TEST_CASE("matrix: shards add their cells up") {
   const auto shard = [](CellState before, CellState after) {
     return reports::FaultMatrix{{{"a", "work", 0, {{"kill", "0", before}, {"kill", "1", after}}}}};
