@@ -1,7 +1,5 @@
 #include "harness/app/run/file_probes.h"
 
-#include <filesystem>
-
 #include "base/random.h"
 #include "harness/app/records/text.h"
 
@@ -19,17 +17,6 @@ const RequestKind& request_kind_of(const FileChange& change) {
 }
 
 }  // namespace
-
-FilePaths::FilePaths(const Program& program) {
-  std::error_code ignored;
-  directory_ =
-      std::filesystem::canonical(program.directory.empty() ? "." : program.directory, ignored) / "";
-}
-
-std::string FilePaths::operator()(const std::string& absolute) const {
-  const std::string path = std::filesystem::path(absolute).lexically_normal();
-  return path.starts_with(directory_) ? path.substr(directory_.size()) : path;
-}
 
 bool FileProbes::is_needed(const Expectation& expectation) {
   return !expectation.state_files || !expectation.state_files->empty();

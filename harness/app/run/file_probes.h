@@ -3,25 +3,20 @@
 
 #include "harness/app/protocols/interceptor.h"
 #include "harness/app/trace/expectation.h"
+#include "sim/process/file_paths.h"
 #include "sim/process/file_watcher.h"
 
 namespace faultline::harness {
 
-/// Turns absolute paths into those of a FileTrace.
-class FilePaths {
- public:
-  explicit FilePaths(const Program& program);
-  std::string operator()(const std::string& absolute) const;
-
- private:
-  std::string directory_;  // It ends with a slash.
-};
+using sim::process::FilePaths;
 
 class FileProbes final : public sim::process::FileWatcher {
  public:
   /// Requires: the arguments outlive this object.
   FileProbes(Interceptor& interceptor, const Expectation& expectation)
-      : interceptor_(interceptor), expectation_(expectation), path_of_(expectation.program) {}
+      : interceptor_(interceptor),
+        expectation_(expectation),
+        path_of_(expectation.program.directory) {}
 
   /// Returns whether there is anything to watch in such a run.
   static bool is_needed(const Expectation& expectation);

@@ -250,7 +250,7 @@ void Instances::remove() {
     if (!trace_.changed_files.empty())
       std::ranges::transform(notes.read_paths,
                              std::inserter(trace_.read_files, trace_.read_files.end()),
-                             FilePaths(program_));
+                             FilePaths(program_.directory));
   }
 }
 
