@@ -122,7 +122,8 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   std::map<std::string, Duration> injected;
   // The first fault of each turn. A run without turns has only turn 0.
   std::map<std::int64_t, RequestPath> hits;
-  std::map<std::size_t, std::pair<Time, std::string>> hit_rows;
+  std::map<std::size_t, Time> hit_times;
+  std::map<std::string, std::string> rows;  // The key is the id of a fault.
   const Applications* applications = nullptr;
   setting.on_deployed = [&](Run&, Applications& deployed) { applications = &deployed; };
   const sim::World* world = nullptr;
@@ -130,9 +131,9 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   options.on_injection = [&](const FaultSpec& fault, const std::string&) {
     injected.emplace(fault.id, world->now() - Time{});
     const Reached* request = applications->last_reached(fault.when);
-    hit_rows.try_emplace(static_cast<std::size_t>(fault.turn), world->now(),
-                         request != nullptr ? request->context.row : "");
+    hit_times.try_emplace(static_cast<std::size_t>(fault.turn), world->now());
     if (request == nullptr) return;
+    rows[fault.id] = fault.request.empty() ? request->context.row : fault.request;
     const std::string server = request->server_id == local_files_id
                                    ? local_files
                                    : applications->server_with_id(request->server_id);
@@ -147,14 +148,17 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
         }
         if (!end.failure) checked.turns = results_of_turns(end.applications.back(), result);
 
-        for (const auto& [turn, hit] : hit_rows) {
+        // A fault may pass the request at which it began, if that one cannot be made to fail.
+        for (const auto& [id, taken] : applications->interception().rows_hit) {
+          if (!taken.contains(rows[id]) && !taken.contains(""))
+            rows[id] = taken.empty() ? "" : *taken.begin();
+        }
+        for (const auto& [turn, hit] : hit_times) {
           const bool is_turn = turn < checked.turns.size();
           AppRunResult& own = is_turn ? checked.turns[turn].result : result;
-          own.hit_row = hit.second;
           for (const TracedApp& one : end.applications) {
             const bool is_last = turn + 1 >= checked.turns.size();
-            add_provoked(own, one,
-                         {hit.first, is_last ? no_deadline : one.trace.turns[turn].period.to});
+            add_provoked(own, one, {hit, is_last ? no_deadline : one.trace.turns[turn].period.to});
           }
         }
       });
@@ -166,6 +170,8 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   result.starts = sim::process::take_start_counts();
   result.diverges_from_copy = sim::process::has_any_copy_failed();
   for (const FaultSpec& fault : sampled.scenario.faults) {
+    const std::string row = injected.contains(fault.id) ? rows[fault.id] : "";
+    result.hit_rows.push_back(row);
     if (!injected.contains(fault.id)) continue;
     const std::int64_t at = (injected.at(fault.id) - run.set_up_time).count();
     result.injected[fault.id] = at;
@@ -173,6 +179,7 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
 
     TurnResult& turn = checked.turns[static_cast<std::size_t>(fault.turn)];
     turn.result.injected[fault.id] = at;
+    turn.result.hit_rows.push_back(row);
     if (hits.contains(fault.turn)) turn.hit = hits.at(fault.turn);
   }
   return checked;

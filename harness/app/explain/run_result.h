@@ -53,7 +53,8 @@ struct AppRunResult {
 
   // What the search learns from the run.
   std::vector<Behaviour> behaviours{};
-  std::string hit_row{};  // The request at which its first fault began.
+  /// For each of its faults, the row that it has hit. That is empty if it has hit none.
+  std::vector<std::string> hit_rows{};
   std::vector<ProvokedRow> provoked{};
   bool has_kept_bad_input = false;             // See the function of that name.
   std::vector<Behaviour> premature_commits{};  // For each application at most one.

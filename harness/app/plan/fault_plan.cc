@@ -16,8 +16,6 @@
 namespace faultline::harness {
 namespace {
 
-constexpr std::int64_t random_faults_per_run = 6;  // Swarm testing disables half of these faults.
-constexpr Duration random_fault_length_max = 60s;
 // This is twice as long as a failover and the clients' usual backoff.
 constexpr Duration broker_away_at_first = 60s;
 // A second fault comes this long after the beginning of one that holds the program up.
@@ -113,7 +111,9 @@ class Planner {
   }
 
   FaultPlan make() && {
-    FaultPlan plan{.settings = {}, .categories = {}, .random = random_scenario()};
+    FaultPlan plan{.settings = {},
+                   .categories = {},
+                   .random = random_scenario(setting_, data_moments_, categories_)};
     add_findings_of_baselines();
     for (const FaultCategory category : categories_) add_required(category);
     add_errors_of_servers();
@@ -508,54 +508,6 @@ class Planner {
     add_round(category, others_, Occurrence::middle, 1);
   }
 
-  // Adds a family of random faults modelled on `fault`. If `waits` is set, they wait for the probe
-  // of `fault`. Otherwise they occur at random times.
-  void add_family(Chaos& chaos, FaultCategory category, const FaultSpec& fault, bool waits) const {
-    FaultFamily family{fault, fault.kind};
-    if (family.lasts)
-      family.lasts = {{100ms, std::min(family.lasts->high, random_fault_length_max)}};
-    if (family.latency) family.latency->low = std::min<Duration>(family.latency->low, 100ms);
-    family.restart_after.reset();
-
-    if (!waits) {
-      family.when.clear();
-      family.error.clear();
-      if (family.node == actor) family.node = "clients";
-      if (family.node == subject) family.node = "brokers";
-    }
-
-    std::string name = std::string(info_of(category).name) + (waits ? " " + family.when : "");
-    std::ranges::replace(name, ' ', '-');
-    chaos.families.emplace(name, family);
-  }
-
-  // Returns a scenario with several faults of the same kinds, at random requests or times and with
-  // random lengths. Only short outages are used.
-  Scenario random_scenario() const {
-    Scenario scenario = setting_.fault_free;
-    scenario.swarm = {SwarmGroup::chaos};
-    const Duration until = std::chrono::ceil<std::chrono::seconds>(
-        std::max<Duration>(baseline_.last_output() - baseline_.began, 1s));
-    scenario.chaos.until = until;
-    scenario.duration = until + baseline_.client.timeouts.session + 10s;
-
-    for (const FaultCategory category : categories_) {
-      const auto add_first_form = [&](const Moment& moment, bool waits) {
-        const std::vector<FaultForm> forms = forms_of(category, moment, setting_);
-        if (!forms.empty() && category != FaultCategory::change &&
-            suits_combinations(forms.front().front()))
-          add_family(scenario.chaos, category, forms.front().front(), waits);
-      };
-      for (const Moment& moment : data_moments_) add_first_form(moment, true);
-      add_first_form({cluster().request_kinds().front(), true}, false);
-    }
-
-    const Duration every = until * std::ssize(scenario.chaos.families) / random_faults_per_run;
-    for (auto& [name, family] : scenario.chaos.families)
-      family.every = std::chrono::ceil<std::chrono::seconds>(every);
-    return scenario;
-  }
-
   const FaultSetting& setting_;
   const AppTrace& baseline_;
   const Baseline* const irregular_;
@@ -570,13 +522,6 @@ class Planner {
 };
 
 }  // namespace
-
-bool suits_combinations(const FaultSpec& fault) {
-  using enum FaultKind;
-  return fault.kind != power_loss && fault.kind != missing_topic &&
-         fault.kind != missing_partition && fault.kind != refuse_record &&
-         !changes_input(fault.kind) && fault.release_when.empty();
-}
 
 Scenario FaultPlan::scenario(const PlannedRun& run) const {
   return run.category == FaultCategory::random ? random : scenario_of(run, fault_free());

@@ -10,6 +10,7 @@
 #pragma once
 
 #include "harness/app/plan/matrix.h"
+#include "harness/app/plan/random_faults.h"
 
 namespace faultline::harness {
 
@@ -47,9 +48,5 @@ struct FaultPlan {
 /// plan.
 FaultPlan plan_faults(std::vector<FaultSetting> settings, const Baseline* irregular,
                       std::vector<FaultCategory> categories);
-
-/// Returns false for a fault that is unsafe to combine with others. In combination it could make
-/// even a correct program lose records, leave a group without partitions, or never end.
-bool suits_combinations(const FaultSpec& fault);
 
 }  // namespace faultline::harness

@@ -140,6 +140,7 @@ std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
 void Interceptor::inject(const FaultSpec& fault) {
   if (fault.kind == FaultKind::pause) return await_takeover(fault);
   if (fault.latency) seen.idle_faults.insert(fault.id);
+  shared.rows_hit.try_emplace(fault.id);
 
   // Not each request to a server of --with can be made to fail.
   const RequestKind* target = kind_with_probe(fault.when);
@@ -151,12 +152,20 @@ void Interceptor::inject(const FaultSpec& fault) {
   shared.lasting_errors.emplace_back(&fault, after(run.world.now(), fault.lasts->low));
 }
 
-const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpec&)>& fits) {
-  const auto found =
-      std::ranges::find_if(waiting_faults_, [&](const FaultSpec* fault) { return fits(*fault); });
+const FaultSpec* Interceptor::take_fault(const std::string& row,
+                                         const std::function<bool(const FaultSpec&)>& fits) {
+  const auto takes = [&](const FaultSpec* fault) {
+    // A lasting error is a state of the server, so its row only says when it begins.
+    const bool is_its_row =
+        fault->lasts || fault->request.empty() || row.empty() || fault->request == row;
+    if (!is_its_row || !fits(*fault)) return false;
+    shared.rows_hit[fault->id].insert(row);
+    return true;
+  };
+  const auto found = std::ranges::find_if(waiting_faults_, takes);
   if (found == waiting_faults_.end()) {
     for (const auto& [fault, until] : shared.lasting_errors) {
-      if (run.world.now() < until && !run.is_over() && fits(*fault)) return fault;
+      if (run.world.now() < until && !run.is_over() && takes(fault)) return fault;
     }
     return nullptr;
   }
@@ -169,9 +178,9 @@ const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpe
 }
 
 bool Interceptor::loses_request(const RequestKind& kind, const RequestContext& context) {
-  return take_fault([&](const FaultSpec& fault) {
+  return take_fault(context.row, [&](const FaultSpec& fault) {
            return fault.kind == FaultKind::lost_response && fault.when == kind.before.name &&
-                  (fault.request.empty() ? is_of_queue(kind) : fault.request == context.row);
+                  (!fault.request.empty() || is_of_queue(kind));
          }) != nullptr;
 }
 
@@ -179,9 +188,9 @@ Result<bool> Interceptor::loses_other_response(std::int32_t server_id,
                                                const RequestContext& context) {
   const RequestKind& kind = request_kinds::other_request;
   TRY(reach(kind.after, server_id, context));
-  const FaultSpec* fault = take_fault([&](const FaultSpec& one) {
+  const FaultSpec* fault = take_fault(context.row, [&](const FaultSpec& one) {
     return (one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response) &&
-           kind.has_probe(one.when) && (one.request.empty() || one.request == context.row);
+           kind.has_probe(one.when);
   });
   if (fault != nullptr && fault->latency) TRY(delay(fault->latency->low));
   return fault != nullptr && !fault->latency;

@@ -48,6 +48,8 @@ struct Interception {
   std::vector<std::pair<const FaultSpec*, Time>> lasting_errors{};
   std::map<std::string, std::size_t> held_inputs{};   // By the fault's id. See one_record_form.
   std::map<std::string, std::size_t> write_checks{};  // For each row. See WriteDetector.
+  /// For each fault that waits for a message, by its id: the rows that have taken it.
+  std::map<std::string, std::set<std::string>> rows_hit{};
   std::optional<RefusedInput> refused{};
   Disturbance disturbance{};
 
@@ -105,8 +107,10 @@ class Interceptor {
   void inject(const FaultSpec& fault);
   void cancel_waiting_faults() { waiting_faults_.clear(); }
   /// Removes and returns the first waiting fault that fits, or else a lasting error that fits.
+  /// `row` is that of the request which gets it, or empty if the fault hits the whole connection.
   /// Returns nullptr if there is none.
-  const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
+  const FaultSpec* take_fault(const std::string& row,
+                              const std::function<bool(const FaultSpec&)>& fits);
   /// Returns once how late the error is that take_fault() has just returned.
   Duration take_error_latency() { return std::exchange(error_latency_, {}); }
 

@@ -4,6 +4,7 @@
 #include <cstring>
 #include "base/text.h"
 #include "harness/app/model/applications.h"
+#include "harness/app/protocols/call_faults.h"
 #include "harness/app/protocols/http_reader.h"
 #include "harness/app/protocols/server_link.h"
 #include "harness/app/protocols/sql.h"
@@ -120,14 +121,6 @@ class ServerConnection final : public InterceptedStream {
   // A program that polls more often than this does not sleep between its polls.
   static constexpr Duration poll_interval_min = 2ms;
 
-  /// See WireRequest::Item.
-  struct Item {
-    std::vector<std::size_t> inputs;
-    std::string target;
-
-    bool has(std::size_t input) const { return std::ranges::count(inputs, input) > 0; }
-  };
-
   struct Awaited {
     ServerCall* call = nullptr;  // This is null for request_kinds::other_request.
     std::size_t index = 0;       // Of the call in AppTrace::calls.
@@ -135,7 +128,7 @@ class ServerConnection final : public InterceptedStream {
     std::string key{};  // This member and the next are those of WireRequest.
     bool blocks = false;
     Time since{};
-    std::vector<Item> items{};
+    std::vector<CallFaults::Item> items{};
     bool names_transaction = false;
     bool is_one_way = false;
   };
@@ -183,56 +176,21 @@ class ServerConnection final : public InterceptedStream {
                     has_sql);
   }
 
-  const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
-    return interceptor().take_fault([&](const FaultSpec& fault) {
-      return fault.kind == kind && interceptor().targets_request(fault, *call.kind) &&
-             (fault.form != one_record_form || has_held_input(fault, call));
-    });
-  }
-
-  /// The first call that names an input decides which one the fault holds up.
-  bool has_held_input(const FaultSpec& fault, const ServerCall& call) {
-    if (call.inputs.empty() || call.responded) return false;
-    const auto held = interceptor().shared.held_inputs.try_emplace(fault.id, call.inputs.front());
-    return std::ranges::count(call.inputs, held.first->second) > 0;
-  }
-
   Result<> delay_error() {
     if (error_latency_ == Duration{}) return {};
     return interceptor().delay(std::exchange(error_latency_, {}));
   }
 
   const FaultSpec* take_error(const ServerCall& call) {
-    const FaultSpec* once = take_fault(FaultKind::error_response, call);
+    const FaultSpec* fault = faults_.take_error(call);
     error_latency_ += interceptor().take_error_latency();
-    const FaultSpec* fault = once != nullptr ? once : take_fault(FaultKind::lasting_error, call);
-    if (fault != nullptr) seen_.idle_faults.erase(fault->id);
     return fault;
-  }
-
-  /// Returns whether the call writes the input that this server refuses.
-  bool has_refused_input(const ServerCall& call) {
-    Interception& shared = interceptor().shared;
-    if (call.inputs.empty() || call.kind->purpose != Purpose::write || is_commit(call.kind))
-      return false;
-
-    if (const FaultSpec* fault =
-            shared.disturbance.bad_input ? nullptr : take_fault(FaultKind::refuse_record, call)) {
-      seen_.idle_faults.erase(fault->id);
-      shared.refused = {statement_of(call), call.inputs.front()};
-      shared.disturbance.bad_input = call.inputs.front();
-      shared.disturbance.bad_text = seen_.identity.input_ids().id_of(call.inputs.front()) +
-                                    ", which " + call.server + " refuses";
-      shared.disturbance.affects_key = true;
-    }
-    return shared.refused && shared.refused->statement == statement_of(call) &&
-           std::ranges::count(call.inputs, shared.refused->input) > 0;
   }
 
   void refuse_http(ServerCall& call) {
     constexpr unsigned unprocessable_content = 422;
     constexpr unsigned bad_request = 400;
-    if (has_refused_input(call))
+    if (faults_.is_refused(call))
       return respond_with_error(
           call, server_.kind.protocol == "http" ? unprocessable_content : bad_request);
     if (const FaultSpec* fault = take_error(call)) respond_with_error(call, status_of(*fault));
@@ -240,27 +198,14 @@ class ServerConnection final : public InterceptedStream {
 
   /// A fault for one record hits only its items. `bytes` is the request, and is replaced.
   void refuse_in_store(ServerCall& call, const Awaited& awaited, std::string& bytes) {
-    const bool is_refused = has_refused_input(call);
+    const bool is_refused = faults_.is_refused(call);
     const FaultSpec* fault = is_refused ? nullptr : take_error(call);
     if (!is_refused && fault == nullptr) return;
 
-    std::set<std::size_t> items;
-    if (is_refused || fault->form == one_record_form) {
-      Interception& shared = interceptor().shared;
-      const std::size_t input =
-          is_refused ? shared.refused->input : shared.held_inputs.at(fault->id);
-      for (std::size_t index = 0; index < awaited.items.size(); ++index) {
-        const Item& item = awaited.items[index];
-        if (item.has(input) && is_refused && !shared.refused->target)
-          shared.refused->target = item.target;
-        if (item.has(input) && (!is_refused || item.target == shared.refused->target))
-          items.insert(index);
-      }
-      // Another index takes the record, for example as a dead letter.
-      if (items.empty() && !awaited.items.empty()) return;
-    }
+    const std::optional<std::set<std::size_t>> items = faults_.failing_items(awaited.items, fault);
+    if (!items) return;
 
-    std::string replaced = protocol_->refusing_request(items, is_refused ? "" : fault->error);
+    std::string replaced = protocol_->refusing_request(*items, is_refused ? "" : fault->error);
     is_replaced_ = !replaced.empty();
     if (is_replaced_) bytes = std::move(replaced);
     if (!is_replaced_ && fault != nullptr && is_http(*call.kind))
@@ -277,7 +222,7 @@ class ServerConnection final : public InterceptedStream {
         std::ranges::any_of(awaited_, may_fail_first))
       return;
 
-    std::string_view error = has_refused_input(call) ? sql_errors.back() : "";
+    std::string_view error = faults_.is_refused(call) ? sql_errors.back() : "";
     if (const FaultSpec* fault = error.empty() ? take_error(call) : nullptr)
       error = fault->error.empty() ? sql_errors.front() : fault->error;
     if (error.empty()) return;
@@ -351,10 +296,11 @@ class ServerConnection final : public InterceptedStream {
       if (!call->is_idle) interceptor().shared.last_requests[call->server] = now();
     }
 
-    const ServerCall* call = awaited.call;
+    ServerCall* call = awaited.call;
     const RequestKind& kind = call != nullptr ? *call->kind : request_kinds::other_request;
     const std::string row = interceptor().add_row(
         shape, {&kind, server_.node.name(), request.blocks, request.is_one_way});
+    if (call != nullptr) call->row = row;
     awaited.before = TRY(interceptor().reach(
         kind.before, server_.id,
         call != nullptr ? interceptor().context_of(kind, statement_of(*call), row, call->inputs)
@@ -458,6 +404,7 @@ class ServerConnection final : public InterceptedStream {
       if (pushed.call != nullptr) pushed.call->has_left = true;
       pushed.before.context.row = interceptor().add_row(
           shape_in({.text = response.text}), {&request_kinds::delivery, server_.node.name()});
+      if (pushed.call != nullptr) pushed.call->row = pushed.before.context.row;
       return pushed;
     }
 
@@ -548,10 +495,10 @@ class ServerConnection final : public InterceptedStream {
       seen_.add_moment(call.kind->after, call.server, after);
     }
 
-    const bool is_lost = take_fault(FaultKind::lost_response, call) != nullptr;
+    const bool is_lost = faults_.take(FaultKind::lost_response, call) != nullptr;
     if (is_lost || has_failed) interceptor().note_failure(*call.kind, !is_lost);
     if (is_lost) return break_connection();
-    if (const FaultSpec* fault = take_fault(FaultKind::late_response, call))
+    if (const FaultSpec* fault = faults_.take(FaultKind::late_response, call))
       TRY(interceptor().delay(fault->latency->low));
     if (has_failed && is_last) TRY(interceptor().slow_down_retry());
     if (!call.is_one_way) call.responded = now();
@@ -590,6 +537,7 @@ class ServerConnection final : public InterceptedStream {
 
   // These members change, and exist only in memory.
   ServerLink link_;
+  CallFaults faults_{interceptor()};
   std::deque<Awaited> awaited_;
   WriteDetector detector_{*protocol_, seen_.writing_queries};
   Time last_empty_poll_{};

@@ -94,9 +94,8 @@ bool ServerLink::take_at(std::string_view error, const RequestKind* kind, const 
   if (possible.rows.empty() || !seen.first_part_ended) possible.last = interceptor_.run.world.now();
   possible.rows.insert(row);
 
-  const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
-    const bool is_target = (kind == nullptr || interceptor_.targets_request(one, *kind)) &&
-                           (row.empty() || one.request.empty() || one.request == row);
+  const FaultSpec* fault = interceptor_.take_fault(row, [&](const FaultSpec& one) {
+    const bool is_target = kind == nullptr || interceptor_.targets_request(one, *kind);
     return gives_error(one.kind) && one.error == error && (one.lasts || is_target);
   });
   if (fault != nullptr) taken_[error] = fault;

@@ -65,6 +65,7 @@ class Applications {
   const ProgramNode* instance(const std::string& name) const;
   /// Returns nullptr if no application has reached the probe with this name.
   const Reached* last_reached(std::string_view probe) const;
+  const Interception& interception() const { return context_.interception; }
   Dependencies& dependencies() { return dependencies_; }
   std::optional<RunFailure> failure() const;
   std::vector<TracedApp> traces() const;

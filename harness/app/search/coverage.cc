@@ -30,19 +30,30 @@ PlannedRun provoking(const PlannedRun& parent, const PlannedRun& cell, Duration 
   return run;
 }
 
+/// Returns whether each fault that names a row has hit it. A run may fail before its second fault.
+bool has_hit_its_rows(const PlannedRun& planned, const AppRunResult& result) {
+  if (result.hit_rows.size() != planned.faults.size()) return false;
+  return std::ranges::equal(planned.faults, result.hit_rows,
+                            [](const FaultSpec& fault, const std::string& row) {
+                              return fault.request.empty() || fault.request == row;
+                            });
+}
+
 }  // namespace
 
 void MatrixCoverage::add(const PlannedRun& planned, const AppRunResult& result) {
-  if (planned.faults.empty()) return;
+  if (planned.faults.empty() || result.hit_rows.empty()) return;
 
-  const Cell cell = planned.cell.value_or(cell_of(planned, result.hit_row));
+  const Cell cell = planned.cell.value_or(cell_of(planned, result.hit_rows.front()));
   const auto row = std::ranges::find(plan_.matrix, cell.row, &MatrixRow::name);
   State state = State::passed;
   if (!planned.cell && row != plan_.matrix.end() && row->needs_last_request)
     state = State::overwritten;
+  // A damaged record may be dropped, so its loss in a handler would not have shown.
+  if (planned.faults.front().kind == FaultKind::bad_record) state = State::inconclusive;
   if (result.has_failed()) state = State::failed;
   if (result.outcome == AppOutcome::inconclusive) state = State::inconclusive;
-  if (has_missed(planned, result)) state = State::not_reached;
+  if (has_missed(planned, result) || !has_hit_its_rows(planned, result)) state = State::not_reached;
   states_[cell] = std::max(states_[cell], state);
 
   for (const ProvokedRow& one : result.provoked) {

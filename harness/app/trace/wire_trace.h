@@ -84,6 +84,7 @@ struct ServerCall {
   /// A bulk request can succeed although some of its items have failed. These are their inputs.
   std::vector<std::size_t> failed_inputs{};
   std::string item_error{};  // That of the first such item.
+  std::string row{};         // Its key in WireTrace::rows.
 
   /// Returns whether the call may write output.
   bool is_write() const {

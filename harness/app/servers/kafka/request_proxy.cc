@@ -267,8 +267,9 @@ class RequestProxy::Connection final : public InterceptedStream {
     const Slice sent =
         asked->refusal ? stand_in_for(asked->header) : without_long_poll(frame, *asked);
     const std::int32_t correlation_id = asked->header.correlation_id;
+    const std::string row = asked->context.row;
     if (wants_response) asked_.insert_or_assign(correlation_id, *std::move(asked));
-    return send(sent, api);
+    return send(sent, api, row);
   }
 
   // The broker's clock does not jump with the program's, so a Fetch that waits there would expire.
@@ -294,7 +295,7 @@ class RequestProxy::Connection final : public InterceptedStream {
         return protocol::ErrorCode::not_leader_or_follower;
     }
 
-    const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
+    const FaultSpec* fault = interceptor().take_fault(asked.context.row, [&](const FaultSpec& one) {
       return targets_request(interceptor(), one, exchange.api) &&
              error_for(one, exchange, false) != nullptr &&
              !(one.latency && (exchange.acks == 0 || has_first_batch(exchange, wire_)));
@@ -304,8 +305,8 @@ class RequestProxy::Connection final : public InterceptedStream {
                             : std::optional(error_for(*fault, exchange, false)->code);
   }
 
-  Result<> send(const Slice& frame, ApiKey api) {
-    const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
+  Result<> send(const Slice& frame, ApiKey api, const std::string& row) {
+    const FaultSpec* fault = interceptor().take_fault(row, [&](const FaultSpec& one) {
       return one.kind == FaultKind::half_sent_request && targets_request(interceptor(), one, api);
     });
     if (fault == nullptr) return write_all(inner(), frame.bytes(), no_deadline);
@@ -412,7 +413,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     TRY(reach(probes_of(exchange.api)->after, asked));
     if (probes_of(exchange.api)->purpose != Purpose::other)
       interceptor().note_transfer(*probes_of(exchange.api), topics_of(exchange));
-    const FaultSpec* fault = interceptor().take_fault([&](const FaultSpec& one) {
+    const FaultSpec* fault = interceptor().take_fault(asked.context.row, [&](const FaultSpec& one) {
       const bool fits_any =
           one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
       return targets_request(interceptor(), one, exchange.api) &&

@@ -83,10 +83,10 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: many keys of one command are sampled, and
 }
 
 TEST_CASE_METHOD(SmallMatrix, "matrix: a cell counts only if a mistake could have shown in it") {
-  AppRunResult result{.hit_row = post, .injected = {{"kill", 1}}};
+  AppRunResult result{.hit_rows = {post}, .injected = {{"kill", 1}}};
   CHECK(state_after(result) == CellState::passed);
 
-  SECTION("another request") { result.hit_row = "pay-0: POST /other"; }
+  SECTION("another request") { result.hit_rows = {"pay-0: POST /other"}; }
   SECTION("no fault") { result.injected.clear(); }
   SECTION("no verdict") { result.outcome = AppOutcome::inconclusive; }
   SECTION("later input") { program.guarantee = checkers::Guarantee::last_value; }
@@ -101,13 +101,25 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets a kill on each si
                          .server = "pay-0",
                          .probes = {"before HTTP write", "after HTTP write"},
                          .delay = Duration(100s).count()};
-  coverage.add(made.runs.front(), {.provoked = {undo}, .injected = {{"kill", 1}}});
+  coverage.add(made.runs.front(),
+               {.hit_rows = {post}, .provoked = {undo}, .injected = {{"kill", 1}}});
 
   const std::vector<PlannedRun> runs = coverage.provoked_runs();
   REQUIRE(runs.size() == 2);
   CHECK(runs[0].faults.front() == made.runs.front().faults.front());
   CHECK((runs[1].faults.back().request == undo.name && runs[1].duration() > 100s));
   CHECK(coverage.matrix().rows.back().phase == "provoked");
+
+  const auto state_of_kill = [&] { return coverage.matrix().rows.back().cells.front().state; };
+  AppRunResult result{.hit_rows = {post, undo.name}, .injected = {{"a", 1}, {"b", 2}}};
+  PlannedRun run = runs[0];
+  SECTION("a failure before the kill says nothing about it") {
+    result = {.severity = RunResult::Outcome::safety, .hit_rows = {post, ""}};
+  }
+  SECTION("another request has taken the fault") { result.hit_rows.back() = post; }
+  SECTION("a damaged record may be lost") { run.faults.front().kind = FaultKind::bad_record; }
+  coverage.add(run, result);
+  CHECK(state_of_kill() < CellState::passed);
 }
 
 TEST_CASE_METHOD(SmallMatrix, "matrix: a kind that applies only to idle requests is required") {
