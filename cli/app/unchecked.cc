@@ -80,11 +80,16 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
                      count_text(missed, "required run"), harness::listed(kinds))});
 
   if (search.required_left == 0) return;
-  const bool is_limited = !search.worst && !search.is_interrupted();
+  std::string advice =
+      search.worst || search.is_interrupted() ? "" : ". Omit --budget and --runs to make them all";
+  // A failure that the user cannot fix, as in a library, must not hide the other ones.
+  for (const harness::KindResult& kind : search.kinds) {
+    if (kind.failures > 0 && kind.is_chosen && kind.required < search.required)
+      advice = ". --skip-faults " + kind.name + " looks for other failures";
+  }
   rows.push_back(
       {"not run", fmt::format("the search ended before {} of its {}{}", search.required_left,
-                              count_text(search.required, "required run"),
-                              is_limited ? ". Omit --budget and --runs to make them all" : "")});
+                              count_text(search.required, "required run"), advice)});
 }
 
 }  // namespace

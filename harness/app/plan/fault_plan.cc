@@ -9,6 +9,7 @@
 #include "harness/app/plan/file_kills.h"
 #include "harness/app/plan/input_runs.h"
 #include "harness/app/plan/occurrences.h"
+#include "harness/app/plan/reconnect_runs.h"
 #include "harness/app/plan/server_errors.h"
 #include "harness/app/plan/timing_runs.h"
 #include "harness/faults/topology.h"
@@ -124,6 +125,7 @@ class Planner {
     if (setting_.program.guarantee != checkers::Guarantee::at_least_once) await_late_surplus(plan);
     plan.matrix = matrix_of(setting_, categories_);
     const std::vector<PlannedRun> other_cells = require_cells(plan.matrix, setting_, plan.runs);
+    std::ranges::move(reconnect_runs(plan.matrix, baseline_), std::back_inserter(plan.runs));
     plan.required = plan.runs.size();
 
     take_turns(plan.runs, rare_, true);

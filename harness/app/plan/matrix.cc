@@ -308,6 +308,9 @@ std::vector<PlannedRun> require_cells(std::span<const MatrixRow> rows, const Fau
                               run.wait <= required_wait_max && left[*run.category] > 0 &&
                               (met.insert(*run.category).second || is_new_outage);
       if (is_telling) --left[*run.category];
+      // The start cannot be part of a batch, and its other requests still get a broken connection.
+      if (is_telling && is_outage(*run.category) && row.phase == RowPhase::start_up)
+        left[*run.category] = 0;
       (is_telling ? required : others).push_back(run);
     }
   }

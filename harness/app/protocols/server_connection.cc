@@ -301,6 +301,7 @@ class ServerConnection final : public InterceptedStream {
     const std::string row = interceptor().add_row(
         shape, {&kind, server_.node.name(), request.blocks, request.is_one_way});
     if (call != nullptr) call->row = row;
+    if (call == nullptr && !has_response_) seen_.rows.at(row).opens_connections = true;
     awaited.before = TRY(interceptor().reach(
         kind.before, server_.id,
         call != nullptr ? interceptor().context_of(kind, statement_of(*call), row, call->inputs)
@@ -370,6 +371,7 @@ class ServerConnection final : public InterceptedStream {
   Result<std::size_t> read_from_server(MutableBytes buffer) {
     Result<std::size_t> count = await_response(buffer);
     if (!count || *count == 0) return count;
+    has_response_ = bytes_sent_ > 0;
 
     TRY(delay_error());
     if (watcher_ != nullptr) TRY(watcher_->await_input());
@@ -542,6 +544,7 @@ class ServerConnection final : public InterceptedStream {
   WriteDetector detector_{*protocol_, seen_.writing_queries};
   Time last_empty_poll_{};
   std::size_t bytes_sent_ = 0;
+  bool has_response_ = false;
   bool has_ended_ = false;             // No further response can arrive.
   std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;

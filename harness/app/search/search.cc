@@ -27,8 +27,15 @@ constexpr double status_seconds = 0.25;
 /// Returns how many runs the search makes if none fails.
 std::uint64_t runs_wanted(const FaultPlan& plan, const AppSearchOptions& options) {
   if (plan.is_empty()) return 0;
+  // The required pairs at cells take the place of further runs, as the provoked ones do later.
+  const auto pairs =
+      static_cast<std::uint64_t>(std::ranges::count_if(plan.runs, [](const PlannedRun& run) {
+        return run.cell && run.category == FaultCategory::pairs;
+      }));
   if (!options.runs && !options.budget)
-    return plan.required + (options.in_real_time ? 0 : default_further_runs);
+    return plan.required + (options.in_real_time
+                                ? 0
+                                : default_further_runs - std::min(pairs, default_further_runs));
 
   // The plan also has runs without faults, which repeat what a baseline has shown.
   std::uint64_t needed = std::min<std::uint64_t>(options.runs.value_or(UINT64_MAX), UINT64_MAX / 2);

@@ -24,6 +24,7 @@ struct RequestRow {
   std::vector<Time> after{};
   /// Only a longer baseline has the request, when its program has been idle for this long.
   std::optional<Duration> idle_time{};
+  bool opens_connections = false;  // It is sent on a new connection before any response has come.
 
   const std::vector<Time>& times(bool is_after) const { return is_after ? after : before; }
   const std::vector<Time>& times() const { return times(before.empty()); }

@@ -129,6 +129,16 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a kind that applies only to idle requests
   CHECK(made.required == 1);
 }
 
+TEST_CASE_METHOD(SmallMatrix, "matrix: a connection that breaks at a wait breaks again") {
+  add_row("pay-0: POP", request_kinds::delivery);
+  add_row("pay-0: HELLO", request_kinds::other_request);
+  baseline.rows["pay-0: HELLO"].opens_connections = true;
+  const FaultPlan made = plan();
+  const std::vector<FaultSpec>& faults = made.runs.at(made.required - 1).faults;
+  REQUIRE(faults.size() == 2);
+  CHECK((faults[0].request == "pay-0: POP" && faults[1].request == "pay-0: HELLO"));
+}
+
 TEST_CASE("matrix: shards add their cells up") {
   const auto shard = [](CellState before, CellState after) {
     return reports::FaultMatrix{{{"a", "work", 0, {{"kill", "0", before}, {"kill", "1", after}}}}};
