@@ -79,6 +79,22 @@ struct RecordHistory {
   std::uint32_t first_difference = 0;
 };
 
+/// One arrow of a sequence diagram, or a note if `to` is empty.
+struct SequenceStep {
+  Duration at{};
+  std::string from;
+  std::string to;
+  std::string label;      // "INSERT orders"
+  std::string content{};  // The request with its values.
+  std::string problem{};  // "no response". It is empty if all went as usual.
+};
+
+/// The steps of one entity, such as an order, through all services and servers.
+struct Sequence {
+  std::string title;
+  std::vector<SequenceStep> steps{};
+};
+
 struct StackFrame {
   std::string file;
   std::uint32_t line = 0;
@@ -98,6 +114,7 @@ struct Explanation {
   std::vector<Cause> chain;  // The causes in chronological order. The last entry is the violation.
   std::string fix;           // The usual fix, if the failure looks like a known mistake.
   std::optional<RecordHistory> history;
+  std::vector<Sequence> sequences;  // The entity that breaks a check, and one that does not.
   std::optional<StackTrace> stack;
   std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.
   Odds whole;  // The failure rate of the complete scenario, under fresh random streams.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <sstream>
 #include <utility>
 
@@ -150,6 +151,21 @@ std::string history_text(const Explanation& explanation) {
   return text;
 }
 
+std::string sequences_text(const Explanation& explanation) {
+  constexpr std::size_t steps_max = 30;
+  std::string text;
+  for (const auto& [title, steps] : explanation.sequences) {
+    text += "\n" + title + ":\n";
+    for (const SequenceStep& step : std::span(steps).first(std::min(steps.size(), steps_max)))
+      text += fmt::format("  {:>8.3f} s  {:<28}  {}{}\n",
+                          std::chrono::duration<double>(step.at).count(),
+                          step.to.empty() ? step.from : step.from + " -> " + step.to, step.label,
+                          step.problem.empty() ? "" : "  <- " + step.problem);
+    if (steps.size() > steps_max) text += "  The report has further steps.\n";
+  }
+  return text;
+}
+
 // The frames of libraries are only in the report.
 std::string stack_text(const Explanation& explanation) {
   constexpr std::size_t frames_max = 4;
@@ -196,7 +212,8 @@ std::string frame_text(const StackFrame& frame) {
 }
 
 std::string causes_text(const Explanation& explanation, std::size_t lines_max) {
-  return links_text(explanation.chain, lines_max) + history_text(explanation);
+  return links_text(explanation.chain, lines_max) + history_text(explanation) +
+         sequences_text(explanation);
 }
 
 std::string stack_and_fix_text(const Explanation& explanation) {

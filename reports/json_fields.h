@@ -75,5 +75,7 @@ struct JsonFields {
 struct RecordHistory;
 /// Both a report and the record of a run have a history.
 void list_fields(const JsonFields& field, RecordHistory& it);
+struct Sequence;
+void list_fields(const JsonFields& field, Sequence& it);
 
 }  // namespace faultline::reports

@@ -21,6 +21,7 @@
 #include "harness/app/model/applications.h"
 #include "harness/app/plan/control_runs.h"
 #include "harness/app/plan/retarget.h"
+#include "harness/app/search/less_load.h"
 #include "harness/app/system.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
@@ -39,8 +40,19 @@ constexpr Duration app_shrinking_time = 10s;
 // Each fault of a batch that the shrinker tries to leave out costs a whole run.
 constexpr Duration batch_shrinking_time = 2min;
 
+bool is_default(harness::FaultCategory kind, const harness::Scenario& scenario) {
+  using enum harness::FaultCategory;
+  // Another order rightly gives other output, so only a check gives a verdict.
+  if (kind == late_request) return has_checks(scenario);
+  // A check need not hold for a record that is damaged or refused, or with a further instance.
+  const auto writes = [](const harness::Program& one) { return !one.writes.empty(); };
+  return (kind != bad_record && kind != refusal && kind != change) || !has_checks(scenario) ||
+         std::ranges::any_of(programs_of(scenario), writes);
+}
+
 /// Returns the fault kinds that the options select. Combinations are left out.
-Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& options) {
+Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& options,
+                                                              const harness::Scenario& scenario) {
   std::vector<std::string_view> known;
   std::vector<harness::FaultCategory> categories;
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
@@ -48,7 +60,7 @@ Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& 
     known.push_back(kind.name);
     const bool is_implied = kind.category == harness::FaultCategory::repeat
                                 ? options.idempotent
-                                : options.faults.empty();
+                                : options.faults.empty() && is_default(kind.category, scenario);
     if ((is_implied || std::ranges::count(options.faults, kind.name) > 0) &&
         std::ranges::count(options.skipped_faults, kind.name) == 0)
       categories.push_back(kind.category);
@@ -137,7 +149,7 @@ class AppTest {
     if (result_.search.worst)
       save_verdict_early(options_.ci, "app", test_cases_of(result_), seconds());
     print_verdict(text_file(), result_);
-    if (result_.search.worst) explain(*result_.search.worst);
+    if (result_.search.worst) explain(with_least_load(*result_.search.worst));
 
     keep_files();
     result_.stale_reports = stale_reports();
@@ -177,9 +189,9 @@ class AppTest {
   }
 
   harness::BaselineCheck search() {
-    std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_));
     const harness::Shard shard = TRY(shard_of(options_));
     const harness::Scenario fault_free = TRY(fault_free_scenario(options_));
+    std::vector<harness::FaultCategory> categories = TRY(chosen_categories(options_, fault_free));
     harness::keep_public(options_.exec_prefix + std::filesystem::absolute(options_.out).string());
     harness::mask_secrets_of(fault_free);
     if (!options_.shard.empty()) result_.identity = identity_of(options_, fault_free, categories);
@@ -204,9 +216,12 @@ class AppTest {
       return one.trace.moments.empty();
     };
     if (std::ranges::all_of(prepared->baselines, sends_nothing))
-      return BaselineFailure(BaselineFailure::Kind::tested_nothing,
-                             "the program sent no request to Kafka; point it at "
-                             "$KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
+      return BaselineFailure(
+          BaselineFailure::Kind::tested_nothing,
+          has_checks(fault_free) || !has_brokers(fault_free)
+              ? "no program sent a request to a server or to another service, so no fault applies"
+              : "the program sent no request to Kafka; point it at "
+                "$KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
 
     interruption_.emplace();
     const harness::AppSearchOptions how = search_options();
@@ -301,6 +316,9 @@ class AppTest {
     if (failure.kind == duplicates_records)
       return fail_without_faults(options_.guarantee + " is broken",
                                  harness::program_rules::duplicated, failure.text);
+    if (failure.kind == breaks_check)
+      return fail_without_faults("a check failed", harness::program_rules::check_failed,
+                                 failure.text);
     if (failure.kind == crashed && is_failure(result_.program, harness::Warning::crash))
       return fail_without_faults("failed", harness::program_rules::crashed, failure.text);
 
@@ -334,6 +352,23 @@ class AppTest {
     const reports::TestCase only{"without faults", "", reports::TestCase::Status::failure,
                                  std::string(rule), text};
     return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), ExitCode::safety_violated);
+  }
+
+  harness::FailedRun with_least_load(const harness::FailedRun& failed) {
+    const std::int64_t clients = result_.prepared->baselines.front().trace.system->clients_started;
+    const std::int64_t load =
+        clients > 0 ? clients : static_cast<std::int64_t>(result_.prepared->input_size());
+    const auto deadline = std::chrono::steady_clock::now() + 2 * app_shrinking_time;
+    const std::optional<harness::FailedRun> smaller = with_less_load(
+        failed, load, harness::real_runner(),
+        [&] { return interruption_->requested() || std::chrono::steady_clock::now() > deadline; });
+    if (!smaller) return failed;
+
+    result_.finding = smaller->result.findings.front();
+    print_now(fmt::format("\nIt also fails with {} of the {} {}:\n",
+                          *system_owner(smaller->scenario)->input_limit, load,
+                          clients > 0 ? "clients" : "requests"));
+    return *smaller;
   }
 
   // Shrinks the failed run and writes its report. Runs in real time are not reproducible, so

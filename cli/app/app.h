@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cli/common/ci_output.h"
+#include "harness/app/project/system_tables.h"
 #include "harness/programs/program.h"
 #include "reports/exit_code.h"
 
@@ -17,6 +18,10 @@ namespace faultline::cli {
 struct AppOptions {
   std::string program;  // The name by which Faultline itself was invoked.
   harness::Program tested;
+  /// Without a command of its own, `tested` has the keys at the top of the file, and joins one of
+  /// these.
+  std::vector<harness::ServiceTable> services;
+  std::string test_commands;  // A folder.
   // Each of these arguments is one channel, or several with commas.
   std::vector<std::string> reads;
   std::vector<std::string> writes;

@@ -59,7 +59,9 @@ std::string summary_of(const AppResult& result) {
 
   if (search.is_interrupted() && search.is_cut_short) text += ", then interrupted";
   const std::size_t untried = untried_kinds(search).size();
-  return "no failure in " + text +
+  const bool has_suspicion = std::ranges::any_of(
+      search.doubts, [](const auto& doubt) { return doubt.first.starts_with("a failure "); });
+  return (has_suspicion ? "an unconfirmed failure in " : "no failure in ") + text +
          (untried == 0 ? "" : fmt::format("; {} of fault not tried", count_text(untried, "kind")));
 }
 
@@ -78,6 +80,7 @@ std::string failure_text(const KindResult& kind) {
     impact = {std::string(name_of(warning->warning))};
   if (rule == harness::program_rules::stalled) impact = {"stalls"};
   if (rule == harness::program_rules::assertion_failed) impact = {"an assertion"};
+  if (rule == harness::program_rules::check_failed) impact = {"a check"};
   if (exit_code_of(run) == ExitCode::internal) impact = {"no verdict"};
   return fmt::format("{} (fails in {})", fmt::join(impact, ", "), count_text(kind.failures, "run"));
 }
@@ -123,7 +126,16 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
 
 std::string baseline_result(const AppResult& result) {
   std::vector<std::string> parts;
+  const harness::SystemTrace& system = *result.prepared->baselines.front().trace.system;
+  if (system.has_checks) {
+    using Request = harness::ClientRequest;
+    parts.push_back(fmt::format(
+        "{} of {} confirmed",
+        std::ranges::count(system.requests, Request::Outcome::confirmed, &Request::outcome),
+        count_text(system.requests.size(), "request")));
+  }
   for (const auto& [trace, expectation] : result.prepared->baselines) {
+    if (system.has_checks && expectation.program.writes.empty()) continue;
     std::string& text = parts.emplace_back();
     if (result.prepared->baselines.size() > 1) text += expectation.program.name + " ";
     if (!trace.input.empty()) text += fmt::format("{} in, ", trace.input.size());
@@ -199,10 +211,14 @@ std::string settle_text(const AppResult& result) {
   }
 
   const Duration rounded = std::chrono::round<std::chrono::seconds>(longest);
-  return fmt::format(
-      "{} on the program's clock for missing records{} (--settle)",
-      rounded % 1h == Duration{} ? fmt::format("{} h", rounded / 1h) : harness::in_seconds(rounded),
-      awaits_surplus ? ", and in one run of each kind for extra ones" : "");
+  const std::string time =
+      rounded % 1h == Duration{} ? fmt::format("{} h", rounded / 1h) : harness::in_seconds(rounded);
+  if (result.prepared->baselines.front().trace.system->has_checks)
+    return fmt::format(
+        "up to {} on the services' clocks for a check to hold (--settle); all of that time in {}",
+        time, count_text(result.search.settled_runs, "run"));
+  return fmt::format("{} on the program's clock for missing records{} (--settle)", time,
+                     awaits_surplus ? ", and in one run of each kind for extra ones" : "");
 }
 
 /// Says whether a longer search is worth its time.
@@ -233,6 +249,13 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
           {"dead letters", "an input that reaches '" + output.item + "' is expected nowhere else"});
   }
   const AppSearch& search = result.search;
+  for (const auto& [name, counts] : search.checks) {
+    const auto& [runs, skipped] = counts;
+    items.push_back(
+        {"checks",
+         fmt::format("'{}' ran {}{}", name, count_text(runs, "time"),
+                     skipped > 0 ? ", and was skipped " + count_text(skipped, "time") : "")});
+  }
   std::vector<std::string> excuses;
   for (const auto& [excuse, count] : search.excuses)
     excuses.push_back(fmt::format("{} {}", count, excuse));
@@ -453,7 +476,12 @@ void print_ending(std::FILE* to, const AppResult& result) {
                result.kept_files == 0 ? ": no path of --keep existed at the end of a run" : "");
 
   if (result.failure) {
-    const std::vector<std::string>& passed = result.program.pass_environment;
+    std::vector<std::string> passed;
+    for (const harness::Baseline& baseline : result.prepared->baselines) {
+      for (const std::string& name : baseline.expectation.program.pass_environment) {
+        if (std::ranges::count(passed, name) == 0) passed.push_back(name);
+      }
+    }
     const std::string prefix = passed.empty() ? "" : result.options.exec_prefix;
     const std::string condition =
         passed.empty() || !prefix.empty()
@@ -516,6 +544,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   if (search.is_deterministic) json["deterministic"] = *search.is_deterministic;
   if (search.baseline.runs > 0) json["faults"]["none"] = row_json(search.baseline);
   for (const KindResult& kind : search.kinds) json["faults"][kind.name] = row_json(kind);
+  for (const auto& [name, counts] : search.checks)
+    json["checks"][name] = {{"runs", counts.first}, {"skipped", counts.second}};
   json["matrix"] = matrix_json(search.matrix);
   if (!search.worst) return json;
 
@@ -529,6 +559,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                      {"fix", finding.fix},
                      {"application", subject_of(result).name},
                      {"first_in_run", search.first_failed_run}};
+  if (!finding.check.empty()) json["failure"]["check"] = finding.check;
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
   const reports::Explanation& explanation = result.failure->explanation;
@@ -537,6 +568,13 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                                   {"baseline", history->baseline},
                                   {"run", history->run},
                                   {"first_difference", history->first_difference}};
+  for (const auto& [title, steps] : explanation.sequences) {
+    nlohmann::ordered_json& sequence = json["failure"]["sequences"].emplace_back();
+    sequence["title"] = title;
+    for (const reports::SequenceStep& step : steps)
+      sequence["steps"].push_back(
+          {{"from", step.from}, {"to", step.to}, {"label", step.label}, {"problem", step.problem}});
+  }
   if (const std::optional<reports::StackTrace>& stack = explanation.stack) {
     std::vector<std::string> frames;
     for (const reports::StackFrame& frame : stack->frames) {

@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "broker/metadata/topic_name.h"
+#include "cli/app/services.h"
 #include "harness/app/system.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/secret_mask.h"
@@ -95,6 +96,8 @@ Result<harness::Program> tested_program(const AppOptions& options) {
   if (options.input_time_ns) program.input_time = Duration(*options.input_time_ns);
   if (options.settle_ns) program.settle = Duration(*options.settle_ns);
 
+  if (!options.test_commands.empty()) TRY(add_test_commands(options.test_commands, program.system));
+
   const auto is_https = [](const std::string& server) { return server.starts_with("https:"); };
   if (!program.tls_ca.empty() || std::ranges::any_of(options.with, is_https)) program.tls = true;
 
@@ -160,8 +163,14 @@ Result<std::vector<harness::Program>> programs_named(const std::string& argument
                                                      harness::Program& tested) {
   std::vector<harness::Program> programs;
   if (!argument.ends_with(".toml")) {
-    for (const std::string_view word : servers_in(argument))
-      hide_password(word, programs.emplace_back(TRY(harness::preset_for(word))), tested);
+    for (const std::string_view word : servers_in(argument)) {
+      // The brokers are no program. With an address, a test keeps them beside a queue server.
+      if (word == "kafka") {
+        tested.broker_addresses.emplace_back("kafka:9092");
+      } else {
+        hide_password(word, programs.emplace_back(TRY(harness::preset_for(word))), tested);
+      }
+    }
     return programs;
   }
 
@@ -260,12 +269,18 @@ void fit_to_queues(harness::Scenario& scenario) {
 }
 
 /// Returns the command-line option that supplied the scenario value at `path`.
-std::string option_at(const std::string& path, const std::vector<harness::Program>& programs) {
+std::string option_at(const std::string& path, const std::vector<harness::Program>& programs,
+                      const AppOptions& options) {
   std::string key = path.substr(path.find('.') + 1);
   if (key == "responses") return "--respond";
-  for (std::size_t index = 1; index < programs.size(); ++index) {
-    if (path.starts_with(harness::item_path("program", index)))
-      return "--with " + programs[index].name + ": " + key;
+  for (std::size_t index = 0; index < programs.size(); ++index) {
+    if (!path.starts_with(harness::item_path("program", index))) continue;
+    const auto table =
+        std::ranges::find(options.services, programs[index].name, &harness::ServiceTable::name);
+    if (table != options.services.end() &&
+        (index > 0 || key == "command" || key == "name" || table->keys.find(key) != nullptr))
+      return table->place + "." + key;
+    if (index > 0) return "--with " + programs[index].name + ": " + key;
   }
 
   if (key == "count") return "--instances";
@@ -291,13 +306,14 @@ Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
 
   spec.programs.push_back(TRY(tested_program(options)));
   TRY(add_other_programs(options, spec.programs));
+  TRY(add_services(options, spec.programs));
   TRY(add_topics(options, spec));
   fit_to_queues(scenario);
 
   const std::vector<harness::Problem> problems = harness::problems_of(scenario);
   if (problems.empty()) return scenario;
-  return Error(Errc::invalid_argument,
-               option_at(problems.front().path, spec.programs) + ": " + problems.front().message);
+  return Error(Errc::invalid_argument, option_at(problems.front().path, spec.programs, options) +
+                                           ": " + problems.front().message);
 }
 
 }  // namespace faultline::cli

@@ -83,12 +83,27 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
   add_value("--enqueue", tested.enqueue, "COMMAND",
             "For a task queue: a command that enqueues a task for each line of its stdin");
   add_value("--records", tested.records, "N",
-            "The number of records to generate; default: 120, or 30 for an sh: input")
+            "The number of records to generate; default: 120; 40 with checks; 30 for sh:")
       ->check(CLI::Range(1, 100'000));
   add_value("--input-time", options.input_time_ns, "TIME",
             "Spread the input over this time; 0s writes it before the application starts;\n"
             "default: before, during and after the faults")
       ->transform(as_nanoseconds());
+  add_value("--concurrency", tested.concurrency, "N", "Send this many requests of --reads at once")
+      ->check(CLI::Range(1, 64))
+      ->capture_default_str();
+  add_value("--keys", tested.keys, "N",
+            "The number of values that the records share as {{key}} and {{other_key}}")
+      ->check(CLI::Range(1, 10'000))
+      ->capture_default_str();
+  add_value("--retries", tested.retries, "N",
+            "Repeat a request whose outcome is unknown up to N times, as your callers do")
+      ->check(CLI::Range(0, 20))
+      ->capture_default_str();
+  add_repeated("--prepare", tested.system.prepare, "COMMAND",
+               "Run in each run when the services are ready, before the input and without faults");
+  add_value("--test-commands", options.test_commands, "DIR",
+            "Take the clients and the checks from a folder of Antithesis's test commands");
   add_value("--partitions", options.partitions, "N", "The number of partitions of each topic")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
@@ -98,7 +113,7 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
       "Start a dependency: postgres, mariadb, redis, rabbitmq, nats, s3, opensearch, mongodb,\n"
       "schema-registry or zookeeper; the URL that your application uses "
       "(postgres://shop@db/shop);\n"
-      "a mock HTTP server (http://payments:8080); or a FILE.toml with other programs. Can be "
+      "a mock HTTP server (http://payments:8080); or a FILE.toml with other servers. Can be "
       "repeated");
   add_repeated("--setup", tested.setup, "STEP",
                "Run once before the test: FILE.sql, SUBJECT.avsc, SERVER:STATEMENT or a command");
@@ -133,9 +148,10 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
     if (!kind.is_combination()) kinds += fmt::format("\n  {:<17}{}", kind.name, kind.what);
   }
-  add_list(
-      "--faults", options.faults, "KIND",
-      "Faults to inject, separated by commas (default: all but repeat). Possible values:" + kinds);
+  add_list("--faults", options.faults, "KIND",
+           "Faults to inject, separated by commas (default: all but repeat;\nlate-request only "
+           "with checks). Possible values:" +
+               kinds);
   add_list("--skip-faults", options.skipped_faults, "KIND",
            "Faults to leave out, separated by commas");
   sub->add_flag("--idempotent", options.idempotent,
@@ -183,7 +199,8 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
               {"--reads", "--writes", "--dead-letter", "--guarantee", "--ordered", "--fail-on",
                "--id", "--ignore", "--confirms", "--settle"});
   set_heading(*sub, "Test data",
-              {"--input", "--input-template", "--enqueue", "--records", "--input-time"});
+              {"--input", "--input-template", "--enqueue", "--records", "--input-time",
+               "--concurrency", "--keys", "--retries", "--prepare", "--test-commands"});
   set_heading(
       *sub, "Dependencies and environment",
       {"--with", "--setup", "--respond", "--broker-address", "--tls", "--tls-ca", "--login",
@@ -244,6 +261,10 @@ Result<> apply_settings(const harness::ProjectTest& test, CLI::App& sub, AppOpti
   }
 
   if (options.tested.command.empty()) options.tested.command = test.command;
+  options.services = test.services;
+  options.tested.system.clients = test.system.clients;
+  options.tested.system.checks = test.system.checks;
+  options.places.insert(test.places.begin(), test.places.end());
   for (const auto& [name, value] : test.environment) options.tested.environment[name] = {value};
   for (const auto& [name, value] : test.secrets) {
     if (std::ranges::count(options.environment, name) == 0)
@@ -292,7 +313,8 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       "which `faultline init` writes.\n"
       "Your application can reach the brokers at $KAFKA_BOOTSTRAP_SERVERS, localhost:9092 or "
       "kafka:9092.\n"
-      "Guides: docs/applications/quick-start.md, and beside it options.md and troubleshooting.md.\n"
+      "Guides: docs/applications/quick-start.md, and beside it systems.md, options.md and "
+      "troubleshooting.md.\n"
       "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the "
       "program cannot be tested,\n"
       "3 it stalls, 5 internal error, 6 incomplete or inconclusive, 130 interrupted with no "

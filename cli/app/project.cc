@@ -53,14 +53,20 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return pointers;
 }
 
-ExitCode execute_with_variables(const fs::path& folder, AppOptions& options) {
+ExitCode execute_with_variables(const fs::path& folder, const harness::ProjectTest& test,
+                                AppOptions& options) {
   // The scenario also has the variables for the passwords of servers.
-  const Result<harness::Scenario> scenario = fault_free_scenario(options);
+  AppOptions of_test = options;
+  if (!options.services.empty()) of_test.tested.command = test.command;
+  const Result<harness::Scenario> scenario = fault_free_scenario(of_test);
   if (!scenario) return refuse_project(options.with_place(scenario.error().detail), options);
 
   harness::Variables variables = shell_variables();
-  for (const auto& [name, value] : spec_of(*scenario).programs.front().passed_values)
-    variables[harness::variable_for_replay(name)] = value;
+  for (const harness::Program& program : spec_of(*scenario).programs) {
+    for (const auto& [name, value] : program.passed_values)
+      variables[options.services.empty() ? harness::variable_for_replay(name)
+                                         : variable_for_replay(program, name)] = value;
+  }
   std::vector<std::string> assignments;
   for (const auto& [name, value] : variables) assignments.push_back(name + "=" + value);
 
@@ -120,11 +126,11 @@ ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& n
   options.exec_prefix = exec_prefix_for(name, choice, options);
   if (const Result<> applied = choice.apply(*test); !applied)
     return refuse_project(applied.error().detail, options);
-  if (options.tested.command.empty())
+  if (options.tested.command.empty() && options.services.empty())
     return refuse_project(R"(the test has no command; add command = ["python3", "app.py"])",
                           options);
 
-  if (choice.executes) return execute_with_variables(typed_in, options);
+  if (choice.executes) return execute_with_variables(typed_in, *test, options);
 
   if (options.writes.empty())
     options.places.try_emplace("--writes", fmt::format("{}: `writes`", harness::project_file_name));

@@ -97,18 +97,22 @@ std::string hash_of_files(const harness::Scenario& fault_free, const Checkout& c
 
   for (const harness::Program& program : spec_of(fault_free).programs) {
     const std::filesystem::path folder = program.directory;
-    add(folder / program.input, /*may_be_built=*/false);
+    add(std::filesystem::path(program.test_folder()) / program.input, /*may_be_built=*/false);
 
     std::vector<std::string> words = program.command;
     words.insert(words.end(), program.setup.begin(), program.setup.end());
     words.push_back(program.enqueue);
+    std::ranges::move(commands_in(program.system), std::back_inserter(words));
     for (const std::string& word : words) {
       // A file may also be a part of a word, as in --config=app.ini or in the script of `sh -c`.
       const std::string text = checkout.portable(word);
       std::vector<std::string_view> names = list_items(text, " =:;'\"");
       if (names.size() > 1) names.emplace_back(text);
       for (const std::string_view name : names) {
-        if (!name.starts_with('/')) add(folder / name, /*may_be_built=*/true);
+        if (name.starts_with('/')) continue;
+        add(folder / name, /*may_be_built=*/true);
+        if (!program.test_directory.empty())
+          add(std::filesystem::path(program.test_directory) / name, /*may_be_built=*/true);
       }
     }
   }

@@ -121,6 +121,15 @@ std::vector<reports::Row> unchecked_in(const AppResult& result) {
          fmt::format(
              "a bad record among others of its batch, because the input has fewer than {} records",
              records_for_batches)});
+  const harness::SystemTrace& system = *result.prepared->baselines.front().trace.system;
+  if (system.clients_stopped > 0)
+    rows.push_back({"stopped", harness::counted(system.clients_stopped, "client") +
+                                   " did not end within 2 minutes in the baseline. A client that "
+                                   "ends makes each run faster"});
+  for (const std::string& request : system.unserved)
+    rows.push_back(
+        {"not tested",
+         "whether '" + request + "' works after the faults, because it fails without them too"});
   add_of_search(result.search, rows);
   for (const std::string& message : unmet_assertions(result))
     rows.push_back({"not reached",

@@ -108,6 +108,7 @@ class ApplicationExplainer final : public Explainer {
     const FindingEvidence evidence = evidence_of(finding, result);
     violation.fix = evidence.fix;
     violation.history = evidence.history;
+    violation.sequences = evidence.sequences;
     violation.decisive = evidence.decisive;
     return violation;
   }

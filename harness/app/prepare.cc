@@ -10,6 +10,7 @@
 #include "harness/app/check/controls.h"
 #include "harness/app/dependencies/setup.h"
 #include "harness/app/deployment.h"
+#include "harness/app/explain/failed_check.h"
 #include "harness/app/model/applications.h"
 #include "harness/app/plan/control_runs.h"
 #include "harness/app/plan/fault_plan.h"
@@ -75,6 +76,10 @@ OrFailure<Traces> run_baseline(const Scenario& fault_free, const RunSetting& set
   RunOptions options;
   options.on_built = [&](sim::World& world, Deployment&) {
     if (clock_step == Duration{}) return;
+    if (system_owner(fault_free) != nullptr) {
+      for (const char* node : {client_node, check_node})
+        world.step_wall_clock(world.node_named(node), clock_step);
+    }
     for (const Program& program : programs_of(fault_free)) {
       for (const std::string& name : program.nodes())
         world.step_wall_clock(world.node_named(name), clock_step);
@@ -96,12 +101,14 @@ OrFailure<Traces> run_baseline(const Scenario& fault_free, const RunSetting& set
   TRY(check_each(setting, [&](std::size_t index) {
     return check_finished(traces[index], setting.expectations[index]);
   }));
+  TRY(check_commands(*traces.front().system));
   const auto shows_something = [](const AppTrace& one) {
-    return !one.output.empty() || !one.assertions.empty();
+    return !one.output.empty() || !one.assertions.empty() || one.system->has_checks;
   };
   if (std::ranges::any_of(traces, shows_something)) return traces;
   return Error(Errc::invalid_argument,
-               "--writes is required, unless the program makes assertions with the Antithesis SDK");
+               "--writes is required, unless the program makes assertions with the Antithesis SDK, "
+               "or the test has a [check]");
 }
 
 /// Returns `setting`, changed so that a later baseline ends when it has the output of `traces`.
@@ -190,6 +197,15 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
   const RunSetting draft = drafted_from(setting, first);
   Traces second = TRY(run_baseline(fault_free, draft));
 
+  // The search repeats the second run for a report, which is not possible for the first.
+  for (const auto& [name, result] : first.front().system->checks) {
+    if (!result.violations.empty() && !second.front().system->has_violation())
+      return BaselineFailure(BaselineFailure::Kind::breaks_check,
+                             "in one of two runs without any fault, " +
+                                 violation_text(name, *first.front().system) +
+                                 ". The two differ only in their timing, date and random numbers");
+  }
+
   std::vector<Baseline> baselines;
   TRY(check_each(setting, [&](std::size_t index) -> BaselineCheck {
     const Program& program = setting.expectations[index].program;
@@ -203,7 +219,8 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
     TRY(agreed);
 
     Expectation expectation = expect_again(draft.expectations[index], second[index]);
-    if (program.guarantee != checkers::Guarantee::last_value && program.confirms.empty())
+    if (program.guarantee != checkers::Guarantee::last_value && program.confirms.empty() &&
+        !program.writes.empty())
       expectation.filtered = inputs_without_output(second[index]);
     add_idle_rows(first[index], second[index]);
     baselines.push_back({second[index], std::move(expectation)});
@@ -254,8 +271,10 @@ OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free, const OnStat
 
   // A program may rely on the values of a sequence, as when its input names account 1. Then both
   // runs get the usual values, and the database alone says which columns are generated.
-  setting.advances_sequences = std::ranges::any_of(
-      programs_of(fault_free), [](const Program& one) { return !one.advance_sequences.empty(); });
+  setting.advances_sequences = system_owner(fault_free) == nullptr &&
+                               std::ranges::any_of(programs_of(fault_free), [](const Program& one) {
+                                 return !one.advance_sequences.empty();
+                               });
   bool has_other_behaviour = false;
   OrFailure<std::vector<Baseline>> baselines =
       compare_two_runs(fault_free, setting, has_other_behaviour);
@@ -404,6 +423,7 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
     program.settle_always = program.coalesce_timers = program.share_restarts = false;
     program.input_until.reset();
     program.input_waits.reset();
+    program.input_limit.reset();
     program.spare = 0;
     program.keeps_refused = false;
   }

@@ -129,6 +129,8 @@ void check_timing(const std::string& path, const FaultParameters& fault, FaultKi
     problems.add(path + ".node", "a pause until a takeover needs node = \"actor\", and no delay");
 
   const RequestKind* request = kind_with_probe(fault.when);
+  if (kind == FaultKind::late_request && request != nullptr && request->before.name != fault.when)
+    problems.add(path + ".when", "expected the moment before a request");
   const bool is_before_write = request != nullptr && request->purpose == Purpose::write &&
                                request->before.name == fault.when;
   if ((awaits_takeover || (gives_error(kind) && fault.latency)) && !is_before_write)
@@ -172,11 +174,16 @@ class ProgramChecker {
     if (!program_.built_in.empty()) check_kind("built_in", program_.built_in, true);
     check_addresses("addresses", program_.addresses);
     check_addresses("broker_addresses", program_.broker_addresses);
+    for (const std::string& host : program_.hosts)
+      require(
+          host.find(':') == std::string::npos && host != "localhost" && parse_url("tcp://" + host),
+          "hosts", "expected a host name without a port, got '" + host + "'");
     for (const auto& [name, value] : program_.exports) check_template("exports", value.text);
     if (program_.role() == Role::server) return check_server();
 
     check_application();
     check_identity();
+    check_system();
     for (const IoChannel& item : program_.reads) check_channel("reads", item);
     for (const IoChannel& item : program_.writes) check_channel("writes", item);
     for (const IoChannel& item : program_.dead_letter) check_channel("dead_letter", item);
@@ -269,6 +276,58 @@ class ProgramChecker {
         program_.guarantee == checkers::Guarantee::last_value || !program_.confirms.empty();
     require(program_.dead_letter.empty() || !has_other_promise, "dead_letter",
             "this cannot be combined with last-value or confirmations");
+  }
+
+  void check_system() {
+    const auto is_request = [this](const IoChannel& item) {
+      return !takes_messages(scenario_, item);
+    };
+    const bool has_requests = std::ranges::any_of(program_.reads, is_request);
+    require(has_requests || program_.concurrency == 1, "concurrency",
+            "this needs requests in `reads`. A client has `count`");
+    require(has_requests || program_.retries == 0, "retries",
+            "this needs requests in `reads`. A client repeats its own requests");
+    require(program_.writes.empty() || !has_clients(scenario_), "writes",
+            "the output of a client's failed request cannot be told from a lost one. Use `reads` "
+            "in place of `client`, or a check");
+    require(!program_.input_limit || program_.writes.empty(), "input_limit",
+            "the baseline's output needs all the input");
+
+    const SystemKeys& keys = program_.system;
+    if (keys == SystemKeys()) return;
+    require(
+        system_owner(scenario_) == &program_, "check",
+        "`prepare`, `client` and `check` belong to the whole test; state them once, at its top");
+    require(!program_.real_time, "real_time", "real time offers no `prepare`, `client` or `check`");
+    require(program_.input_time != Duration{}, "input_time",
+            "the input follows the start of the services");
+    require(has_input(scenario_, program_), keys.checks.empty() ? "prepare" : "check",
+            "the test has no input; add `client` or `reads`");
+    require(keys.clients.empty() || has_checks(scenario_), "client",
+            "nothing would be verified; add a [check]");
+    for (const ClientCommand& client : keys.clients)
+      require(!client.command.empty() && !client.command.front().empty(), "client",
+              "expected a command");
+    for (const Check& check : keys.checks) {
+      require(!check.name.empty() && std::ranges::count(keys.checks, check.name, &Check::name) == 1,
+              "check", "each check needs a name of its own");
+      check_query(check);
+    }
+  }
+
+  void check_query(const Check& check) {
+    const IoChannel& query = check.query;
+    const std::string name = "'" + check.name + "': ";
+    if (query.text.empty() || (!query.is_command() && query.kind != IoChannel::Kind::server))
+      return require(false, "check", name + "expected SERVER:QUERY, SERVICE:COMMAND or sh:COMMAND");
+
+    std::vector<std::string_view> known{"sh"};
+    for (const Program& other : all_) {
+      if (other.role() == Role::client || (!other.query.empty() && !check.by_status))
+        known.push_back(other.name);
+    }
+    require(std::ranges::count(known, query.prefix) > 0, "check",
+            name + unknown_word("database or service", query.prefix, known));
   }
 
   void check_channel(std::string_view key, const IoChannel& channel) {

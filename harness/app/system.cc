@@ -112,8 +112,8 @@ std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sa
   for (const Program& program : programs_of(sampled)) {
     if (program.role() == Role::server) words.push_back("with " + program.name);
     if (program.role() == Role::client)
-      words.insert(words.end(), {fmt::format("{}", fmt::join(program.command, " ")),
-                                 std::string(name_of(program.guarantee))});
+      words.push_back(fmt::format("{}", fmt::join(program.command, " ")));
+    if (!program.writes.empty()) words.emplace_back(name_of(program.guarantee));
   }
 
   std::ranges::move(cluster_.settings_in_words(sampled), std::back_inserter(words));

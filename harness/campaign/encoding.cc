@@ -48,6 +48,7 @@ void list_fields(const JsonFields& field, Violation& it) {
   field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
       "witness", it.witness)("spans", it.spans);
   field("interests", it.interests)("fix", it.fix)("history", it.history)("decisive", it.decisive);
+  field("sequences", it.sequences);
 }
 
 void list_fields(const JsonFields& field, RunRecord& it) {

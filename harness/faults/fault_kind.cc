@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // The rows are in the order of FaultKind.
-constexpr std::array<FaultInfo, 61> table{{
+constexpr std::array<FaultInfo, 62> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -278,6 +278,10 @@ constexpr std::array<FaultInfo, 61> table{{
     {.kind = FaultKind::refuse_record,
      .name = "refuse_record",
      .what = "a database or mock server refuses each write of one input, for the rest of the run"},
+    {.kind = FaultKind::late_request,
+     .name = "late_request",
+     .what = "one request of a program arrives late, even if the program has given it up",
+     .latency = span(1s, 65s)},
     {.kind = FaultKind::bad_record,
      .name = "bad_record",
      .what = "a record in the next burst of a program's input is followed by a damaged copy"},

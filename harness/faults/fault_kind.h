@@ -80,6 +80,7 @@ enum class FaultKind : std::uint8_t {
   unresolved_names,
   lasting_error,
   refuse_record,
+  late_request,
   // These faults change a program's input or its instances.
   bad_record,
   repeat_record,

@@ -72,6 +72,8 @@ std::string verb_of(const FaultSpec& fault) {
       return "was given " +
              (fault.error.empty() ? "a retriable error" : spoken_error(fault.error)) +
              (fault.latency ? " with a delay of " + in_seconds(fault.latency->low) : "");
+    case FaultKind::late_request:
+      return "had a request delayed by " + in_seconds(fault.latency->low);
     case FaultKind::half_sent_request:
       return "had half of a request delayed by " + in_seconds(fault.latency->low);
     case FaultKind::throttle:

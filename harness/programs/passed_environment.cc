@@ -39,9 +39,16 @@ std::string variable_for_replay(const std::string& name) {
   return name == "PATH" ? "FAULTLINE_APP_PATH" : name;
 }
 
+std::string variable_for_replay(const Program& program, const std::string& name) {
+  std::string variable = "FAULTLINE_OF_" + program.name + "_" + name;
+  std::ranges::replace(variable, '-', '_');
+  return variable;
+}
+
 std::optional<std::string> passed_value(const Program& program, const std::string& name) {
   if (program.passed_values.contains(name)) return program.passed_values.at(name);
-  for (const std::string& variable : {variable_for_replay(name), name}) {
+  for (const std::string& variable :
+       {variable_for_replay(program, name), variable_for_replay(name), name}) {
     if (const char* value = sim::process::inherited_value(variable)) return value;
   }
   return std::nullopt;
@@ -67,6 +74,9 @@ std::vector<std::string> inherited_passed_variables(std::span<const Program> pro
   std::vector<std::string> variables;
   for (const Program& program : programs) {
     for (const std::string& name : passed_names(program)) {
+      if (const std::string own = variable_for_replay(program, name);
+          sim::process::inherited_value(own) != nullptr)
+        variables.push_back(own);
       const char* inherited = sim::process::inherited_value(variable_for_replay(name));
       if (inherited != nullptr && passed_value(program, name) == inherited)
         variables.push_back(variable_for_replay(name));

@@ -22,6 +22,8 @@ inline constexpr const char* login_variable = "FAULTLINE_LOGIN";
 /// Returns the variable that carries the value to a replay. That is `name` itself, except for PATH,
 /// with which Faultline finds the servers.
 std::string variable_for_replay(const std::string& name);
+/// The same for one program, because the services of a system may have different values.
+std::string variable_for_replay(const Program& program, const std::string& name);
 
 std::optional<std::string> passed_value(const Program& program, const std::string& name);
 

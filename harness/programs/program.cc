@@ -80,6 +80,7 @@ void describe(Fields& fields, Program& program) {
   fields.add("protocol", program.protocol, fixed);
   fields.add("built_in", program.built_in, fixed);
   fields.add("addresses", program.addresses, fixed);
+  fields.add("hosts", program.hosts, fixed);
   fields.add("exports", program.exports, fixed);
   fields.add("query", program.query, fixed);
   fields.add("query_header", program.query_header, fixed);
@@ -109,6 +110,10 @@ void describe(Fields& fields, Program& program) {
   fields.add("input_template", program.input_template, fixed);
   fields.add("enqueue", program.enqueue, fixed);
   fields.add("records", program.records, {.min = 1, .max = 100'000, .fixed = true});
+  fields.add("keys", program.keys, {.min = 1, .max = 10'000, .fixed = true});
+  fields.add("concurrency", program.concurrency, {.min = 1, .max = 64, .fixed = true});
+  fields.add("retries", program.retries, {.min = 0, .max = 20, .fixed = true});
+  fields.add("input_limit", program.input_limit, {.min = 1, .fixed = true});
   fields.add("input_time", program.input_time, fixed);
   fields.add("input_until", program.input_until, fixed);
   fields.add("input_waits", program.input_waits, fixed);
@@ -122,6 +127,10 @@ void describe(Fields& fields, Program& program) {
   fields.add("spare", program.spare, {.min = 0, .max = 16, .fixed = true});
   fields.add("real_time", program.real_time, fixed);
   fields.add("suspect", program.suspect, fixed);
+  fields.add("test_directory", program.test_directory, fixed);
+  fields.add("prepare", program.system.prepare, fixed);
+  fields.add("client", program.system.clients, fixed);
+  fields.add("check", program.system.checks, fixed);
 }
 
 void read_value(const Source& source, Program& program) {
@@ -190,6 +199,8 @@ ExternalProgram external_program(const Program& program) {
     }
   }
 
+  for (const std::string& command : commands_in(program.system)) text += "\nbeside " + command;
+  if (!program.test_directory.empty()) text += "\nthose in " + shell_quote(program.test_directory);
   if (!program.enqueue.empty()) text += "\nafter the command " + program.enqueue;
   if (!program.input_template.empty()) text += "\nwith the input " + program.input_template;
   if (!program.input.empty())

@@ -12,6 +12,7 @@
 #include "checkers/output_guarantee.h"
 #include "harness/programs/channel.h"
 #include "harness/programs/program_spec.h"
+#include "harness/programs/system_keys.h"
 
 namespace faultline::harness {
 
@@ -50,6 +51,7 @@ struct ServiceKeys {
   std::string built_in;  // Names a server that is a part of Faultline, and needs no command.
   /// Each HOST:PORT is routed to `ready.port`, or to PORT itself if `ready.port` is unset.
   std::vector<std::string> addresses;
+  std::vector<std::string> hosts;  // Further names of its nodes, for all ports.
   Named<ConfigText> exports;  // The other programs get these variables. The values are templates.
   std::string query;  // This shell script runs the query "$1", and prints a row on each line.
   /// The query's first output line holds the column names, separated by tabs.
@@ -75,6 +77,10 @@ struct ApplicationKeys {
   std::string tls_ca;  // The path at which the program finds the certificate of the TLS authority.
   bool login = false;  // The brokers accept the login in $FAULTLINE_LOGIN.
 
+  SystemKeys system;
+  /// The folder of the set-up, the input, the clients and the checks, if it is not `directory`.
+  std::string test_directory;
+
   Channels reads;
   Channels writes;
   Channels dead_letter;  // An input that arrives here is not expected in `writes`.
@@ -98,6 +104,11 @@ struct ApplicationKeys {
   std::string enqueue;
   /// The number of records to generate for each item of `reads`.
   std::optional<std::int64_t> records;
+  std::int64_t keys = 4;         // The number of values of {{key}}.
+  std::int64_t concurrency = 1;  // So many requests of `reads` are in progress at once.
+  std::int64_t retries = 0;      // A request with an unknown outcome is repeated so often.
+  /// Only so many records are sent, and so many clients started. The baselines have them all.
+  std::optional<std::int64_t> input_limit;
   /// The period over which the input arrives. With 0s, all input exists before the program starts.
   /// By default, the schedule depends on the program's timers and the faults
   /// (app/trace/input_schedule.h).
@@ -139,6 +150,9 @@ struct Program : ProgramSpec, ServiceKeys, ApplicationKeys {
   }
   /// Returns: "NAME-0", "NAME-1" and so on. The spare instances come last.
   NodeNames nodes() const;
+  const std::string& test_folder() const {
+    return test_directory.empty() ? directory : test_directory;
+  }
   bool is_mock_server() const { return built_in == "http"; }
   /// Returns `writes`, followed by any additional items of `dead_letter`.
   Channels outputs() const;

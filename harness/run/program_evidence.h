@@ -26,6 +26,7 @@ struct FindingEvidence {
   /// The first error that the baseline does not have, as an index into RunResult::operations.
   std::optional<std::uint32_t> first_error;
   std::string fix;
+  std::vector<reports::Sequence> sequences{};
 };
 
 struct PrintedLine {

@@ -135,6 +135,7 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
   explanation.rule = signature.rule;
   explanation.fix = violation.fix;
   explanation.history = violation.history;
+  explanation.sequences = violation.sequences;
   explanation.chain = causal_chain(record.events, violation);
   if (budget <= Duration{}) return explanation;
 

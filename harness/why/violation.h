@@ -43,6 +43,7 @@ struct Violation {
   // The system under test may set the following fields.
   std::string fix{};  // The usual fix, if the finding looks like a known mistake.
   std::optional<reports::RecordHistory> history{};
+  std::vector<reports::Sequence> sequences{};
   std::optional<DecisiveRequest> decisive{};
   /// The offset of the affected item. The chain follows the steps of that item.
   std::optional<std::int64_t> offset{};

@@ -13,6 +13,7 @@
 #include "reports/html/markup.h"
 #include "reports/html/matrix_table.h"
 #include "reports/html/picture.h"
+#include "reports/html/sequence_diagram.h"
 #include "reports/html/transcript.h"
 
 namespace faultline::reports {
@@ -201,6 +202,7 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"command", shown(summary.command)},
        {"subject", summary.explanation.history ? shown(summary.explanation.history->subject) : ""},
        {"history", history_html(summary.explanation)},
+       {"sequences", sequences_html(summary.explanation.sequences)},
        {"stack", stack_html(summary.explanation)},
        {"changes", output_changes_html(diagram)},
        {"transcript", transcript_html(diagram, chain)},

@@ -22,7 +22,8 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
   std::string told = chain.empty() ? "" : chain.back().text;
   // A finding about a program has the form "IMPACT: it ...". Only the impact goes into the
   // headline.
-  if (rule.checker == "program") told.resize(std::min(told.size(), told.find(": it ")));
+  if (rule.checker == "program")
+    told.resize(std::min({told.size(), told.find(": it "), told.find(": in the flow of ")}));
   // The rule's promise says nothing about the user's property, so its name is the better headline.
   if (finding.anomaly == checkers::anomaly::property_violated && told.size() > max_headline_bytes)
     told.resize(std::min(told.size(), told.find(": ")));

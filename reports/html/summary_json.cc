@@ -41,6 +41,13 @@ void list_fields(const JsonFields& field, RecordHistory& it) {
   field("subject", it.subject)("baseline", it.baseline)("run", it.run);
   field("first_difference", it.first_difference);
 }
+void list_fields(const JsonFields& field, SequenceStep& it) {
+  field("at_ns", it.at)("from", it.from)("to", it.to)("label", it.label);
+  field("content", it.content)("problem", it.problem);
+}
+void list_fields(const JsonFields& field, Sequence& it) {
+  field("title", it.title)("steps", it.steps);
+}
 void list_fields(const JsonFields& field, StackFrame& it) {
   field("file", it.file)("line", it.line)("function", it.function)("source", it.source);
   field("is_own", it.is_own);
@@ -53,6 +60,7 @@ void list_fields(const JsonFields& field, Explanation& it) {
                                                                                   it.decided);
   field("whole", it.whole)("runs", it.runs)("complete", it.complete)("fix", it.fix);
   field("history", it.history)("stack", it.stack);
+  if (field.reading || !it.sequences.empty()) field("sequences", it.sequences);
 }
 void list_fields(const JsonFields& field, Summary& it) {
   field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)(

@@ -36,6 +36,10 @@ class SupervisedMachine final : public Machine, private Inspector {
     return container_->take_file(name, bytes_max);
   }
 
+  Result<> put_file(const std::string& name, std::string_view content) override {
+    return container_->put_file(name, content);
+  }
+
   Result<std::size_t> copy_out(const std::string& path, const std::string& target,
                                std::uint64_t bytes_max) override {
     return copy_from_container(*container_, path, target, bytes_max);

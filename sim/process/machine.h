@@ -145,6 +145,11 @@ class Machine {
     return {};
   }
 
+  /// Replaces a file in `shared_directory`. Errors: unsupported in real time; io_error.
+  virtual Result<> put_file(const std::string& /*name*/, std::string_view /*content*/) {
+    return Error(Errc::unsupported, "in real time the program has the machine's own files");
+  }
+
   /// Copies the file or the directory `path` out of the machine, to `target`. A relative path
   /// starts at the program's directory, and its last part may have wildcards. Symbolic links are
   /// left out. Returns: the number of files. Errors: too_large, beyond `bytes_max`; io_error.

@@ -27,6 +27,11 @@ class Confirms(InFolder):
     def test_redis_must_have_replied(self):
         self.check("redis")
 
+    def test_an_idempotent_script_needs_no_second_copy(self):
+        options = ("--with", "redis", "--writes", "redis:out", "--confirms", "confirmed")
+        options += ("--faults", "kill", "--runs", 3, "--settle", "1m")
+        self.app(NO_FAILURE, *options, "--", PYTHON, SCRIPT, "redis", "once")
+
     @unittest.skipUnless("nats" in FOLDERS, "this build has no NATS")
     def test_jetstream_must_have_acknowledged_to_an_endless_producer(self):
         self.check("nats", "endless")

@@ -3,6 +3,7 @@ queue_producer.py SERVER [WORD...]
 
 faulty    it does not wait for the server
 endless   it never stops
+once      a script keeps Redis from getting a payment twice
 """
 
 import itertools
@@ -12,6 +13,8 @@ import sys
 import time
 
 IS_FAULTY = "faulty" in sys.argv
+PUSH_ONCE = """
+if redis.call('sadd', KEYS[1], ARGV[1]) == 1 then redis.call('rpush', KEYS[2], ARGV[1]) end"""
 
 
 def to_redis(bodies):
@@ -19,7 +22,10 @@ def to_redis(bodies):
 
     pipeline = redis.Redis("redis").pipeline(transaction=False)
     for body in bodies:
-        pipeline.rpush("out", body)
+        if "once" in sys.argv:
+            pipeline.eval(PUSH_ONCE, 2, "seen", "out", body)
+        else:
+            pipeline.rpush("out", body)
         if IS_FAULTY:
             yield body
         pipeline.execute()

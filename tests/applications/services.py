@@ -78,9 +78,8 @@ SERVICES = {
     ),
     "chain": Service(
         (
-            *POSTGRES,
-            "--with",
-            "pricing.toml",
+            "--file",
+            "faultline.toml",
             "--name",
             "ledger",
             "--reads",

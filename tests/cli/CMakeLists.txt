@@ -72,11 +72,13 @@ set_tests_properties(app_program PROPERTIES RESOURCE_LOCK port_9092)
 program_test(shortcuts_sample applications/shortcuts_program.py
   -k number_of_jobs -k hide_a_stall -k two_faults -k killed_after -k only_a_program)
 program_test(matrix_sample applications/matrix_program.py -k blocking_wait -k error_handler)
+program_test(systems_sample applications/systems_program.py Quick)
+slow_test(app_systems applications/systems_program.py Slow)
 slow_test(app_matrix applications/matrix_program.py)
 slow_test(app_shortcuts applications/shortcuts_program.py)
 program_test(timing_sample applications/timing_program.py Quick)
 slow_test(app_timing applications/timing_program.py Slow)
-program_test(generated_sample applications/generated_program.py kafka:4 nats:2)
+program_test(generated_sample applications/generated_program.py kafka:2 nats:2)
 set_tests_properties(generated_sample PROPERTIES SKIP_RETURN_CODE 77)
 
 program_test(services_sample applications/services_program.py

@@ -3,6 +3,7 @@
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
 #include "harness/app/protocols/debugger_wire.h"
+#include "harness/app/protocols/http2_holder.h"
 #include "harness/app/protocols/wire_protocol.h"
 #include "harness/app/queues/queue_log.h"
 #include "harness/app/records/comparison.h"
@@ -64,6 +65,22 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     (void)wire->read_from_program(start + halves[1]);
     (void)wire->is_suspended();
   }
+
+  const std::unique_ptr<harness::WireProtocol> http2 =
+      harness::kind_speaking("http")->make_wire(false);
+  (void)http2->read_requests(std::string(harness::http2_preface) + halves[0]);
+  (void)http2->read_responses(halves[1]);
+  harness::Http2Holder holder;
+  (void)holder.to_server(halves[0]);
+  holder.hold(1);
+  (void)holder.to_server(halves[1]);
+  (void)holder.release();
+  (void)holder.to_program(text);
+
+  harness::SystemTrace system;
+  add_printed_operation(system, "client-0", text, {});
+  (void)history_lines(system);
+  (void)with_request_ids(halves[0], system);
 
   harness::SecretMask mask;
   mask.add_secret(halves[0].substr(0, 100));

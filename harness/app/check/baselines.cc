@@ -61,6 +61,7 @@ Expectation expect_again(Expectation before, const AppTrace& baseline) {
   next.identity = baseline.identity;
   next.limits = wait_limits_for(program, &baseline);
   next.skip_step_max = baseline.skipped.step_max;
+  if (next.system == nullptr) next.system = baseline.system;
   if (!next.state_files) next.state_files = state_files_in(baseline);
 
   next.knowledge = Expectation::Knowledge::records;

@@ -1,5 +1,6 @@
 #include "harness/app/check/mismatch.h"
 
+#include <re2/re2.h>
 #include <algorithm>
 #include "base/check.h"
 #include "base/text.h"
@@ -15,14 +16,32 @@ using Kind = Mismatch::Kind;
 // An input with more unexpected records than this is matched with one of the first.
 constexpr std::size_t candidates_max = 16;
 
-/// A record is expected once for each process that has confirmed it. A confirmation does not name a
-/// topic.
+/// Returns whether an earlier process has written the record to a server, and this one has not had
+/// it published again. An idempotent producer confirms such a record, and rightly adds no copy.
+bool was_known_to(std::size_t start, const std::string& id, const AppTrace& trace) {
+  const RE2 word(R"((^|\W))" + RE2::QuoteMeta(id) + R"((\W|$))", RE2::Latin1);
+  bool was_written = false;
+  for (const ServerCall& call : trace.calls) {
+    const std::string& text = call.data.empty() ? call.text : call.data;
+    if (!call.is_write() || text.find(id) == std::string::npos || !RE2::PartialMatch(text, word))
+      continue;
+    const bool is_duplicate = call.has_taken_effect && !call.has_changed_data;
+    if (call.start == start && call.kind == &request_kinds::publish && !is_duplicate) return false;
+    was_written = was_written || (call.start < start && call.has_left);
+  }
+  return was_written;
+}
+
+/// A record is expected once for each process that has confirmed it, because a restarted producer
+/// would otherwise hide its loss. A confirmation does not name a topic.
 std::vector<OutputRecord> confirmed_records(const AppTrace& trace, const Expectation& expectation) {
   std::map<std::string_view, const OutputRecord*> known;
   for (const OutputRecord& record : expectation.records) known.emplace(record.id, &record);
 
   std::vector<OutputRecord> required;
+  std::set<std::string_view> ids;
   for (const auto& [start, id] : trace.confirmed) {
+    if (!ids.insert(id).second && was_known_to(start, id, trace)) continue;
     const auto found = known.find(id);
     required.push_back(found == known.end()
                            ? OutputRecord{/*topic=*/"", /*key=*/"", id, id}

@@ -158,6 +158,9 @@ WaitLimits wait_limits_for(const Program& program, const AppTrace* baseline) {
 std::optional<Pending> pending(const AppTrace& trace, const Expectation& expectation,
                                bool has_all_output, Time now) {
   if (trace.has_finished) return std::nullopt;
+  // The wait for the checks covers an application that has no output to compare.
+  const bool is_only_checked = trace.system->has_checks && expectation.program.writes.empty();
+  if (is_only_checked && expectation.program.reads.empty()) return std::nullopt;
   if (expectation.is_lasting_producer())
     return pending_producer(trace, expectation, has_all_output, now);
 
@@ -172,6 +175,11 @@ std::optional<Pending> pending(const AppTrace& trace, const Expectation& expecta
   if (!trace.input_ended)
     return Pending{Reason::input_unprocessed,
                    has_input_waiting(trace, expectation) ? stalled_at : no_deadline};
+
+  if (is_only_checked)
+    return has_consumed_input(trace, expectation)
+               ? std::nullopt
+               : std::optional(Pending{Reason::input_unprocessed, stalled_at});
 
   // A producer has no input to consume. If it exits in the baseline, it must exit now too.
   const bool is_unfinished =

@@ -125,7 +125,7 @@ std::string work_left_in(const AppTrace& seen, const Expectation& expectation) {
   std::set<std::string_view> queues;
   for (const FedRecord& record : seen.input) queues.insert(record.receipt.queue);
   const InputProgress& progress = seen.progress;
-  if (progress.acknowledged != seen.output.size() ||
+  if (expectation.program.writes.empty() || progress.acknowledged != seen.output.size() ||
       progress.queued - progress.acknowledged <= queues.size())
     return {};
   return fmt::format(
@@ -320,7 +320,8 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   const bool is_empty = has_written_nothing(program, seen);
   const bool fails_requests =
       !seen.requests.last_failure.empty() &&
-      (seen.requests.is_waiting || seen.requests.refused.size() == seen.input.size());
+      (seen.requests.is_waiting ||
+       (seen.requests.refused.size() == seen.input.size() && !seen.system->has_checks));
   const std::string work_left = work_left_in(seen, expectation);
   const std::string interference = interference_in(seen);
   const std::string obstacles = interference + obstacles_in(seen);
@@ -337,7 +338,13 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   const bool lacks_commits =
       !seen.has_finished && !seen.progress.is_acknowledged() && !seen.commits.empty();
   const bool is_incomplete = is_empty || fails_requests || lacks_commits || !work_left.empty();
-  if (!crashes.empty() && (is_incomplete || program.writes.empty())) {
+  // A service may exit until those that it needs have started.
+  const bool has_crashed_at_work =
+      !seen.system->has_checks || std::ranges::any_of(seen.starts, [&](const ProgramStart& start) {
+        return start.has_crashed() &&
+               (start.ended >= seen.system->began || &start == &seen.starts.back());
+      });
+  if (!crashes.empty() && (is_incomplete || (program.writes.empty() && has_crashed_at_work))) {
     const bool got_plain_input =
         is_empty && program.input.empty() && program.input_template.empty() && !seen.input.empty();
     if (!obstacles.empty())
@@ -384,6 +391,31 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   return BaselineFailure(
       Reason::cannot_test,
       fmt::format("in the fault-free baseline, the program {}.{}", work_left, details));
+}
+
+BaselineCheck check_commands(const SystemTrace& seen) {
+  const std::string where = "in the fault-free baseline, ";
+  for (const std::string& failure : {seen.prepare_failure, seen.client_failure}) {
+    if (!failure.empty()) return BaselineFailure(Reason::cannot_test, where + failure);
+  }
+  for (const auto& [name, result] : seen.checks) {
+    if (!result.failure.empty())
+      return BaselineFailure(
+          Reason::cannot_test,
+          fmt::format("{}the check '{}' could not run: it {}", where, name, result.failure));
+  }
+  if (!seen.has_checks || seen.has_confirmed_request()) return {};
+
+  const auto failed = std::ranges::find_if(seen.requests, [](const ClientRequest& one) {
+    return one.outcome != ClientRequest::Outcome::confirmed;
+  });
+  std::string example;
+  if (failed != seen.requests.end())
+    example = fmt::format(". {} got {} {}", quoted_bytes(failed->text),
+                          failed->status.empty() ? "no confirmation" : failed->status,
+                          one_line(failed->response, 200));
+  return BaselineFailure(Reason::tested_nothing,
+                         where + "no request of a client succeeded" + example);
 }
 
 BaselineCheck check_identities(const Program& program, const AppTrace& seen) {

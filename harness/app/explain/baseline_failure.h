@@ -15,6 +15,7 @@ struct BaselineFailure {
     tested_nothing,
     loses_records,
     duplicates_records,
+    breaks_check,
     possible_race
   };
 
@@ -49,6 +50,8 @@ using BaselineCheck = Result<void, BaselineFailure>;
 /// Checks that the program has done its work, and has read all its input. `expectation` is the one
 /// that the run was made with.
 BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectation);
+/// Checks that the commands of a system have run, and have tested something.
+BaselineCheck check_commands(const SystemTrace& seen);
 /// Checks that `id` and `confirms` fit the output.
 BaselineCheck check_identities(const Program& program, const AppTrace& seen);
 /// Checks that two baselines agree. Requires: their comparisons have been chosen.

@@ -101,7 +101,8 @@ class CallSteps {
 
     const std::size_t first = steps_.size();
     for (const ServerCall& call : trace_.calls) {
-      if (has_id(call)) add_write(call, Action::written, statement_of(call));
+      if (has_id(call) || (is_commit(call.kind) && transactions_.contains(call.transaction)))
+        add_write(call, Action::written, statement_of(call));
     }
     for (Step& step : std::span(steps_).subspan(first)) step.traits.add(Trait::buffered);
   }

@@ -222,7 +222,7 @@ std::span<const CauseRow> cause_table() {
        "it {0} {n0} more, and never acknowledged it"},
       {stall, "held-by-ended", "received+holding-reclaims =ended", never_acknowledged,
        "it {0}, and {1} before its ack. Nothing took the message over"},
-      {stall, "never-acknowledged", "received+holding-reclaims", never_acknowledged,
+      {stall, "never-acknowledged", "received+holding-reclaims-untouched", never_acknowledged,
        "it {0}, and never acknowledged it"},
       {stall, "still-held", "any+holding", none, "it {0}, and no process has acknowledged it"},
       {stall, "request-failed", "refused+request", none, "its last request {0}{last_line}"},

@@ -20,7 +20,8 @@ constexpr std::string_view action_names =
 constexpr std::string_view trait_names =
     "last final unseen unawaited partial held first_copy second_copy of_input request offset "
     "queued forgotten by_position by_script from_end reassigned new_group at_limit exclusive "
-    "holding reclaims requeued closing at_rebalance overtaken on_timer cumulative call printed "
+    "holding reclaims untouched requeued closing at_rebalance overtaken on_timer cumulative call "
+    "printed "
     "publish one_way buffered unreplicated transient item deduplicated anonymous new_session "
     "transactional with_input unfenced other_value of_record finished cut_short";
 

@@ -8,6 +8,8 @@
 
 #include <fmt/ranges.h>
 #include "harness/app/check/controls.h"
+#include "harness/app/check/invariants.h"
+#include "harness/app/explain/failed_check.h"
 #include "harness/app/explain/file_causes.h"
 #include "harness/app/explain/follower.h"
 #include "harness/app/explain/output_files.h"
@@ -80,6 +82,15 @@ class VerdictReporter {
     if (has_failed_ && run_.keeps_trace())
       add_output_files(run_.result.program, seen_, expectation_, verdict_.difference);
     return has_failed_;
+  }
+
+  bool has_request(RequestId request) const { return operation_of_.contains(request); }
+
+  /// Reports a finding about the whole system, with the requests and the log of this application.
+  void report_of_system(std::string_view rule, const std::string& impact, const Explanation& cause,
+                        const std::string& check) {
+    report_as_is(rule, impact, cause, check);
+    result_.outcome = AppOutcome::broken;
   }
 
  private:
@@ -304,11 +315,15 @@ class VerdictReporter {
   }
 
   void report(std::string_view rule, const std::string& impact, const Explanation& cause) {
-    const Explanation explanation = with_kill_at_file(cause, seen_);
+    report_as_is(rule, where() + impact, with_kill_at_file(cause, seen_), "");
+  }
+
+  void report_as_is(std::string_view rule, const std::string& impact,
+                    const Explanation& explanation, const std::string& check) {
     const Fix fix = explanation.fix != nullptr ? *explanation.fix : Fix();
     const AppFinding& found = result_.findings.emplace_back(
-        AppFinding{std::string(rule), where() + impact, explanation.text, std::string(fix.id),
-                   program_.name, text_of(fix, seen_.libraries), first_error_line()});
+        AppFinding{std::string(rule), impact, explanation.text, std::string(fix.id), program_.name,
+                   text_of(fix, seen_.libraries), first_error_line(), check});
     checkers::Finding finding{
         .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
 
@@ -318,7 +333,7 @@ class VerdictReporter {
     }
 
     const FindingEvidence evidence{explanation.history, decisive_request(explanation),
-                                   first_error(), found.fix};
+                                   first_error(), found.fix, explanation.sequences};
     if (evidence.first_error) witness.insert(*evidence.first_error);
     run_.result.program.of_rule.try_emplace(found.rule, evidence);
     finding.witness.assign(witness.begin(), witness.end());
@@ -342,15 +357,57 @@ class VerdictReporter {
   bool has_failed_ = false;
 };
 
+void report_checks(std::span<const TracedApp> applications, const SystemVerdict& verdict,
+                   std::deque<VerdictReporter>& reporters) {
+  const SystemTrace& system = *applications.front().trace.system;
+  if (verdict.is_stall)
+    reporters.front().report_of_system(
+        program_rules::stalled,
+        fmt::format("for {} s after the faults, each {} of a client got an error or no response",
+                    system.unserved_for / 1s, quoted_bytes(*system.unserved.begin())),
+        {}, "");
+  if (verdict.broken.empty()) return;
+
+  // Only the check that has ended the wait is known to have had its time.
+  const std::string& check =
+      *std::ranges::max_element(verdict.broken, {}, [&](const std::string& name) {
+        return std::pair(system.checks.at(name).is_final, system.checks.at(name).at);
+      });
+  Explanation cause = explain_check(check, applications);
+  for (const TracedApp& one : applications) cause = with_kill_at_file(std::move(cause), one.trace);
+  const auto sender = std::ranges::find_if(
+      reporters, [&](const VerdictReporter& one) { return one.has_request(cause.decisive); });
+  (sender != reporters.end() ? *sender : reporters.front())
+      .report_of_system(program_rules::check_failed, violation_text(check, system), cause, check);
+}
+
 }  // namespace
 
 AppRunResult report_verdicts(Run& run, std::span<const TracedApp> applications) {
   AppRunResult result;
-  bool has_failed = false;
-  for (std::size_t index = 0; index < applications.size(); ++index) {
-    VerdictReporter reporter(run, applications, index, result);
-    reporter.add_operations();
-    if (!has_failed) has_failed = reporter.report_verdict();
+  const AppTrace& any = applications.front().trace;
+  const SystemVerdict verdict = check_system(*any.system, any.disturbance.is_any());
+  for (const std::string& doubt : verdict.doubts) {
+    result.outcome = AppOutcome::inconclusive;
+    result.doubts.push_back(doubt);
+    run.result.exemptions.push_back({"the checks", doubt});
+  }
+  result.needs_option = any.system->cannot_be_prepared;
+  if (!any.system->prepare_failure.empty()) return result;
+
+  std::deque<VerdictReporter> reporters;
+  for (std::size_t index = 0; index < applications.size(); ++index)
+    reporters.emplace_back(run, applications, index, result).add_operations();
+  report_checks(applications, verdict, reporters);
+  for (const auto& [name, check] : any.system->checks)
+    result.checks[name] = {check.runs, check.skipped};
+  result.has_settled = any.system->has_settled;
+  // A check may crash on just the state that it should report, so "held" needs it in each run.
+  result.needs_option = std::ranges::any_of(
+      any.system->checks, [](const auto& one) { return !one.second.failure.empty(); });
+
+  for (VerdictReporter& reporter : reporters) {
+    if (reporter.report_verdict()) break;
   }
   return result;
 }

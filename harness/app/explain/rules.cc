@@ -22,6 +22,8 @@ std::span<const checkers::Rule> program_rules::all() {
        "under faults the records of a key come in the order that they have without them", source},
       {assertion_failed, safety, "program",
        "each assertion that the program makes with the Antithesis SDK holds", source},
+      {check_failed, safety, "program", "each check of the test gives no violation",
+       "docs/applications/systems.md"},
       {from_aborted, safety, "program",
        "the program writes nothing for the records of an aborted transaction", source},
       {rewound, safety, "program",

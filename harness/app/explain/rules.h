@@ -19,6 +19,7 @@ inline constexpr std::string_view duplicated = "output-duplicated";
 inline constexpr std::string_view unexpected = "output-unexpected";
 inline constexpr std::string_view reordered = "output-reordered";
 inline constexpr std::string_view assertion_failed = "assertion-failed";
+inline constexpr std::string_view check_failed = "check-failed";
 // These are the rules of the warnings.
 inline constexpr std::string_view crashed = "program-crashed";
 inline constexpr std::string_view rewound = "offset-rewound";
@@ -30,7 +31,8 @@ inline constexpr std::string_view from_aborted = "output-from-aborted";
 inline constexpr std::string_view blocked = "input-blocked";
 inline constexpr std::string_view duplicated_at_stop = "duplicated-at-stop";
 
-inline constexpr checkers::RuleSet runs{"runs of a program", {not_run, stalled, assertion_failed}};
+inline constexpr checkers::RuleSet runs{"runs of a program",
+                                        {not_run, stalled, assertion_failed, check_failed}};
 inline constexpr checkers::RuleSet output{"records expected from a program",
                                           {lost, wrong_value, duplicated, unexpected, reordered}};
 

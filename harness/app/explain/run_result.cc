@@ -13,7 +13,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProvokedRow, name, application, server, probes, blocks,
                                    is_one_way, delay)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix,
-                                   error_line)
+                                   error_line, check)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
@@ -23,7 +23,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, co
                                    assertions, injected, starts, hash, was_preempted, diverges,
                                    difference, diverges_from_copy, took_shortcut, was_batched,
                                    was_coalesced, warnings_before_rest, alone_because,
-                                   failing_batch, hit_rows, provoked, has_kept_bad_input)
+                                   failing_batch, hit_rows, provoked, has_kept_bad_input, checks)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.

@@ -20,6 +20,7 @@ struct AppFinding {
   std::string application{};
   std::string fix{};
   std::string error_line{};  // The program's first after a fault that the baseline does not have.
+  std::string check{};       // The name of the check that has failed.
 
   std::string text() const { return cause.empty() ? impact : impact + ": " + cause; }
 };
@@ -64,6 +65,9 @@ struct AppRunResult {
 
   /// For each assertion that some run must meet, whether this run has met it.
   std::map<std::string, bool> assertions{};
+
+  /// For each check: how often it has run, and how often it was skipped.
+  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> checks{};
 
   /// When each fault was injected, in nanoseconds since the workload began. The key is its id.
   std::map<std::string, std::int64_t> injected{};

@@ -32,6 +32,10 @@ std::string_view awaited_text(Pending::Reason reason) {
 std::string status_of(const Run& run, const AppTrace& trace, const Expectation& expectation,
                       const std::optional<Pending>& left) {
   const Time now = run.world.now();
+  if (const SystemTrace& system = *trace.system; system.input_ended)
+    return fmt::format("waiting for the checks {}: {} (simulated)",
+                       system.has_violation() ? "to hold" : "to stay true",
+                       rough_time(system.skipped.between(*system.input_ended, now)));
   if (left) {
     const Duration waited = trace.skipped.between(trace.last_progress, now);
     const bool is_settling = !left->is_stall() && left->until - now > expectation.limits.retry;
@@ -43,6 +47,8 @@ std::string status_of(const Run& run, const AppTrace& trace, const Expectation& 
   const std::string elapsed = rough_time(now - run.began()) + " simulated";
   if (!run.faults_in_force().empty()) return "waiting for a long fault to end: " + elapsed;
   if (trace.moments.empty()) return "waiting for the program's first request: " + elapsed;
+  if (trace.system->has_checks)
+    return fmt::format("{} requests sent, {}", trace.system->requests.size(), elapsed);
   return fmt::format("feeding it: {} records in, {} out, {}", trace.input.size(),
                      trace.output.size(), elapsed);
 }

@@ -26,7 +26,8 @@ class InputWriter {
                                       const OnFed& /*on_fed*/) {
     return std::size_t{0};
   }
-  /// Returns when each record has arrived, or has failed for good.
+  /// Returns when each record has arrived, or has failed for good. Concurrent requests have only
+  /// begun then.
   virtual Result<> feed(std::span<const InputRecord> records, bool is_burst,
                         const OnFed& on_fed) = 0;
   /// Gives the channel one more partition than the scenario states. Returns: its index.
@@ -36,6 +37,7 @@ class InputWriter {
   /// Returns how long feed() has waited for its server since the last call. The feeder shortens its
   /// next pauses by that, so that the input still ends soon after the faults.
   virtual Duration take_time_lost() { return {}; }
+  /// Returns when no record is in progress.
   virtual void finish() {}
 };
 

@@ -17,6 +17,7 @@ constexpr int starting_attempts = 12;
 constexpr Duration connect_interval = 100ms;
 constexpr Duration outage_tick = 100ms;  // The run notes an outage this often.
 constexpr Duration pause_after_failure_max = 60s;
+constexpr Duration first_retry_pause = 1s;
 constexpr std::size_t input_bytes_shown = 200;
 constexpr Duration first_request_timeout = 60s;
 // The time that a program needs after its first request to snapshot the database that it follows.
@@ -41,17 +42,33 @@ class RequestWriter : public InputWriter {
  public:
   RequestWriter(Env& env, const RequestTarget& target) : env_(env), target_(target) {}
 
+  ~RequestWriter() noexcept override {
+  }  // NOLINT(*-equals-default): finish() has joined the callers.
+
   Result<> feed(std::span<const InputRecord> records, bool, const OnFed& on_fed) final {
     for (const InputRecord& input : records) {
-      TRY(send_and_record(input));
-      on_fed(input, {});
+      if (program().concurrency == 1) {
+        TRY(send_and_record(input));
+        on_fed(input, {});
+        continue;
+      }
+      TRY(free_callers_.acquire());
+      callers_.spawn("request", [this, input, on_fed] {
+        const Result<> sent = send_and_record(input);
+        if (sent) on_fed(input, {});
+        if (!sent && sent.error() != Errc::cancelled) target_.trace.failure = sent.error();
+        free_callers_.release();
+      });
     }
     return {};
   }
 
+  void finish() final { callers_.join(); }
+
  protected:
-  /// Returns why the request has failed, or an empty string.
-  virtual Result<std::string> send(const InputRecord& input, ServerCall& call) = 0;
+  /// Returns why the request has failed, or an empty string. Marks `request` if it was refused.
+  virtual Result<std::string> send(const InputRecord& input, ServerCall& call,
+                                   ClientRequest& request) = 0;
 
   Env& env() const { return env_; }
   const RequestTarget& target() const { return target_; }
@@ -59,6 +76,26 @@ class RequestWriter : public InputWriter {
   Result<> pause(Duration time) const { return sleep_until(env_.clock.now() + time); }
 
  private:
+  const Program& program() const { return target_.expectation.program; }
+
+  /// Each attempt is a request of the history.
+  Result<std::string> send_with_retries(const InputRecord& input, ServerCall& call) {
+    const InputIds& ids = target_.trace.identity.input_ids();
+    for (std::int64_t retries = 0;; ++retries) {
+      ClientRequest& request = target_.trace.system->requests.emplace_back(
+          ClientRequest{.client = client_node,
+                        .body = std::string(client::text_of(input.record.value)),
+                        .id = ids.has_id(input.number) ? ids.id_of(input.number) : ""});
+      std::string failure = TRY(send(input, call, request));
+      request.text = call.text;
+      request.sent = call.sent;
+      if (failure.empty()) request.outcome = ClientRequest::Outcome::confirmed;
+      if (request.outcome != ClientRequest::Outcome::open || retries == program().retries)
+        return failure;
+      TRY(pause(std::min(first_retry_pause * (1 << retries), pause_after_failure_max)));
+    }
+  }
+
   Result<> send_and_record(const InputRecord& input) {
     AppTrace& trace = target_.trace;
     RequestProgress& requests = trace.requests;
@@ -70,7 +107,9 @@ class RequestWriter : public InputWriter {
     ServerCall call{.sent = now()};
     call.inputs = trace.identity.input_ids().distinct_in(
         fmt::format("{} {}", input.text, client::text_of(input.record.value)));
-    const std::string failure = TRY(send(input, call));
+    ++in_progress_;
+    const std::string failure = TRY(send_with_retries(input, call));
+    --in_progress_;
 
     call.responded = now();
     call.error = one_line(failure, input_bytes_shown);
@@ -79,15 +118,16 @@ class RequestWriter : public InputWriter {
     if (failure.empty()) requests.unconfirmed.erase(input.number);
 
     // A program may permanently refuse some of its input, which does not indicate a stall.
-    const bool may_be_refused = target_.expectation.knowledge == Expectation::Knowledge::nothing ||
+    const bool may_be_refused = trace.system->has_checks ||
+                                target_.expectation.knowledge == Expectation::Knowledge::nothing ||
                                 target_.expectation.refused.contains(input.number);
     const bool is_failing =
         !failure.empty() && !(may_be_refused && requests.refused.contains(input.number));
     // A request that fails during an outage is rightly refused, and no sign of a stall.
     const bool had_outage = std::ranges::any_of(
         trace.outages, [&](const Outage& one) { return one.to + outage_tick >= call.sent; });
-    requests.is_waiting = is_failing && !had_outage;
-    requests.failed_in_row = requests.is_waiting ? requests.failed_in_row + 1 : 0;
+    requests.is_waiting = (is_failing && !had_outage) || in_progress_ > 0;
+    requests.failed_in_row = is_failing && !had_outage ? requests.failed_in_row + 1 : 0;
     requests.last_failure = failure.empty() ? "" : fmt::format("'{}' {}", call.text, failure);
     pause_ =
         is_failing ? std::clamp<Duration>(2 * pause_, 500ms, pause_after_failure_max) : Duration{};
@@ -97,6 +137,9 @@ class RequestWriter : public InputWriter {
   Env& env_;
   const RequestTarget& target_;
   Duration pause_{};
+  std::size_t in_progress_ = 0;
+  Semaphore free_callers_{static_cast<std::uint64_t>(program().concurrency)};
+  TaskGroup callers_{env_.tasks};
 };
 
 class HttpWriter final : public RequestWriter {
@@ -104,16 +147,23 @@ class HttpWriter final : public RequestWriter {
   using RequestWriter::RequestWriter;
 
  private:
-  const std::string& node() const {
-    return target().instances[turn_ % target().instances.size()].name();
+  /// The address may name another application. Any other host stands for this one.
+  std::string next_node(const Endpoint& address) {
+    const ServiceDirectory& services = target().dependencies.services();
+    const std::optional<Endpoint> named =
+        services.resolve(address, ++turn_, target().expectation.program.name);
+    return named && services.service_on(named->host)
+               ? named->host
+               : target().instances[turn_ % target().instances.size()].name();
   }
 
   // Tries the instances in turn, like a load balancer, and skips instances that are not listening.
-  Result<std::unique_ptr<Stream>> connect(std::uint16_t port) {
+  Result<std::unique_ptr<Stream>> connect(const Endpoint& address, std::string& node) {
+    const std::uint16_t port = address.port;
     while (true) {
-      ++turn_;
+      node = next_node(address);
       Result<std::unique_ptr<Stream>> stream =
-          env().network.connect({node(), port}, env().clock.now() + 1s);
+          env().network.connect({node, port}, env().clock.now() + 1s);
       if (stream) return stream;
 
       target().trace.requests.last_failure =
@@ -122,7 +172,8 @@ class HttpWriter final : public RequestWriter {
     }
   }
 
-  Result<std::string> send(const InputRecord& input, ServerCall& call) override {
+  Result<std::string> send(const InputRecord& input, ServerCall& call,
+                           ClientRequest& seen) override {
     AppTrace& trace = target().trace;
     const Url url = *parse_url(input.text);
     HttpMessage request{.method = input.channel.prefix,
@@ -133,11 +184,12 @@ class HttpWriter final : public RequestWriter {
     for (const auto& [name, value] : input.record.headers)
       request.headers[in_lower_case(name)] = client::text_of(value);
 
-    const std::unique_ptr<Stream> stream = TRY(connect(url.address.port));
-    call.text = request.method + " " + request.path();
+    const std::unique_ptr<Stream> stream = TRY(connect(url.address, seen.server));
+    seen.is_read = request.is_safe();
+    seen.text = call.text = request.method + " " + request.path();
     call.sent = now();
     for (std::size_t start = 0; start < trace.starts.size(); ++start) {
-      if (trace.starts[start].node == node()) call.start = start;
+      if (trace.starts[start].node == seen.server) call.start = start;
     }
 
     const Result<HttpMessage> response =
@@ -149,15 +201,20 @@ class HttpWriter final : public RequestWriter {
         !has_served_ && response->status == 503 && target().run.faults_begun() == 0;
     if (is_starting && now() < trace.began + start_time_max) {
       TRY(pause(start_time_max / starting_attempts));
-      return send(input, call);
+      return send(input, call, seen);
     }
     has_served_ = true;
+    seen.ended = now();
+    seen.status = fmt::format("status {}", response->status);
+    if (trace.system->has_checks) seen.response = response->body;
+    if (response->is_refusal()) seen.outcome = ClientRequest::Outcome::refused;
 
     // A successful form submission may redirect to its result page.
     if (response->is_success() || response->status == 302 || response->status == 303)
       return std::string();
 
-    if (response->status < 500) trace.requests.refused.insert(input.number);
+    if (response->status < 500 && !(trace.system->has_checks && response->status == 429))
+      trace.requests.refused.insert(input.number);
     return fmt::format("received the status {} ({})", response->status,
                        one_line(response->body, input_bytes_shown));
   }
@@ -172,7 +229,7 @@ class CommandWriter final : public RequestWriter {
   using RequestWriter::RequestWriter;
 
  private:
-  Result<std::string> send(const InputRecord& input, ServerCall& call) override {
+  Result<std::string> send(const InputRecord& input, ServerCall& call, ClientRequest&) override {
     Dependencies& dependencies = target().dependencies;
     const IoChannel& channel = input.channel;
     call.text = one_line(input.text, input_bytes_shown);

@@ -1,7 +1,8 @@
 // The input that does not go through a broker: HTTP requests, database statements and commands.
 //
-// The harness sends one request at a time, and never repeats a request that may have arrived. It
-// waits longer after each failure, so that some input is left when the application has recovered.
+// The harness sends `concurrency` requests at a time, and repeats one whose outcome is unknown only
+// if the test has `retries`. It waits longer after each failure, so that some input is left when
+// the application has recovered.
 #pragma once
 
 #include "harness/app/dependencies/dependencies.h"

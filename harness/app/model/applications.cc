@@ -52,15 +52,34 @@ Channels fed_channels(const Scenario& scenario, const Program& application) {
   return fed;
 }
 
+const Program* system_owner(const Scenario& scenario) {
+  for (const Program& program : programs_of(scenario)) {
+    if (program.system != SystemKeys()) return &program;
+  }
+  return nullptr;
+}
+
+bool has_checks(const Scenario& scenario) {
+  const Program* owner = system_owner(scenario);
+  return owner != nullptr &&
+         (!owner->system.checks.empty() ||
+          std::ranges::any_of(owner->system.clients, &ClientCommand::by_status));
+}
+
+bool has_clients(const Scenario& scenario) {
+  const Program* owner = system_owner(scenario);
+  return owner != nullptr && !owner->system.clients.empty();
+}
+
 bool has_input(const Scenario& scenario, const Program& application) {
   const auto reads = [](const Program& one) { return !one.reads.empty(); };
-  return reads(application) ||
+  return reads(application) || has_clients(scenario) ||
          (application.confirms.empty() && std::ranges::any_of(programs_of(scenario), reads));
 }
 
 bool takes_irregular_input(const Scenario& scenario) {
   const Program* sole = sole_application(scenario);
-  return sole != nullptr && !sole->reads.empty() &&
+  return sole != nullptr && !sole->reads.empty() && system_owner(scenario) == nullptr &&
          std::ranges::all_of(sole->reads, &IoChannel::is_topic);
 }
 
@@ -68,8 +87,8 @@ bool takes_input_in_turns(const Scenario& scenario) {
   const Program* sole = sole_application(scenario);
   return sole != nullptr && !sole->reads.empty() &&
          std::ranges::all_of(sole->reads, std::bind_front(takes_messages, std::cref(scenario))) &&
-         sole->confirms.empty() && !sole->input_time && !sole->real_time &&
-         !sole->input_transactions && !sole->input_gaps;
+         system_owner(scenario) == nullptr && sole->confirms.empty() && !sole->input_time &&
+         !sole->real_time && !sole->input_transactions && !sole->input_gaps;
 }
 
 bool is_queue(const Scenario& scenario, const IoChannel& channel) {
@@ -88,7 +107,7 @@ bool has_queues(const Scenario& scenario, const Program& server) {
   const auto is_its_queue = [&](const IoChannel& channel) {
     return channel.prefix == server.name && is_queue(scenario, channel);
   };
-  return !kind->has_statements ||
+  return !kind->has_statements || has_checks(scenario) ||
          std::ranges::any_of(programs_of(scenario), [&](const Program& one) {
            return std::ranges::any_of(one.reads, is_its_queue) ||
                   std::ranges::any_of(one.outputs(), is_its_queue);

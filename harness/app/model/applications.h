@@ -30,6 +30,11 @@ inline bool has_servers(const Scenario& scenario) {
 }
 /// Returns the program with this name, or nullptr if there is none.
 const Program* program_named(const Scenario& scenario, std::string_view name);
+/// Returns the application that has the SystemKeys of the test, or nullptr if none has any.
+const Program* system_owner(const Scenario& scenario);
+/// A client whose status counts is a check too.
+bool has_checks(const Scenario& scenario);
+bool has_clients(const Scenario& scenario);
 /// Returns whether the application has input. Even without `reads`, it does if it is downstream of
 /// an application with input. An outbox relay is an example.
 bool has_input(const Scenario& scenario, const Program& application);
@@ -46,7 +51,8 @@ inline bool takes_messages(const Scenario& scenario, const IoChannel& channel) {
   return channel.is_topic() || is_queue(scenario, channel);
 }
 
-/// Returns whether the server has only queues, or an application reads or writes one of them.
+/// Returns whether the server has only queues, or an application reads or writes one of them. A
+/// test with checks need not name the queues between its services.
 bool has_queues(const Scenario& scenario, const Program& server);
 inline bool has_brokers(const Scenario& scenario) { return cluster().has_brokers(scenario); }
 
@@ -55,6 +61,10 @@ inline std::string helper_node(const Scenario& scenario, const std::string& role
                                const Program& application) {
   return sole_application(scenario) != nullptr ? role : role + "." + application.name;
 }
+
+/// The nodes on which the clients and the checks of a system run.
+inline constexpr const char* client_node = "client";
+inline constexpr const char* check_node = "check";
 
 /// The subject of the events that record an application's starts, exits and output lines.
 inline checkers::Subject about_program() { return {"program", std::string()}; }

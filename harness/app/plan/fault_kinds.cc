@@ -14,6 +14,8 @@ constexpr CategoryInfo all_fault_categories[] = {
     {FaultCategory::kill, "kill", "the program is killed", "process"},
     {FaultCategory::lost_response, "lost-response", "a connection breaks before a response",
      "requests"},
+    {FaultCategory::late_request, "late-request", "a request or a message is overtaken",
+     "requests"},
     {FaultCategory::server_down, "server-down", "a server of --with is down", "servers"},
     {FaultCategory::cut_off, "cut-off", "a leader or coordinator is isolated", "brokers"},
     {FaultCategory::sigterm, "sigterm", "the program gets SIGTERM", "process"},
@@ -53,6 +55,21 @@ std::vector<FaultForm> restarts_of(const std::string& server, const Moment& mome
       {make.away(server, outage_time)}, restart, power_loss, {make.away(server, short_fault_time)}};
 }
 
+// A message that is on its way to the program is a response.
+std::vector<FaultForm> delays_at(const Moment& moment) {
+  if (moment.is_after != (moment.request->purpose == Purpose::fetch)) return {};
+  const FaultSpec late = FaultMaker(moment).fault(
+      moment.is_after ? FaultKind::late_response : FaultKind::late_request, actor);
+  return {{FaultMaker::with_latency(late, briefly_late_by)},
+          {FaultMaker::with_latency(late, late_by)}};
+}
+
+bool is_service(const std::string& node, const Scenario& scenario) {
+  return std::ranges::any_of(applications_of(scenario), [&](const Program* one) {
+    return std::ranges::count(one->nodes(), node) > 0;
+  });
+}
+
 /// A program that follows a database's log sends no requests to that database. So the fault hits
 /// the database when the program writes to another server.
 std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
@@ -63,7 +80,8 @@ std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
     const bool is_used = std::ranges::count(setting.baseline.calls, node, &ServerCall::server) > 0;
     const bool has_moments = std::ranges::any_of(
         setting.baseline.moments, [&](const auto& one) { return one.first.second == node; });
-    if (is_used && !has_moments && moment.request->purpose == Purpose::write)
+    if (server.role() == Role::server && is_used && !has_moments &&
+        moment.request->purpose == Purpose::write)
       std::ranges::move(restarts_of(node, moment), std::back_inserter(forms));
   }
   return forms;
@@ -203,6 +221,7 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
       has_response(moment, setting.baseline))
     return {{FaultMaker::with_latency(make.fault(FaultKind::late_response, actor), late_by)}};
 
+  if (category == FaultCategory::late_request) return delays_at(moment);
   if (category == FaultCategory::change)
     return moment.is_after ? changes_of_instances(make, setting) : std::vector<FaultForm>();
 
@@ -210,6 +229,9 @@ std::vector<FaultForm> forms_of(FaultCategory category, const Moment& moment,
     return category == FaultCategory::server_down
                ? restarts_of_silent_servers(moment, setting)
                : cluster().faults().forms_of(category, moment, setting);
+  // A service has no disk that could lose a write.
+  if (category == FaultCategory::server_down && is_service(moment.server, setting.fault_free))
+    return {{make.away(moment.server, moment.is_after ? 1s : outage_time)}};
   if (category == FaultCategory::server_down) return restarts_of(moment.server, moment);
   if (is_of_queue(*moment.request)) return faults_of_queue(category, moment, setting);
   return refusals_of_server(category, moment, setting);

@@ -19,6 +19,7 @@ namespace faultline::harness {
 enum class FaultCategory : std::uint8_t {
   kill,
   lost_response,
+  late_request,
   server_down,
   cut_off,
   sigterm,
@@ -93,6 +94,8 @@ inline constexpr Duration late_by = 65s;
 inline constexpr Duration outage_time = 320s;
 /// A program that still retries after `outage_time` gets one fault of this length.
 inline constexpr Duration longest_fault_time = 1h;
+/// This is below the usual timeouts, and lets many other requests pass.
+inline constexpr Duration briefly_late_by = 2s;
 /// Most clients tolerate a fault of this length.
 inline constexpr Duration short_fault_time = 20s;
 

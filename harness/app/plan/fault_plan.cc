@@ -11,6 +11,7 @@
 #include "harness/app/plan/occurrences.h"
 #include "harness/app/plan/reconnect_runs.h"
 #include "harness/app/plan/server_errors.h"
+#include "harness/app/plan/system_runs.h"
 #include "harness/app/plan/timing_runs.h"
 #include "harness/faults/topology.h"
 
@@ -116,14 +117,19 @@ class Planner {
                    .categories = {},
                    .random = random_scenario(setting_, data_moments_, categories_)};
     add_findings_of_baselines();
-    for (const FaultCategory category : categories_) add_required(category);
-    add_errors_of_servers();
-    add_stops_during_retries();
+    plan.matrix = matrix_of(setting_, categories_);
+    if (baseline_.system->has_checks) add_runs_for_checks(plan.matrix);
+    if (!baseline_.system->has_checks || !setting_.program.writes.empty()) {
+      for (const FaultCategory category : categories_) add_required(category);
+      add_errors_of_servers();
+      add_stops_during_retries();
+    }
 
     if (queues_[std::nullopt].empty()) plan.runs = most_telling_kills();
     take_turns(plan.runs, std::exchange(queues_, {}), true);
-    if (setting_.program.guarantee != checkers::Guarantee::at_least_once) await_late_surplus(plan);
-    plan.matrix = matrix_of(setting_, categories_);
+    if (setting_.program.guarantee != checkers::Guarantee::at_least_once &&
+        !setting_.program.writes.empty())
+      await_late_surplus(plan);
     const std::vector<PlannedRun> other_cells = require_cells(plan.matrix, setting_, plan.runs);
     std::ranges::move(reconnect_runs(plan.matrix, baseline_), std::back_inserter(plan.runs));
     plan.required = plan.runs.size();
@@ -141,6 +147,19 @@ class Planner {
  private:
   bool has_kind(FaultCategory category) const {
     return std::ranges::count(categories_, category) > 0;
+  }
+
+  void add_runs_for_checks(std::span<const MatrixRow> matrix) {
+    for (PlannedRun& run : system_runs(matrix, setting_))
+      queues_[run.category].push_back(std::move(run));
+    if (has_kind(FaultCategory::kill)) add_file_kills();
+    if (has_kind(FaultCategory::repeat)) add_required(FaultCategory::repeat);
+    for (const FaultCategory category : categories_) {
+      std::vector<PlannedRun>& queue =
+          (category == FaultCategory::pause ? queues_ : rare_)[category];
+      std::ranges::move(timing_runs(category, data_moments_, setting_), std::back_inserter(queue));
+      std::ranges::move(cluster().faults().own_runs(category, setting_), std::back_inserter(queue));
+    }
   }
 
   /// Returns the kills that find most mistakes and give the shortest explanations: after a commit
@@ -230,7 +249,8 @@ class Planner {
   void add_findings_of_baselines() {
     const bool has_failed_assertion = std::ranges::any_of(
         baseline_.assertions, [](const auto& one) { return one.second.has_failed; });
-    if (has_failed_assertion || !baseline_.client.rewinds.empty() ||
+    if (has_failed_assertion || baseline_.system->has_violation() ||
+        !baseline_.client.rewinds.empty() ||
         std::ranges::any_of(baseline_.starts, &ProgramStart::has_crashed))
       queues_[std::nullopt].push_back({});
     if (irregular_ != nullptr && has_irregular_finding())

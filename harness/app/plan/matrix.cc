@@ -57,7 +57,10 @@ class MatrixMaker {
       : setting_(setting), baseline_(setting.baseline), categories_(categories) {
     for (const auto& [moment, times] : baseline_.moments) {
       if (kind_with_probe(moment.first)->purpose == Purpose::other) continue;
-      for (const Reached& one : times) at_work_.insert(one.context.row);
+      for (const Reached& one : times) {
+        if (one.at >= baseline_.system->began)
+          at_work_[one.context.row][moment.first].insert(one.at);
+      }
     }
   }
 
@@ -92,6 +95,7 @@ class MatrixMaker {
 
  private:
   Time work_began() const {
+    if (baseline_.system->began) return *baseline_.system->began;
     if (baseline_.client.first_delivery) return *baseline_.client.first_delivery;
     if (!baseline_.input.empty()) return baseline_.input.front().written;
     return baseline_.output_times.empty() ? baseline_.began : baseline_.output_times.front();
@@ -136,6 +140,21 @@ class MatrixMaker {
     run.input_waits = true;
   }
 
+  /// A row of a system may also poll, and no run at the busiest request makes up for that. The
+  /// first request has the most others to be overtaken by, and finds nothing sold out.
+  std::optional<Time> working_time(const PlannedRun& run, const std::string& row,
+                                   Time early_end) const {
+    const std::string& probe = run.faults.front().when;
+    if (!baseline_.system->has_checks || !at_work_.contains(row) ||
+        !at_work_.at(row).contains(probe))
+      return std::nullopt;
+    const std::set<Time>& times = at_work_.at(row).at(probe);
+    if (run.category == FaultCategory::late_request) return *times.begin();
+    const std::deque<ClientRequest>& requests = baseline_.system->requests;
+    const auto next = times.lower_bound(requests.at(requests.size() / 4).sent);
+    return next != times.end() && *next < early_end ? *next : *times.begin();
+  }
+
   void arm_at_request(PlannedRun& run, const RequestRow& row, const MatrixRow& made) const {
     const std::vector<Time>& times = row.times(is_after_request(run.faults.front()));
     ENSURE(!times.empty());
@@ -143,6 +162,8 @@ class MatrixMaker {
     const auto first = std::ranges::lower_bound(times, work_began());
     auto chosen = first + (std::lower_bound(first, times.end(), early_end) - first) / 2;
     if (chosen == times.end() || made.phase == RowPhase::start_up) chosen = times.begin();
+    if (const std::optional<Time> working = working_time(run, made.name, early_end))
+      chosen = std::ranges::lower_bound(times.begin(), std::prev(times.end()), *working);
     if (made.needs_last_request) chosen = std::prev(times.end());
 
     // No time is skipped while a fault is still to come.
@@ -190,12 +211,14 @@ class MatrixMaker {
   const FaultSetting& setting_;
   const AppTrace& baseline_;
   const std::span<const FaultCategory> categories_;
-  std::set<std::string> at_work_;  // The rows that have moved or looked up data.
+  /// When each row has moved or looked up data, for each of its probes.
+  std::map<std::string, std::map<std::string_view, std::set<Time>>> at_work_;
 };
 
 /// Returns the cell that the run will hit if its program keeps to the baseline.
 std::optional<Cell> expected_cell(const PlannedRun& run, const AppTrace& baseline) {
   if (run.faults.empty() || !run.category) return std::nullopt;
+  if (run.cell) return run.cell;
   const FaultSpec& fault = run.faults.front();
   const Reached* first = nullptr;
   for (const auto& [moment, times] : baseline.moments) {
@@ -250,6 +273,8 @@ Cell cell_of(const PlannedRun& run, std::string row) {
   if (cell.category == FaultCategory::kill)
     cell.variant = is_after_request(fault) ? "after" : "before";
   if (cell.category == FaultCategory::error_response) cell.variant = fault.error;
+  if (cell.category == FaultCategory::late_request)
+    cell.variant = fault.latency->low < late_by ? "short" : "long";
   return cell;
 }
 
@@ -290,6 +315,10 @@ std::vector<PlannedRun> require_cells(std::span<const MatrixRow> rows, const Fau
   }
 
   std::map<FaultCategory, std::size_t> left(std::begin(required_cells), std::end(required_cells));
+  // Each row of a system that does work has its runs already (system_runs.h).
+  if (setting.baseline.system->has_checks) {
+    for (auto& [category, count] : left) count = 1;
+  }
   std::vector<PlannedRun> others;
   for (const MatrixRow& row : rows) {
     std::set<FaultCategory> met;

@@ -38,8 +38,10 @@ Scenario random_scenario(const FaultSetting& setting, std::span<const Moment> mo
   const AppTrace& baseline = setting.baseline;
   Scenario scenario = setting.fault_free;
   scenario.swarm = {SwarmGroup::chaos};
-  const Duration until = std::chrono::ceil<std::chrono::seconds>(
-      std::max<Duration>(baseline.last_output() - baseline.began, 1s));
+  const bool is_system = baseline.system->began.has_value();
+  const Time work_ended = is_system ? baseline.last_input() : baseline.last_output();
+  const Duration until =
+      std::chrono::ceil<std::chrono::seconds>(std::max<Duration>(work_ended - baseline.began, 1s));
   scenario.chaos.until = until;
   scenario.duration = until + baseline.client.timeouts.session + 10s;
 
@@ -51,7 +53,8 @@ Scenario random_scenario(const FaultSetting& setting, std::span<const Moment> mo
         add_family(scenario.chaos, category, forms.front().front(), waits);
     };
     for (const Moment& moment : moments) add_first_form(moment, true);
-    add_first_form({cluster().request_kinds().front(), true}, false);
+    // A fault at a random time would mostly come before a system is prepared.
+    if (!is_system) add_first_form({cluster().request_kinds().front(), true}, false);
   }
 
   const Duration every = until * std::ssize(scenario.chaos.families) / random_faults_per_run;

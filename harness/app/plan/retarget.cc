@@ -49,6 +49,31 @@ std::vector<Scenario> moved_to_files(const Scenario& saved, const FaultSpec& anc
   return variants;
 }
 
+/// A fault that names its request finds it at any time, but the first one may have no work. A fix
+/// must also hold for the input that the shrinker has left out.
+std::vector<Scenario> moved_within_row(Scenario saved, const FaultSpec& anchor,
+                                       const RequestKind& kind,
+                                       std::span<const Baseline> baselines) {
+  for (Program& program : programs_of(saved)) program.input_limit.reset();
+  std::vector<Scenario> variants{saved};
+  for (FaultSpec& fault : variants.front().faults) fault.at = {};
+
+  const Moment moment{&kind, kind.after.name == anchor.when};
+  for (const auto& [trace, expectation] : baselines) {
+    if (!trace.rows.contains(anchor.request) || trace.input.empty()) continue;
+    const std::vector<Time>& times = trace.rows.at(anchor.request).times(moment.is_after);
+    for (const std::size_t quarter : {0U, 1U, 2U}) {
+      const auto next =
+          std::ranges::lower_bound(times, trace.input[trace.input.size() * quarter / 4].written);
+      if (next == times.end()) continue;
+      const Reached target{*next, next == times.begin() ? trace.began : *std::prev(next)};
+      Scenario moved = moved_to(moment, time_for(target, trace), saved, anchor);
+      if (std::ranges::count(variants, moved) == 0) variants.push_back(std::move(moved));
+    }
+  }
+  return variants;
+}
+
 }  // namespace
 
 Scenario as_saved_failure(Scenario failed, const std::map<std::string, std::int64_t>& injected) {
@@ -67,12 +92,7 @@ std::vector<Scenario> retarget(const Scenario& saved, std::span<const Baseline> 
   if (kind == nullptr || anchor->turn > 0) return {};
   if (is_of_file(*kind)) return moved_to_files(saved, *anchor, baselines);
 
-  // A fault that names its request finds it at any time.
-  if (!anchor->request.empty()) {
-    Scenario earlier = saved;
-    for (FaultSpec& fault : earlier.faults) fault.at = {};
-    return {earlier};
-  }
+  if (!anchor->request.empty()) return moved_within_row(saved, *anchor, *kind, baselines);
 
   // Whether a loss needs the kill before or after the request can depend on a few milliseconds.
   const bool tries_both_sides = anchor->kind == FaultKind::kill && anchor->node == actor;

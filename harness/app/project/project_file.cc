@@ -61,6 +61,8 @@ std::string_view misfit_of(const Node& value, const KeyOfFile& key) {
 void check_project_entry(const Node::Entry& entry, std::span<const KeyOfFile> keys,
                          std::vector<Problem>& problems) {
   const Node& value = entry.value;
+  if (SystemKeys unused; std::ranges::count(system_table_keys, entry.key) > 0)
+    return read_system_entry(entry, unused, problems);
   if (entry.key == "environment") {
     const auto is_plain = [](const Node::Entry& one) {
       return one.value.kind != Node::Kind::table && one.value.kind != Node::Kind::array;
@@ -81,7 +83,7 @@ void check_project_entry(const Node::Entry& entry, std::span<const KeyOfFile> ke
   // A key may have the name of its option, which is no near miss.
   std::string option = "--" + entry.key;
   std::ranges::replace(option, '_', '-');
-  std::vector<std::string_view> known{"environment", "test"};
+  std::vector<std::string_view> known{"environment", "test", "service", "client", "check"};
   std::string message;
   for (const KeyOfFile& key : keys) {
     known.push_back(key.key);
@@ -187,6 +189,27 @@ Result<Variables> ProjectFile::read_env_files(const Node::Entry* entry,
   return all;
 }
 
+Result<std::vector<ServiceTable>> ProjectFile::services_in(Node tables, const Variables& known,
+                                                           const Interpolate& filled) const {
+  std::ranges::sort(tables.entries, {}, &Node::Entry::at);
+  std::vector<ServiceTable> services;
+  for (const Node::Entry& table : tables.entries) {
+    ServiceTable& service = services.emplace_back(table.key, table.value, place_of(table));
+    for (const Node::Entry& entry : table.value.entries) {
+      if (entry.key == "env_file") service.secrets = TRY(read_env_files(&entry, known));
+    }
+    Node* variables = service.keys.find("environment");
+    if (variables == nullptr) continue;
+    for (Node::Entry& variable : variables->entries) {
+      service.secrets.erase(variable.key);
+      std::string& text = variable.value.text;
+      const std::string value = TRY(filled(variable, text));
+      (has_variable(text) ? service.secrets[variable.key] : text) = value;
+    }
+  }
+  return services;
+}
+
 Result<ProjectTest> ProjectFile::test(const std::string& name, const Variables& shell) const {
   const std::vector<std::string> names = test_names();
   if (std::ranges::count(names, name) == 0)
@@ -243,6 +266,15 @@ Result<ProjectTest> ProjectFile::test(const std::string& name, const Variables& 
     (has_variable(text) ? test.secrets : test.environment)[variable] = TRY(filled(*entry, text));
   }
 
+  for (const std::string key : {"client", "check"}) {
+    if (entries[key] == nullptr) continue;
+    std::vector<Problem> none;
+    read_system_entry(*entries[key], test.system, none);
+    test.places["--" + key] = place_of(*entries[key]);
+  }
+  if (const Node::Entry* services = entries["service"])
+    test.services = TRY(services_in(services->value, known, filled));
+
   for (const ProjectOption& option : options_) {
     const Node::Entry* entry = entries[project_key_of(option.name)];
     if (entry == nullptr) continue;
@@ -263,6 +295,19 @@ std::string project_schema(std::span<const ProjectOption> options) {
       {"description", "Variables for the application. Reports never store a value with ${NAME}"},
       {"type", "object"},
       {"additionalProperties", {{"type", JsonValue::array({"string", "number", "boolean"})}}}};
+
+  keys["service"] = {
+      {"description", "The services of a system by their names, each with its command"},
+      {"type", "object"},
+      {"additionalProperties", {{"type", "object"}, {"required", JsonValue::array({"command"})}}}};
+  keys["client"] = {
+      {"description", "A command that sends requests: { command = [...], count = 4 }"},
+      {"type", JsonValue::array({"object", "array", "string"})}};
+  keys["check"] = {{"description",
+                    "Invariants by their names. Each row of SERVER:QUERY, or line of sh:COMMAND, "
+                    "is a violation"},
+                   {"type", "object"},
+                   {"additionalProperties", {{"type", JsonValue::array({"string", "object"})}}}};
 
   const JsonValue test{{"type", "object"}, {"properties", keys}, {"additionalProperties", false}};
   keys["test"] = {

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "harness/app/project/system_tables.h"
 #include "harness/app/project/variables.h"
 #include "harness/scenario/document.h"
 
@@ -37,8 +38,11 @@ struct ProjectTest {
   std::vector<std::string> command{};
   std::filesystem::path directory{};
   std::vector<ProjectSetting> settings{};
-  Variables environment{};  // The values that the file itself has.
-  Variables secrets{};      // The values from elsewhere, which no report may store.
+  Variables environment{};               // The values that the file itself has.
+  Variables secrets{};                   // The values from elsewhere, which no report may store.
+  std::vector<ServiceTable> services{};  // In the order of the file.
+  SystemKeys system{};
+  std::map<std::string, std::string> places{};  // Of "--client" and "--check".
 };
 
 class ProjectFile {
@@ -54,6 +58,10 @@ class ProjectFile {
   Result<ProjectTest> test(const std::string& name, const Variables& shell) const;
 
  private:
+  using Interpolate = std::function<Result<std::string>(const Node::Entry&, const std::string&)>;
+
+  Result<std::vector<ServiceTable>> services_in(Node tables, const Variables& known,
+                                                const Interpolate& filled) const;
   std::string place_of(const Node::Entry& entry) const;
   Result<Variables> read_env_files(const Node::Entry* entry, const Variables& known) const;
 

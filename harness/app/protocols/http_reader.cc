@@ -84,6 +84,11 @@ bool HttpReader::has_partial_message() const {
   return !state_->has_failed && (state_->request_reader || state_->response_reader);
 }
 
+bool HttpReader::awaits_body() const {
+  const auto& parser = state_->request_reader;
+  return !state_->has_failed && parser && parser->is_header_done() && parser->content_length();
+}
+
 bool HttpReader::awaits_continue() const {
   return state_->request_reader && state_->request_reader->get().count(http::field::expect) > 0;
 }

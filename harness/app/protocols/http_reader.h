@@ -22,6 +22,12 @@ struct HttpMessage {
   /// A safe request changes nothing (RFC 9110, section 9.2.1).
   bool is_safe() const { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
   bool is_success() const { return status / 100 == 2; }
+  /// Returns whether the request has had no effect. Servers also use 408 when they give up waiting
+  /// for
+  /// work that goes on, and a successful form may redirect with 302 or 303.
+  bool is_refusal() const {
+    return (status / 100 == 4 && status != 408) || status == 301 || status == 307 || status == 308;
+  }
 };
 
 class HttpReader {
@@ -43,6 +49,8 @@ class HttpReader {
   bool has_failed() const;
   /// Returns whether the bytes so far end inside a message.
   bool has_partial_message() const;
+  /// Returns whether its header is complete, and announces a body of a known length.
+  bool awaits_body() const;
   /// Returns whether that message is a request with the header Expect.
   bool awaits_continue() const;
 

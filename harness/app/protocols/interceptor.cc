@@ -3,9 +3,24 @@
 #include <algorithm>
 
 #include "harness/app/model/cluster.h"
+#include "harness/app/protocols/late_stream.h"
 #include "harness/campaign/masked_output.h"
 
 namespace faultline::harness {
+namespace {
+
+std::unique_ptr<Stream> able_to_be_late(Interceptor& interceptor, std::unique_ptr<Stream> stream) {
+  const Scenario& scenario = interceptor.run.scenario;
+  const auto is_late = [](const auto& family) {
+    return family_kind(family.first, family.second) == FaultKind::late_request;
+  };
+  if (std::ranges::count(scenario.faults, FaultKind::late_request, &FaultSpec::kind) == 0 &&
+      std::ranges::none_of(scenario.chaos.families, is_late))
+    return stream;
+  return std::make_unique<LateStream>(interceptor, std::move(stream));
+}
+
+}  // namespace
 
 Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run)
     : env(its_env), run(its_run), seen(trace), shared(of_run), start(seen.starts.size() - 1) {
@@ -48,6 +63,8 @@ RequestContext Interceptor::context_of(const RequestKind& kind, const std::strin
 void Interceptor::note_transfer(const RequestKind& kind, const std::string& target) {
   situation_.path = std::string(kind.after.name) + " " + target;
   last_transfer_ = run.world.now();
+  if (seen.system->has_checks && kind.purpose != Purpose::lookup)
+    seen.system->transfers[row_prefix + situation_.path] = last_transfer_;
   shared.on_movement();
 }
 
@@ -109,11 +126,16 @@ Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
     return Error(Errc::connection_reset);
   }
 
+  // A check may need the lock of a file.
+  if (server_id != local_files_id)
+    TRY(shared.thawed.wait_until([this] { return !shared.is_frozen; }));
+
   const Time now = run.world.now();
   const std::uint64_t occurrence = next_occurrence(probe);
   Reached& last = shared.last_reached[&probe];
   Reached reached{now, std::max(seen.began, last.at), occurrence, std::move(context), server_id};
   last = reached;
+  if (shared.is_preparing) return reached;
   if (const auto found = seen.rows.find(reached.context.row); found != seen.rows.end()) {
     RequestRow& row = found->second;
     std::vector<Time>& times = &probe == &row.kind->before ? row.before : row.after;
@@ -203,6 +225,13 @@ Result<> Interceptor::delay(Duration latency) {
   return waited;
 }
 
+Result<> Interceptor::delay_response(const FaultSpec& fault, const RequestKind& kind,
+                                     RequestId request) {
+  TRY(delay(fault.latency->low));
+  if (kind.purpose == Purpose::fetch) seen.late_arrivals[request] = fault.latency->low;
+  return {};
+}
+
 // The interval grows, so that an hour of such retries has fewer than ten thousand.
 Result<> Interceptor::slow_down_retry() {
   constexpr Duration first_interval = 50ms;
@@ -232,7 +261,7 @@ bool Interceptor::awaits_server() const {
 }
 
 InterceptedStream::InterceptedStream(Interceptor& interceptor, std::unique_ptr<Stream> inner)
-    : ForwardingStream(std::move(inner)), interceptor_(interceptor) {
+    : ForwardingStream(able_to_be_late(interceptor, std::move(inner))), interceptor_(interceptor) {
   interceptor_.streams_.insert(this);
 }
 
@@ -244,6 +273,16 @@ InterceptedStream::~InterceptedStream() {
 Result<> InterceptedStream::shutdown_write() {
   note_close();
   return ForwardingStream::shutdown_write();
+}
+
+void InterceptedStream::hold_if_late(const RequestKind& kind, const RequestContext& context,
+                                     RequestId request, const std::string& key) {
+  const auto late = [this]() -> LateStream& { return dynamic_cast<LateStream&>(inner()); };
+  const FaultSpec* fault = interceptor_.take_fault(context.row, [&](const FaultSpec& one) {
+    return one.kind == FaultKind::late_request && interceptor_.targets_request(one, kind) &&
+           !late().is_holding();
+  });
+  if (fault != nullptr) late().hold(fault->latency->low, request, key);
 }
 
 void InterceptedStream::note_close() {

@@ -38,6 +38,9 @@ struct Interception {
   bool is_resting = false;
   /// Notified after each jump, and when skipping or a rest ends.
   Condition skipped{};
+  bool is_preparing = false;  // The requests of the programs reach no probe, and belong to no row.
+  bool is_frozen = false;     // A check is running, so each message waits for `thawed`.
+  Condition thawed{};
   /// Called when a request has moved data or failed to, and when another request has failed.
   std::function<void()> on_movement = [] {};
   std::function<void()> on_failed_lookup = [] {};
@@ -124,6 +127,8 @@ class Interceptor {
   /// Holds a message back. The delay ends early if the program closes the connection. Suspends.
   /// Errors: cancelled.
   Result<> delay(Duration latency);
+  /// The same for a `late_response` fault at this request.
+  Result<> delay_response(const FaultSpec& fault, const RequestKind& kind, RequestId request);
   /// Call this before the response to a request that has achieved nothing. A client that retries
   /// without a pause would make a simulated minute take several real ones. So after a burst of
   /// retries, the responses slow down as if the server were busy. Suspends. Errors: cancelled.
@@ -166,6 +171,10 @@ class Interceptor {
   const RequestKind* retried_ = nullptr;  // Of the last failed attempt. Null for a connection.
   Time retries_drained_at_{};  // The time at which the leaky bucket of retries will be empty.
   std::int64_t retries_ = 0;
+
+ public:
+  /// The fibers of LateStream. They come last, because they use the other members until they end.
+  TaskGroup deliveries{env.tasks};
 };
 
 /// A stream that forwards every call to another stream. A subclass overrides the calls that it
@@ -214,6 +223,9 @@ class InterceptedStream : public ForwardingStream {
   Time now() const { return interceptor_.run.world.now(); }
   /// A subclass says here whether the program waits for a response, even one that is held back.
   void set_awaits_response(bool awaits) { awaits_response_ = awaits; }
+  /// Call this before a request leaves. If a fault makes it late, the next write is held back.
+  void hold_if_late(const RequestKind& kind, const RequestContext& context, RequestId request,
+                    const std::string& key = {});
   void set_last_request(const RequestKind& kind) { last_request_ = &kind; }
 
  private:

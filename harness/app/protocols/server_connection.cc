@@ -5,7 +5,6 @@
 #include "base/text.h"
 #include "harness/app/model/applications.h"
 #include "harness/app/protocols/call_faults.h"
-#include "harness/app/protocols/http_reader.h"
 #include "harness/app/protocols/server_link.h"
 #include "harness/app/protocols/sql.h"
 #include "harness/app/protocols/wire_protocol.h"
@@ -59,6 +58,7 @@ class ServerConnection final : public InterceptedStream {
     std::vector<Awaited> sent;
     for (const WireRequest& request : requests) {
       ServerCall* call = sent.emplace_back(TRY(hold_request(request))).call;
+      current_key_ = request.key;
       const bool has_items = !request.items.empty();
       if (call != nullptr && (has_items || call->kind->family == RequestKind::Family::document)) {
         if (is_alone && !request.is_one_way) refuse_in_store(*call, sent.back(), bytes);
@@ -66,9 +66,9 @@ class ServerConnection final : public InterceptedStream {
         refuse_http(*call);
       }
       if (call != nullptr && is_sql(*call->kind)) refuse_sql(*call, request, bytes);
-      if (interceptor().loses_request(call != nullptr ? *call->kind : request_kinds::other_request,
-                                      sent.back().before.context))
-        TRY(break_connection());
+      const RequestKind& kind = call != nullptr ? *call->kind : request_kinds::other_request;
+      if (interceptor().loses_request(kind, sent.back().before.context)) TRY(break_connection());
+      if (!injected_) hold_if_late(kind, sent.back().before.context, call, request.key);
     }
     if (detector_.asks(!question.empty(), question.empty() ? "" : query_to_check(sent)))
       bytes.insert(0, question);
@@ -276,7 +276,12 @@ class ServerConnection final : public InterceptedStream {
       if (watcher_ != nullptr) TRY(watcher_->prepare(event));
     }
 
-    const std::string shape = shape_in(request);
+    std::string shape = shape_in(request);
+    // The transactions of a service do different things, so each kind has a row for its commit.
+    if (request.kind == &request_kinds::sql_write && first_write_.empty()) first_write_ = shape;
+    if (request.kind == &request_kinds::sql_commit && !first_write_.empty() &&
+        seen_.system->has_checks)
+      shape += " of " + first_write_;
     const bool is_hidden_write =
         request.kind == &request_kinds::sql_read &&
         seen_.writing_queries.contains(interceptor().row_name(shape, server_.node.name()));
@@ -376,9 +381,13 @@ class ServerConnection final : public InterceptedStream {
     TRY(delay_error());
     if (watcher_ != nullptr) TRY(watcher_->await_input());
     if (ServerCall* call =
-            awaited_.empty() || !awaited_.front().key.empty() ? nullptr : awaited_.front().call)
+            awaited_.empty() || !awaited_.front().key.empty() ? nullptr : awaited_.front().call) {
+      if (seen_.system->has_checks && call->response.empty() &&
+          seen_.calls.size() < whole_calls_max)
+        call->response = one_line(as_text(buffer.first(*count)), whole_call_bytes_max);
       std::ranges::copy(seen_.identity.input_ids().distinct_in(as_text(buffer.first(*count))),
                         std::back_inserter(call->returned));
+    }
 
     // The server has sent all of them, even if a fault hits at the first one.
     const std::vector<WireResponse> responses =
@@ -430,6 +439,7 @@ class ServerConnection final : public InterceptedStream {
       if (is_hasty && !arrival.awaited->blocks) TRY(interceptor().slow_down_retry());
       call->responded = last_empty_poll_ = now();
     } else if (call != nullptr) {
+      current_key_ = response.key;
       note_failed_items(*arrival.awaited, response);
       if (arrival.is_repetition || !response.failed_items.empty())
         TRY(interceptor().slow_down_retry());
@@ -473,12 +483,15 @@ class ServerConnection final : public InterceptedStream {
     const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
     call.has_taken_effect = !has_failed && !response.is_in_transaction;
     // The response to a query never says that it has written, and the same query may also poll.
-    const bool is_working_query = !has_failed &&
-                                  seen_.writing_queries.contains(before.context.row) &&
-                                  !(call.inputs.empty() && call.returned.empty());
+    const bool is_working_query =
+        !has_failed && seen_.writing_queries.contains(before.context.row) &&
+        (seen_.system->has_checks || !(call.inputs.empty() && call.returned.empty()));
     call.has_changed_data = response.has_changed_data || is_working_query;
-    call.is_idle =
-        call.inputs.empty() && !call.has_changed_data && !(is_commit && has_uncommitted_work_);
+    // A script need not say that it has written, and the records of a producer have no ids of ours.
+    const bool is_of_producer = seen_.input.empty() && seen_.input_ended && watcher_ != nullptr &&
+                                !seen_.confirmed.empty() && call.is_write() && !has_failed;
+    call.is_idle = call.inputs.empty() && !call.has_changed_data && !is_of_producer &&
+                   !(is_commit && has_uncommitted_work_);
     if (!call.is_idle && response.is_in_transaction) {
       has_uncommitted_work_ = true;
       uncommitted_.insert(call.inputs.begin(), call.inputs.end());
@@ -501,7 +514,7 @@ class ServerConnection final : public InterceptedStream {
     if (is_lost || has_failed) interceptor().note_failure(*call.kind, !is_lost);
     if (is_lost) return break_connection();
     if (const FaultSpec* fault = faults_.take(FaultKind::late_response, call))
-      TRY(interceptor().delay(fault->latency->low));
+      TRY(interceptor().delay_response(*fault, *call.kind, &call));
     if (has_failed && is_last) TRY(interceptor().slow_down_retry());
     if (!call.is_one_way) call.responded = now();
     if (has_failed) call.error = shown(response);
@@ -515,6 +528,7 @@ class ServerConnection final : public InterceptedStream {
   void end_transaction() {
     has_uncommitted_work_ = false;
     uncommitted_.clear();
+    first_write_.clear();
     transaction_.reset();
   }
 
@@ -522,8 +536,7 @@ class ServerConnection final : public InterceptedStream {
   void respond_with_error(ServerCall& call, unsigned status) {
     set_awaits_response(false);
     interceptor().note_failure(*call.kind, true);
-    injected_ =
-        http_bytes({.status = status, .body = protocol_->error_body(status), .keeps_alive = false});
+    injected_ = protocol_->error_response(status, current_key_);
     if (error_latency_ > Duration{}) late_call_ = &call;
     if (late_call_ == nullptr) call.responded = now();
     call.error = "status " + std::to_string(status);
@@ -548,9 +561,11 @@ class ServerConnection final : public InterceptedStream {
   bool has_ended_ = false;             // No further response can arrive.
   std::set<std::size_t> uncommitted_;  // The inputs whose ids appear in the open transaction.
   bool has_uncommitted_work_ = false;
+  std::string first_write_;                 // Its shape.
   std::optional<std::size_t> transaction_;  // See ServerCall::transaction.
   // If this is set, the program reads only these bytes and then the end of the stream.
   std::optional<std::string> injected_;
+  std::string current_key_;  // Of the request or the response that a fault may hit.
   bool is_injecting_ = false;
   Duration error_latency_{};         // The next bytes for the program are so late.
   ServerCall* late_call_ = nullptr;  // `injected_` is its response, and is still held back.

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "harness/app/protocols/http_reader.h"
+
 namespace faultline::harness {
 
 // After a request, the error comes although the request was carried out. An expired credential
@@ -16,6 +18,10 @@ ServerKind http_server_kind(ServerKind own) {
                           {"503", "401"},
                           request == &request_kinds::http_write ? "503" : ""});
   return own;
+}
+
+std::string WireProtocol::error_response(unsigned status, const std::string& /*key*/) const {
+  return http_bytes({.status = status, .body = error_body(status), .keeps_alive = false});
 }
 
 std::string fixed_prefix_of(const std::string& path, std::string_view separators) {

@@ -61,6 +61,7 @@ struct WireResponse {
   bool is_pushed = false;  // No request has asked for it. With `data`, it delivers a message.
   std::optional<std::string> data{};
   std::vector<QueueEvent> events{};
+  bool is_refusal = false;  // Over HTTP: the error says that the request has had no effect.
   std::vector<std::size_t> failed_items{};  // Then `text` is the error of the first one.
 };
 
@@ -102,6 +103,9 @@ class WireProtocol {
   virtual std::string error_body(unsigned /*status*/) const {
     return R"({"error": "injected by Faultline"})";
   }
+
+  /// Returns the last bytes of a connection whose request with this key gets such an error.
+  virtual std::string error_response(unsigned status, const std::string& key) const;
 
   /// Names what the client speaks, such as "TLS", if that is known to be another protocol.
   virtual std::string foreign_protocol() const { return {}; }

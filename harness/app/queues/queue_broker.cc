@@ -68,7 +68,10 @@ class QueueClient final : public BrokerClient {
 
     // A program that polls may count its polls, as Dramatiq does until it looks for dead workers.
     // So after the end of a process, the skips must not make the polls rarer.
-    const bool polls = log_->rules.is_polled && log_->blocking_reads.empty();
+    const bool is_only_store =
+        use_.trace.system->has_checks && inputs_.empty() &&
+        !use_.trace.moments.contains({request_kinds::delivery.after.name, use_.server.node.name()});
+    const bool polls = log_->rules.is_polled && !is_only_store && log_->blocking_reads.empty();
     return polls && use_.trace.starts.size() > 1 ? usual_poll_interval : room;
   }
 

@@ -216,8 +216,19 @@ void QueueLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) 
   for (const QueueMove& move : first->moves) {
     if (move.is_delivery() && move.at > since) add(move);
   }
-  if (!first->holds.empty())
-    add(first->holds.begin()->second).traits.add(Trait::holding).add(Trait::reclaims, reclaims);
+  if (first->holds.empty()) return;
+
+  // A program that hangs before its handler has not forgotten an ack.
+  const QueueMove& hold = first->holds.begin()->second;
+  const bool has_worked = trace.last_output() > hold.at ||
+                          std::ranges::any_of(trace.calls, [&](const ServerCall& call) {
+                            return call.sent > hold.at && call.kind != &request_kinds::delivery &&
+                                   (!call.inputs.empty() || call.handles_input);
+                          });
+  add(hold)
+      .traits.add(Trait::holding)
+      .add(Trait::reclaims, reclaims)
+      .add(Trait::untouched, !has_worked);
 }
 
 ServerLog::Hint QueueLog::hint(const Program& program, const AppTrace& trace) const {

@@ -1,6 +1,7 @@
 #include "harness/app/records/input.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <algorithm>
 #include <sstream>
 #include "harness/app/model/applications.h"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr std::size_t generated_keys = 8;
 constexpr std::int64_t default_records = 120;
+constexpr std::int64_t default_records_with_checks = 40;  // Each passes several services.
 constexpr std::int64_t default_commands = 30;  // Each command starts a process in every run.
 constexpr std::size_t input_bytes_max = 16 << 20;
 constexpr std::size_t template_ids_max = 10'000;
@@ -31,6 +33,7 @@ class InputMaker {
   Result<ScenarioInput> make() && {
     for (const Program* program : applications_of(scenario_)) {
       channels_ = fed_channels(scenario_, *program);
+      keys_ = static_cast<std::size_t>(program->keys);
       const bool states_input =
           !program->input.empty() || !program->input_template.empty() || program->records;
       if (channels_.empty() && states_input && !program->reads.empty())
@@ -51,13 +54,17 @@ class InputMaker {
       return item.kind != IoChannel::Kind::http && !takes_messages(scenario_, item);
     };
     const bool has_only_commands = std::ranges::all_of(channels_, is_command);
+    const std::int64_t usual =
+        has_checks(scenario_) ? default_records_with_checks : default_records;
     const auto count = static_cast<std::size_t>(
-        program.records.value_or(has_only_commands ? default_commands : default_records));
+        program.records.value_or(has_only_commands ? default_commands : usual));
 
     for (std::size_t index = 0; index < count; ++index) {
       for (const IoChannel& item : channels_) {
         // A command without a placeholder is a script, which runs once.
-        if (is_command(item) && !has_placeholder(item.item) && index > 0) continue;
+        if (is_command(item) && !has_placeholder(item.item) &&
+            item.item.find("{{key}}") == std::string::npos && index > 0)
+          continue;
 
         client::ProducerRecord record;
         record.topic = item.item;
@@ -89,6 +96,7 @@ class InputMaker {
     Result<client::ProducerRecord> record =
         parse_input_line(TRY(filled(program.input_template)), {item});
     if (!record) return Error(Errc::invalid_argument, "--input-template: " + record.error().detail);
+    if (has_checks(scenario_)) return record;
     if (has_placeholder(item + program.input_template + content_of(*record))) return record;
     return Error(
         Errc::invalid_argument,
@@ -97,7 +105,7 @@ class InputMaker {
 
   Result<> read_file(const Program& program) {
     const std::string text =
-        TRY(load_text_in(program.directory, program.input, input_bytes_max + 1));
+        TRY(load_text_in(program.test_folder(), program.input, input_bytes_max + 1));
     if (text.size() > input_bytes_max)
       return Error(Errc::invalid_argument, program.input + ": the input may have 16 MiB at most");
 
@@ -165,9 +173,16 @@ class InputMaker {
   // Replaces the placeholders with the next input's ids. The replacement for "{{id}}" has the same
   // length as the placeholder, so length prefixes in binary records stay valid.
   Result<std::string> filled(std::string text) {
-    if (!has_placeholder(text)) return text;
-    if (next_number_ >= template_ids_max)
+    if (text.find("{{") == std::string::npos) return text;
+    if (next_number_ >= template_ids_max && has_placeholder(text))
       return Error(Errc::invalid_argument, "--records: a template gives 10,000 at most");
+
+    // Two records in a row share their key, so that their requests overlap.
+    const std::size_t key = next_number_ / 2 % keys_;
+    const std::size_t other =
+        (key + 1 + next_number_ % std::max<std::size_t>(keys_ - 1, 1)) % keys_;
+    RE2::GlobalReplace(&text, RE2::QuoteMeta("{{key}}"), std::to_string(key + 1));
+    RE2::GlobalReplace(&text, RE2::QuoteMeta("{{other_key}}"), std::to_string(other + 1));
 
     const std::pair<std::string_view, std::string> ids[] = {
         {"{{id}}", fmt::format("id{:04}", next_number_)},
@@ -187,6 +202,7 @@ class InputMaker {
   const std::map<std::string, std::int64_t> topics_ = cluster().topics_in(scenario_);
   // The entries in the current application's `reads` that get their input from the harness.
   Channels channels_;
+  std::size_t keys_ = 1;
   std::size_t next_number_ = 0;
   ScenarioInput input_;
 };

@@ -51,6 +51,7 @@ Application::Application(ApplicationContext& context,
                 trace_.add_written(std::move(record));
               }),
       progress_(trace_, expectation) {
+  trace_.system = context.system;
   // A fault may wait for a request that only the later input causes, such as one large batch.
   trace_.timing = expectation.timing;
   trace_.timing.waits_for_faults = program_.input_waits.value_or(std::ranges::none_of(
@@ -99,6 +100,7 @@ void Application::feed(Env& env) {
                           now(),
                           {input.number}};
             if (input.is_damaged) fed.inputs.clear();
+            if (!fed.is_request() && !input.is_damaged) note_published(input, fed.value);
             if (fed.is_request()) fed.value += input.text;
             hooks_.offer(input.record.topic, fed, this);
           }};
@@ -109,8 +111,22 @@ void Application::feed(Env& env) {
   is_fed_ = fed.has_value();
   // The input of an application that is downstream ends when those before it are done.
   const bool has_own_input = expectation_.upstream.size() == 1 &&
+                             !has_clients(context_.run.scenario) &&
                              fed_channels(context_.run.scenario, program_) == program_.reads;
   if (is_fed_ && (has_own_input || !expectation_.has_input)) trace_.input_ended = now();
+}
+
+// The harness is the client here, and repeats a record until its broker has confirmed it.
+void Application::note_published(const InputRecord& input, const std::string& value) {
+  const InputIds& ids = trace_.identity.input_ids();
+  if (!trace_.system->has_checks) return;
+  trace_.system->requests.push_back({.client = client_node,
+                                     .text = input.channel.item,
+                                     .body = value,
+                                     .id = ids.has_id(input.number) ? ids.id_of(input.number) : "",
+                                     .sent = now(),
+                                     .outcome = ClientRequest::Outcome::confirmed,
+                                     .ended = now()});
 }
 
 void Application::take_input(const std::string& channel, FedRecord record, const Application* fed) {
@@ -225,14 +241,18 @@ void Application::heal() {
   instances_.heal();
 }
 
-void Application::settle() {
-  const auto is_over = [this] {
-    update_trace();
-    const std::optional<Pending> left =
-        pending(trace_, expectation_, hooks_.has_all_output(), now());
-    return !left || now() >= left->until;
-  };
+bool Application::is_over() {
+  update_trace();
+  const std::optional<Pending> left = pending(trace_, expectation_, hooks_.has_all_output(), now());
+  return !left || now() >= left->until;
+}
 
+void Application::await_input() {
+  while (!hooks_.has_failed() && !is_fed_ && !is_over())
+    context_.run.world.run_for(pending_interval);
+}
+
+void Application::settle() {
   while (!hooks_.has_failed()) {
     if (is_fed_ && !trace_.input_ended) trace_.input_ended = now();
     if (trace_.input_ended) {

@@ -47,6 +47,8 @@ class Application {
   /// Requires: the program has `input_turns`.
   void take_turns() { turns_.drive(); }
   void heal();
+  /// Returns when all its input is sent, or when the program has stalled.
+  void await_input();
   void settle();
   /// `advanced` has the columns whose sequences were advanced before the input.
   void prepare_removal(const std::set<SequenceColumn>& advanced);
@@ -71,6 +73,8 @@ class Application {
  private:
   Time now() const { return context_.run.world.now(); }
   void feed(Env& env);
+  void note_published(const InputRecord& input, const std::string& value);
+  bool is_over();
   void update_trace();
   bool is_acknowledged(const FedRecord& record) const;
 

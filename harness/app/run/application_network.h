@@ -12,7 +12,7 @@ class ApplicationNetwork final : public RoutedNetwork {
   /// Requires: all arguments outlive this object and its streams.
   ApplicationNetwork(Interceptor& interceptor,
                      std::span<const std::unique_ptr<BrokerProxy>> proxies, Gateway& gateway,
-                     const Dependencies& dependencies, const Program& program)
+                     Dependencies& dependencies, const Program& program)
       : RoutedNetwork(interceptor.env.network, dependencies.addresses()),
         interceptor_(interceptor),
         proxies_(proxies),
@@ -21,18 +21,22 @@ class ApplicationNetwork final : public RoutedNetwork {
         program_(program) {}
 
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
+  Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
 
   /// Injects a fault that affects requests or responses.
   void inject(const FaultSpec& fault);
   Interceptor& interceptor() const { return interceptor_; }
 
  private:
+  Result<> await_own_listener(const Endpoint& peer);
+
   Interceptor& interceptor_;
   const std::span<const std::unique_ptr<BrokerProxy>> proxies_;
   Gateway& gateway_;
-  const Dependencies& dependencies_;
+  Dependencies& dependencies_;
   const Program& program_;
   std::map<Endpoint, std::size_t> turns_;
+  std::set<std::uint16_t> borrowed_ports_;  // On localhost, these have led to another service.
 };
 
 }  // namespace faultline::harness

@@ -28,6 +28,14 @@ Applications::Applications(Run& run, RunSetting setting, const MakeBrokers& make
     applications_.emplace_back(context_, brokers_, setting_.expectations[index],
                                setting_.input.of_application[index], hooks_for(index));
 
+  context_.system->has_checks = has_checks(run.scenario);
+  for (Application& one : applications_) {
+    if (one.expectation().program.system != SystemKeys())
+      system_ = std::make_unique<SystemParts>(SystemSetting{context_, applications_, one,
+                                                            quiet_limits_for(setting_.expectations),
+                                                            [this] { return has_recovered(); }});
+  }
+
   const auto coalesces = [](const Expectation& one) { return one.program.coalesce_timers; };
   if (std::ranges::all_of(setting_.expectations, coalesces)) {
     coalescer_.emplace(run.world, std::bind_front(&Applications::longest_rest, this),
@@ -57,10 +65,12 @@ Result<> Applications::await_begin(Env& env) {
     if (application.expectation().program.input_time != Duration{})
       TRY(application.await_reader(env));
   }
+  while (system_ && !context_.system->began) TRY(sleep_a_moment(env));
+
   // A fault at a request of the start may have kept a program from subscribing, and it need not
   // get what is written before that.
   const auto names_request = [](const FaultSpec& fault) { return !fault.request.empty(); };
-  while (run_.faults_begun() > 0 && !run_.is_over() &&
+  while (!system_ && run_.faults_begun() > 0 && !run_.is_over() &&
          std::ranges::all_of(run_.scenario.faults, names_request))
     TRY(sleep_until(env.clock.now() + 1s));
 
@@ -126,6 +136,9 @@ bool Applications::set_up() {
 void Applications::start_workload() {
   for (Application& application : applications_)
     application.trace().began = application.trace().last_progress = run_.world.now();
+  if (!system_) return;
+  system_->clients.start();
+  system_->checks.start();
 }
 
 bool Applications::drive_workload() {
@@ -165,7 +178,24 @@ void Applications::settle() {
       no_deadline);
   if (failure() || !await_servers()) return;
 
+  await_checks();
   for (Application& application : applications_) application.settle();
+  // The services may have done more while their output was awaited.
+  await_checks();
+}
+
+void Applications::await_checks() {
+  if (!system_) return;
+  const auto run_until = [this](const auto& is_done) {
+    while (!failure() && !is_done()) run_.world.run_for(100ms);
+  };
+  run_until([this] { return system_->clients.is_done(); });
+  for (Application& application : applications_) application.await_input();
+  system_->clients.take_assertions();
+
+  system_->checks.conclude();
+  run_until([this] { return !system_->checks.is_waiting(); });
+  system_->clients.take_assertions();
 }
 
 void Applications::audit() {
@@ -213,6 +243,8 @@ std::set<std::optional<std::string>> Applications::servers_away(
   for (const std::unique_ptr<MessageBroker>& broker : brokers_) {
     if (!broker->can_serve()) away.insert("");
   }
+
+  for (const std::string& service : dependencies_.services().away()) away.insert(service);
 
   for (const auto& [kind, node, peer] : faults) {
     if (kind == FaultKind::pause || kind == FaultKind::throttle) continue;
@@ -270,8 +302,8 @@ void Applications::coalesce_timers(std::size_t faults_in_force) {
 Duration Applications::longest_rest(Time moved) const {
   // Until its fault, a run is that of the baseline, from which the fault has its time.
   const bool is_after_fault = run_.faults_begun() > context_.faults_overcome;
-  if (!is_after_fault || context_.interception.is_skipping || failure() ||
-      applications_.back().trace().ended != Time{})
+  if (!is_after_fault || context_.interception.is_skipping || context_.interception.is_frozen ||
+      failure() || applications_.back().trace().ended != Time{})
     return {};
 
   Duration rest = Duration::max();
@@ -332,7 +364,8 @@ const ProgramNode* Applications::instance(const std::string& name) const {
 // compare its rows with the database's time.
 void Applications::skip_time(bool can_serve) {
   const Time now = run_.world.now();
-  Duration step = can_serve && !failure() ? Duration::max() : Duration{};
+  const bool is_allowed = can_serve && !failure() && (!system_ || system_->checks.allows_skip());
+  Duration step = is_allowed ? Duration::max() : Duration{};
   for (Application& application : applications_) {
     AppTrace& trace = application.trace();
     const Duration own = skip_step(trace, application.expectation(), now);
@@ -353,7 +386,8 @@ void Applications::skip_time(bool can_serve) {
   Interception& interception = context_.interception;
   const bool was_skipping = interception.is_skipping;
   interception.is_skipping =
-      step > Duration{} && std::ranges::any_of(applications_, &Application::waits_for_time);
+      step > Duration{} && ((system_ && system_->checks.is_waiting()) ||
+                            std::ranges::any_of(applications_, &Application::waits_for_time));
   if (!interception.is_skipping) return interception.skipped.notify_all();
   if (!was_skipping) {
     for (const std::string& node : run_.topology.programs)
@@ -368,6 +402,7 @@ void Applications::skip_time(bool can_serve) {
   if (step < skip_step_min) return;
 
   run_.world.advance_wall_clocks(step);
+  context_.system->skipped.add(now, step);
   for (const std::unique_ptr<MessageBroker>& broker : brokers_) broker->skip_time(step);
   for (Application& application : applications_) {
     if (application.trace().ended == Time{}) application.trace().skipped.add(now, step);

@@ -6,6 +6,8 @@
 
 #include "harness/app/check/difference.h"
 #include "harness/app/run/application.h"
+#include "harness/app/run/check_runner.h"
+#include "harness/app/run/client_driver.h"
 #include "harness/app/run/timer_coalescer.h"
 
 namespace faultline::harness {
@@ -79,6 +81,16 @@ class Applications {
     bool has_all_output = false;
   };
 
+  /// Only a test with SystemKeys has these.
+  struct SystemParts {
+    SystemSetting setting;
+    ClientDriver clients{setting};
+    CheckRunner checks{setting};
+
+    explicit SystemParts(SystemSetting its_setting) : setting(std::move(its_setting)) {}
+  };
+
+  void await_checks();
   ApplicationHooks hooks_for(std::size_t index);
   bool await_servers();
   Result<> await_begin(Env& env);
@@ -98,6 +110,7 @@ class Applications {
   const std::vector<std::unique_ptr<MessageBroker>> brokers_;
   ApplicationContext context_;
   std::list<Application> applications_;
+  std::unique_ptr<SystemParts> system_;
 
   Time last_tick_{};
   Duration outage_after_healing_{};

@@ -49,8 +49,9 @@ class Feeder {
     TRY(hooks_.await_begin());
 
     began_ = run_.world.now();
-    while (hooks_.next_step && written_ < records_.size()) TRY(write(TRY(hooks_.next_step())));
+    while (hooks_.next_step && written_ < limit_) TRY(write(TRY(hooks_.next_step())));
     for (const InputStep& step : schedule()) {
+      if (written_ == limit_ && program_.input_limit) break;
       TRY(await(step));
       const bool is_after_first_part =
           !program_.input_time && step.end > records_before_faults(records_.size());
@@ -96,7 +97,7 @@ class Feeder {
     const auto writer_at = [this](std::size_t index) {
       return writer_of_.at(records_[index].record.topic);
     };
-    const std::size_t last = std::min(step.end, records_.size());
+    const std::size_t last = std::min(step.end, limit_);
     while (written_ < last) {
       std::size_t end = written_ + 1;
       while (end < last && writer_at(end) == writer_at(written_)) ++end;
@@ -120,6 +121,8 @@ class Feeder {
   const std::vector<InputCommit>& commits_;
   std::map<std::size_t, std::unique_ptr<InputWriter>> writers_;  // The key is the input's index.
   std::map<std::string, InputWriter*> writer_of_;                // The key is the channel.
+  const std::size_t limit_ = static_cast<std::size_t>(
+      std::min(program_.input_limit.value_or(INT64_MAX), std::ssize(records_)));
   std::size_t written_ = 0;
   Duration time_lost_{};
   Time began_{};  // The time of the first step.

@@ -50,9 +50,7 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
     if (context_.dumper != nullptr && context_.dumper->take_line(node, line)) return true;
     if (is_removed_) return false;
 
-    // Python's Antithesis SDK and the JVM print notices about our variables.
-    const bool is_notice = line.find(assertions_file) != std::string_view::npos ||
-                           line.starts_with("Picked up JAVA_TOOL_OPTIONS");
+    const bool is_notice = is_notice_of_variables(line);
     if (!is_notice) on_line(node, output, line);
     return is_notice;
   };
@@ -67,6 +65,7 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
       .is_spare = std::ssize(nodes_) >= program_.count};
 
   Machine* machine = nodes_.emplace_back(context_.run, program_, *options, hooks).machine();
+  context_.dependencies.services().add(nodes_.back());
   if (machine != nullptr && program_.real_time)
     context_.run.world.add_node("pace", {"pace"}, [machine](Env& env) { machine->keep_pace(env); });
 }

@@ -19,6 +19,7 @@ struct ApplicationContext {
   std::function<void()> on_own_request = [] {};
   /// The number of faults that the program has caught up with, while a batch waits for its next.
   std::uint64_t faults_overcome = 0;
+  std::shared_ptr<SystemTrace> system = std::make_shared<SystemTrace>();
 };
 
 class Instances {

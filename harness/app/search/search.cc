@@ -366,8 +366,8 @@ class AppSearcher {
     finished_.insert(job);
     statuses_.erase(job);
 
-    // The first job is no batch, and says little about the others.
-    if (finished_.size() == 1) return;
+    // The first jobs are no batches, and the others are not known yet.
+    if (finished_.size() == 1 || required_jobs_ == SIZE_MAX) return;
     const std::uint64_t jobs = jobs_.size() + wanted_ - runs_.size();
     expected_end_ = seconds() * static_cast<double>(jobs) / static_cast<double>(finished_.size());
   }

@@ -130,6 +130,10 @@ void SearchSummary::add(
 
 void SearchSummary::add_result(const PlannedRun& planned, const AppRunResult& run) {
   if (run.was_preempted) ++search_.preempted_runs;
+  for (const auto& [name, counts] : run.checks) {
+    search_.checks[name].first += counts.first;
+    search_.checks[name].second += counts.second;
+  }
   for (const auto& [message, is_met] : run.assertions)
     search_.assertions[message] = search_.assertions[message] || is_met;
   if (has_missed(planned, run)) return;

@@ -92,6 +92,7 @@ struct AppSearch {
   std::set<std::string> blocking_records{};  // The forms of the bad records that blocked its input.
   /// Maps the message of each assertion to whether some run has met the assertion.
   std::map<std::string, bool> assertions{};
+  decltype(AppRunResult::checks) checks{};  // The sums over all runs.
 
   bool is_interrupted() const { return stop == StopReason::interrupted; }
 };

@@ -20,6 +20,10 @@ std::string promises_of(std::span<const Program> applications) {
     const std::string where = applications.size() > 1 ? " in " + application.name : "";
     if (!application.writes.empty())
       promises.push_back(std::string(name_of(application.guarantee)) + where);
+    const SystemKeys& keys = application.system;
+    const std::int64_t checks =
+        std::ssize(keys.checks) + std::ranges::count(keys.clients, true, &ClientCommand::by_status);
+    if (checks > 0) promises.push_back(counted(checks, "check"));
   }
   return promises.empty() ? "the assertions" : listed(promises);
 }
@@ -29,6 +33,7 @@ std::string words_for_failure(const AppRunResult& run, const AppFinding& finding
   if (run.severity == RunResult::Outcome::internal) return "no verdict";
   if (run.severity == RunResult::Outcome::vacuous) return "tested nothing";
   if (finding.rule == program_rules::stalled) return "stalled";
+  if (finding.rule == program_rules::check_failed) return "a check failed";
 
   // A finding about the brokers has no application.
   const auto failed = std::ranges::find(applications, finding.application, &Program::name);

@@ -52,8 +52,9 @@ struct Expectation {
   std::vector<checkers::OutputRecord> records{};
   /// A failure is explained by a comparison with this run. The verdict does not use it.
   const AppTrace* baseline = nullptr;
-  std::set<std::string> confirmed{};      // The ids that a producer confirms.
-  std::set<std::size_t> refused{};        // The requests that the program refuses.
+  std::shared_ptr<const SystemTrace> system{};  // That of the first baseline.
+  std::set<std::string> confirmed{};            // The ids that a producer confirms.
+  std::set<std::size_t> refused{};              // The requests that the program refuses.
   std::set<std::size_t> filtered{};       // The inputs that have no output in either baseline.
   std::set<std::string> empty_outputs{};  // The items of `writes` that get no record.
   /// The probes that the program reaches only after the first part of its input.

@@ -39,7 +39,15 @@ std::string shape_of_file(std::string_view path) {
 
 std::set<std::string> state_files_in(const FileTrace& first_baseline) {
   std::set<std::string> shapes;
+  std::map<std::string, Time> first_of_shape;
   for (const auto& [path, file] : first_baseline.changed_files) {
+    Time& first = first_of_shape.try_emplace(shape_of_file(path), file.first).first->second;
+    first = std::min(first, file.first);
+  }
+
+  for (auto [path, file] : first_baseline.changed_files) {
+    // A program may write a new file for each record.
+    file.first = first_of_shape.at(shape_of_file(path));
     const bool matters = first_baseline.read_files.contains(path) || is_more_than_log(file);
     if (matters && changes_with_work(file)) shapes.insert(shape_of_file(path));
   }

@@ -18,6 +18,7 @@ struct Explanation {
   std::vector<RequestId> witness{};  // The requests that support the explanation.
   std::optional<reports::RecordHistory> history{};
   RequestId decisive = nullptr;  // The request at which a stack trace shows the mistake.
+  std::vector<reports::Sequence> sequences{};
 };
 
 struct ExplainedWarning {
@@ -34,6 +35,21 @@ struct LoggedRequest {
   std::string error{};  // It is only compared.
 
   reports::Operation operation{};  // Its times use the world's clock.
+};
+
+/// Data that one request has moved between a process and a server.
+struct Transfer {
+  RequestId request = nullptr;
+  std::string node;
+  std::string server;
+  std::string label;  // Without its values: "Produce orders".
+  std::string content;
+  Purpose purpose = Purpose::write;
+  Time sent{};
+  std::optional<Time> responded{};
+  std::string error{};
+  bool has_left = true;
+  bool has_taken_effect = false;
 };
 
 /// The record whose history is wanted.
@@ -60,6 +76,9 @@ class ServerLog {
   virtual LoggedRequest request(const AppTrace& /*trace*/, std::size_t /*index*/) const {
     return {};
   }
+
+  /// Returns one for each record in those requests. Only a test with checks has them.
+  virtual std::vector<Transfer> transfers(const AppTrace& /*trace*/) const { return {}; }
 
   /// Appends the record's steps at this broker. `source` is its input in this run, or nullptr.
   virtual void add_steps(const AppTrace& trace, const FollowedRecord& followed,

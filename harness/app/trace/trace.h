@@ -18,6 +18,7 @@
 #include "harness/app/trace/file_trace.h"
 #include "harness/app/trace/input_schedule.h"
 #include "harness/app/trace/skipped_time.h"
+#include "harness/app/trace/system_trace.h"
 #include "harness/app/trace/turn.h"
 #include "harness/app/trace/wire_trace.h"
 #include "harness/programs/service_manager.h"
@@ -123,6 +124,8 @@ struct RunTrace {
   std::optional<Time> healed{};
   Time ended{};  // When the harness stopped waiting for the program.
   SkippedTime skipped;
+  /// All applications of a run share this.
+  std::shared_ptr<SystemTrace> system = std::make_shared<SystemTrace>();
   std::vector<TurnTrace> turns;  // The index is the turn. Only a batch has them.
   bool is_catching_up = false;   // The fault of a turn is over, and the next has not begun.
   std::vector<Time> rests;       // When its timers began to be held back (check/coalescing.h).

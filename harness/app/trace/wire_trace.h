@@ -6,6 +6,7 @@
 #include <memory>
 #include <set>
 #include "harness/app/model/server_kind.h"
+#include "harness/app/model/step.h"
 #include "harness/app/trace/request_rows.h"
 #include "harness/app/trace/retries.h"
 
@@ -85,6 +86,7 @@ struct ServerCall {
   std::vector<std::size_t> failed_inputs{};
   std::string item_error{};  // That of the first such item.
   std::string row{};         // Its key in WireTrace::rows.
+  std::string response{};    // Its readable parts. Only a test with checks keeps them.
 
   /// Returns whether the call may write output.
   bool is_write() const {
@@ -150,6 +152,8 @@ struct WireTrace {
   bool detects_writes = false;
   std::optional<Time> last_restore;  // See restore_probe.
   std::deque<ServerCall> calls;
+  /// The requests and the messages that a fault has held for so long, and has then delivered.
+  std::map<RequestId, Duration> late_arrivals;
   std::vector<std::shared_ptr<ServerLog>> logs;  // One for each broker.
   std::vector<InputCommit> commits;
   std::string last_server_error;

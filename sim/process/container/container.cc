@@ -298,6 +298,16 @@ std::string Container::take_file(const std::string& name, std::size_t bytes_max)
   return content;
 }
 
+// The file is made anew, so that no link of the program's leads the write elsewhere.
+Result<> Container::put_file(const std::string& name, std::string_view content) const {
+  const std::string path = fmt::format("{}{}/{}", root_.link(), shared_directory, name);
+  ::unlink(path.c_str());
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+  if (file && ::write(file.number(), content.data(), content.size()) == std::ssize(content))
+    return {};
+  return Error(Errc::io_error, fmt::format("cannot write {}/{}", shared_directory, name));
+}
+
 void Container::note_unknown_host(std::string host) {
   constexpr std::size_t hosts_max = 16;
   if (!host.empty() && notes.unknown_hosts.size() < hosts_max)

@@ -49,7 +49,8 @@ class Container {
   /// See MachineNotes::read_paths.
   void note_read(const std::string& path);
 
-  /// See Machine::take_file().
+  /// See the functions of Machine with these names.
+  Result<> put_file(const std::string& name, std::string_view content) const;
   std::string take_file(const std::string& name, std::size_t bytes_max) const;
   void note_unknown_host(std::string host);
   /// Rewrites /etc/hosts, with or without the other hosts. Errors: io_error.

@@ -1,8 +1,10 @@
-// Any server over HTTP/1.1, and the built-in mock server as such a one.
+// Any server over HTTP, and the built-in mock server as such a one.
 
 #include <re2/re2.h>
 #include "base/text.h"
+#include "harness/app/protocols/http2_frames.h"
 #include "harness/app/protocols/wire_protocol.h"
+#include "harness/app/servers/http/http2.h"
 #include "harness/app/servers/http/mock_server.h"
 
 namespace faultline::harness {
@@ -11,6 +13,13 @@ namespace {
 class HttpProtocol final : public WireProtocol {
  public:
   std::vector<WireRequest> read_requests(std::string_view bytes) override {
+    if (!std::exchange(has_begun_, true) && bytes.starts_with(http2_preface)) {
+      http2_ = make_http2_reader();
+      http2_->read_responses(greeting_.unread());
+      bytes.remove_prefix(http2_preface.size());
+    }
+    if (http2_ != nullptr) return http2_->read_requests(bytes);
+
     std::vector<WireRequest> requests;
     for (const HttpMessage& message : requests_.add(bytes)) {
       responses_.expect_response_to(message.method);
@@ -24,14 +33,32 @@ class HttpProtocol final : public WireProtocol {
   }
 
   std::vector<WireResponse> read_responses(std::string_view bytes) override {
+    if (http2_ != nullptr) return http2_->read_responses(bytes);
+    if (!has_begun_) greeting_.add(bytes);
+
     std::vector<WireResponse> responses;
     for (const HttpMessage& message : responses_.add(bytes))
-      responses.push_back({"status " + std::to_string(message.status), message.status >= 400,
-                           message.is_success()});
+      responses.push_back({.text = "status " + std::to_string(message.status),
+                           .is_error = message.status >= 400,
+                           .has_changed_data = message.is_success(),
+                           .data = plain_body(message),
+                           .is_refusal = message.is_refusal()});
     return responses;
   }
 
+  // Another protocol may look like the beginning of a request, and must not be held back.
+  bool has_partial_request() const override { return requests_.awaits_body(); }
+  bool awaits_continue() const override { return requests_.awaits_continue(); }
+
+  std::string error_response(unsigned status, const std::string& key) const override {
+    return http2_ != nullptr ? http2_->error_response(status, key)
+                             : WireProtocol::error_response(status, key);
+  }
+
  private:
+  bool has_begun_ = false;
+  MessageBuffer greeting_;  // A server of HTTP/2 may speak first.
+  std::unique_ptr<WireProtocol> http2_;
   HttpReader requests_{HttpReader::Direction::requests};
   HttpReader responses_{HttpReader::Direction::responses};
 };

@@ -111,7 +111,9 @@ class RequestProxy::Connection final : public InterceptedStream {
         proxy_(proxy),
         seen_(proxy.interceptor_.seen),
         wire_(proxy.wire_),
-        broker_(broker) {}
+        broker_(broker) {
+    wire_.keeps_contents = seen_.system->has_checks;
+  }
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
     const std::size_t before = outgoing_.size();
@@ -227,6 +229,7 @@ class RequestProxy::Connection final : public InterceptedStream {
 
     TRY(interceptor().reach(kind.before, broker_, context));
     if (interceptor().loses_request(kind, context)) return break_connection();
+    hold_if_late(kind, context, nullptr);
     if (header) others_[header->correlation_id] = context;
     return write_all(inner(), frame.bytes(), no_deadline);
   }
@@ -259,6 +262,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     TRY(reach(probes_of(api)->before, *asked));
     if (interceptor().loses_request(*probes_of(api), asked->context)) return break_connection();
     asked->exchange().has_left = true;
+    hold_if_late(*probes_of(api), asked->context, asked->kept);
 
     asked->refusal = refusal_of(*asked);
     const bool wants_response = asked->own.acks != 0;
@@ -422,7 +426,8 @@ class RequestProxy::Connection final : public InterceptedStream {
     if (fault == nullptr) return false;
 
     if (fault->kind == FaultKind::lost_response) TRY(break_connection());
-    if (fault->kind == FaultKind::late_response) TRY(interceptor().delay(fault->latency->low));
+    if (fault->kind == FaultKind::late_response)
+      TRY(interceptor().delay_response(*fault, *probes_of(exchange.api), asked.kept));
     if (const InjectedError* error = error_for(*fault, exchange, true))
       give_error(exchange.api, asked.header.api_version, asked.request, response, error->code);
     return true;

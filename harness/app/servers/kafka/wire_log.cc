@@ -7,6 +7,7 @@
 #include "broker/client/record.h"
 #include "broker/protocol/messages.h"
 #include "broker/protocol/record.h"
+#include "harness/app/records/text.h"
 #include "harness/app/servers/kafka/responses.h"
 
 namespace faultline::harness {
@@ -38,6 +39,19 @@ void raise_timeout(Duration& longest, std::int32_t milliseconds) {
 
 void lower_timeout(Duration& shortest, std::int32_t milliseconds) {
   if (milliseconds > 0) shortest = std::min<Duration>(shortest, milliseconds * 1ms);
+}
+
+void add_contents(Exchange& exchange, const std::string& partition,
+                  const protocol::BatchView& batch, std::int64_t first_offset) {
+  constexpr std::size_t content_bytes_max = 4096;
+  const Result<std::vector<protocol::Record>> records = protocol::read_records(batch);
+  if (!records) return;
+  for (const protocol::Record& record : *records) {
+    const std::string text =
+        std::string(client::text_of(record.key)) + " " + std::string(client::text_of(record.value));
+    if (record.offset >= first_offset)
+      exchange.contents.emplace_back(topic_in(partition), one_line(text, content_bytes_max));
+  }
 }
 
 }  // namespace
@@ -113,6 +127,7 @@ void WireLog::read_produce(Exchange& exchange, const Message& request) {
         const Result<std::vector<protocol::Record>> records = protocol::read_records(batch);
         if (!records) continue;
         noted.count = std::ssize(*records);
+        if (keeps_contents) add_contents(exchange, name, batch, INT64_MIN);
         for (const protocol::Record& record : *records) {
           const WrittenRecord written{topic_in(name), std::string(client::text_of(record.key)),
                                       std::string(client::text_of(record.value))};
@@ -248,6 +263,9 @@ void WireLog::read_fetched(Exchange& exchange, const Message& response) {
       const std::int64_t first =
           std::max(batches.front().base_offset(), positions[{exchange.start, name}].next);
       exchange.offsets.push_back({name, first, batches.back().next_offset()});
+      for (const protocol::BatchView& batch : batches) {
+        if (keeps_contents) add_contents(exchange, name, batch, first);
+      }
     }
   }
 }

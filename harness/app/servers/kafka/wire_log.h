@@ -67,6 +67,8 @@ struct Exchange {
   bool commits = false;         // True for an EndTxn that does not abort.
   bool asks_for_end = false;    // True for a ListOffsets that asks for the latest offset.
   bool has_generation = false;  // True for a TxnOffsetCommit that the group can fence (KIP-447).
+  /// The topic and the text of each record. See WireLog::keeps_contents.
+  std::vector<std::pair<std::string, std::string>> contents{};
 
   bool is_commit() const {
     return api == protocol::ApiKey::offset_commit || api == protocol::ApiKey::txn_offset_commit;
@@ -152,6 +154,9 @@ class WireLog final : public ServerLog {
                                        const checkers::OutputRecord* record) const override;
   Hint hint(const Program& program, const AppTrace& trace) const override;
   void add_use(const AppTrace& trace, ChannelUse& use) const override;
+  std::vector<Transfer> transfers(const AppTrace& trace) const override;
+
+  bool keeps_contents = false;
 
   /// The exchanges that transfer records or offsets, change a group or a producer, or have failed.
   /// Their addresses are stable.

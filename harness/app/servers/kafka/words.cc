@@ -229,6 +229,20 @@ LoggedRequest WireLog::request(const AppTrace& trace, std::size_t index) const {
           operation_of(trace, one)};
 }
 
+std::vector<Transfer> WireLog::transfers(const AppTrace& trace) const {
+  std::vector<Transfer> all;
+  for (const Exchange& one : exchanges) {
+    for (const auto& [topic, content] : one.contents)
+      all.push_back({&one, trace.starts[one.start].node, "kafka",
+                     fmt::format("{} {}", to_string(one.api), topic), content,
+                     probes_of(one.api)->purpose, one.sent,
+                     one.acks == 0 ? one.sent : one.responded,
+                     one.error == ErrorCode::none ? "" : std::string(to_string(one.error)),
+                     one.has_left, one.was_carried_out});
+  }
+  return all;
+}
+
 std::optional<ExplainedWarning> WireLog::explain(Warning warning, const AppTrace& trace,
                                                  const Expectation& expectation) const {
   if (warning == Warning::rewind) return explain_rewind(trace);

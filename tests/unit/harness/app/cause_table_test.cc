@@ -160,7 +160,7 @@ constexpr RowTest row_tests[] = {
     {"unsubscribed", "unsubscribed", "disconnected"},
     {"redelivered", "received received received", "received received received+holding"},
     {"held-by-ended", "received+holding ended", "received+holding+reclaims ended"},
-    {"never-acknowledged", "received+holding", "received+holding+reclaims"},
+    {"never-acknowledged", "received+holding", "received+holding+untouched"},
     {"still-held", "received+holding+reclaims", "received+reclaims"},
     {"request-failed", "refused+request", "refused"},
     {"left-group", "left left", "left ~left"},

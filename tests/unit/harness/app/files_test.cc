@@ -43,6 +43,13 @@ TEST_CASE("files: a log and a cache are no state, whatever their names") {
   CHECK(state_files_in(trace) == std::set<std::string>{"offset-*", "read.log"});
 }
 
+TEST_CASE("files: one file for each record is state") {
+  FileTrace trace;
+  trace.changed_files = {{"out/1a.gz", {Time(1s), Time(1s)}}, {"out/2b.gz", {Time(3s), Time(3s)}}};
+  trace.read_files = {"out/1a.gz", "out/2b.gz"};
+  CHECK(state_files_in(trace) == std::set<std::string>{"out/*.gz"});
+}
+
 TEST_CASE("files: each of three equal transactions gets a kill, wherever the program pauses") {
   std::vector<const RequestKind*> cycle;
   for (int transaction = 0; transaction < 3; ++transaction)

@@ -2,6 +2,7 @@
 #include <rapidcheck.h>
 
 #include "catch2.h"
+#include "harness/app/plan/retarget.h"
 #include "harness/app/protocols/write_detector.h"
 #include "harness/app/search/coverage.h"
 #include "harness/app/system.h"
@@ -137,6 +138,15 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a connection that breaks at a wait breaks
   const std::vector<FaultSpec>& faults = made.runs.at(made.required - 1).faults;
   REQUIRE(faults.size() == 2);
   CHECK((faults[0].request == "pay-0: POP" && faults[1].request == "pay-0: HELLO"));
+}
+
+TEST_CASE_METHOD(SmallMatrix, "matrix: a saved fault finds its row's request after an input") {
+  baseline.input = {{{}, "", Time(6s)}};
+  scenario.faults = plan().matrix.front().runs.front().faults;
+  programs_of(scenario).front().input_limit = 1;
+  const Scenario moved = retarget(scenario, std::vector<Baseline>{{baseline, expectation}}).back();
+  CHECK(moved.faults.front().at.low > 3s);
+  CHECK(!programs_of(moved).front().input_limit);
 }
 
 TEST_CASE("matrix: shards add their cells up") {

@@ -90,15 +90,14 @@ public final class Application {
   public void assertSurvives(Path savedFailure) {
     wasRun = true;
 
-    // These JSON values are also valid TOML.
+    // This JSON value is also valid TOML.
     String command = new Gson().toJson(command());
-    String directory = new Gson().toJson(System.getProperty("user.dir"));
     var words = new ArrayList<>(List.of("run", savedFailure.toAbsolutePath().toString()));
     words.addAll(List.of("--json", "--no-github", "--no-shrink"));
     words.addAll(List.of("--out", newFolder.get().toString()));
     if (!command().isEmpty())
       words.addAll(List.of("--set", "program[0].command=" + command));
-    words.addAll(List.of("--set", "program[0].directory=" + directory));
+    words.addAll(SavedFailure.relocation(savedFailure, Path.of(System.getProperty("user.dir"))));
 
     check(Call.run(words, environment), "");
   }
