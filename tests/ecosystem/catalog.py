@@ -25,6 +25,7 @@ from ecosystem import (
     refusals,
     system_tests,
     verify_command,
+    whole_systems,
 )
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
@@ -352,6 +353,11 @@ TESTS = {
         )
         for name in ("rabbitmq", *real_services.STORES)
     },
+    "service-tickets": EcosystemTest(
+        whole_systems.tickets,
+        "`faultline app` finds each mistake of `examples/systems/tickets`, which otherwise holds",
+        nodes=(),
+    ),
     "service-debezium": EcosystemTest(
         real_services.debezium,
         "Debezium brings each row of PostgreSQL into its topic, through kills and restarts",

@@ -17,10 +17,12 @@ import subprocess
 from . import choices as of_kafka
 from . import timing
 from .queues import choices as of_queues
+from .systems import choices as of_systems
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILT = HERE.parents[2] / "build/generated"
 FLAWS = {"kafka": of_kafka.FLAWS | timing.FLAWS} | dict.fromkeys(of_queues.SYSTEMS, of_queues.FLAWS)
+FLAWS["systems"] = of_systems.FLAWS
 SCORES = ("right", "false alarm", "wrong held", "inconclusive")
 NO_SHORTCUTS = ("--no-batching", "--no-coalescing")
 CAUSES = ("right cause", "false cause", "no cause")
@@ -28,6 +30,10 @@ CAUSES = ("right cause", "false cause", "no cause")
 
 def build(broker):
     """Returns the built program. Its folder has all that its tests need."""
+    if broker == "systems":
+        shutil.copytree(HERE / broker, BUILT / broker, dirs_exist_ok=True)
+        return BUILT / broker / "service.py"
+
     sources, built = (HERE, BUILT) if broker == "kafka" else (HERE / "queues", BUILT / "queues")
     built.mkdir(parents=True, exist_ok=True)
     for source in (*sources.glob("*.go"), sources / "go.mod", sources / "schema.sql"):
@@ -115,6 +121,10 @@ def main(arguments):
     results = built.parent / "results" / version.hexdigest()[:12]
     if options.broker == "kafka":
         programs = timing.mixed_into(of_kafka.sample(options.seed, options.count), options.seed)
+    elif options.broker == "systems":
+        programs = of_systems.sample(options.seed, options.count)
+        for choices in programs:
+            built.with_name(choices.arguments()[-1]).write_text(choices.project_file())
     else:
         programs = of_queues.sample(options.seed, options.count, options.broker)
     programs = [choices for choices in programs if choices.flaws() or not options.faulty]
