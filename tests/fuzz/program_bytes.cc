@@ -109,9 +109,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!header || !protocol::api_info(header->api_key).has(header->api_version)) return 0;
   if (const auto request =
           protocol::request_of(header->api_key).decode(reader, header->api_version)) {
-    harness::Exchange exchange{.api = header->api_key};
-    harness::WireLog(identity).read_request(exchange, *request);
-    (void)action_in(exchange);
+    harness::WireLog log(identity);
+    log.keeps_contents = true;
+    log.read_request(log.exchanges.emplace_back(harness::Exchange{.api = header->api_key}),
+                     *request);
+    harness::AppTrace trace(identity);
+    trace.starts.push_back({"app-0"});
+    (void)log.request(trace, 0);
   }
   return 0;
 }
