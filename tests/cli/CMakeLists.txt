@@ -78,7 +78,7 @@ slow_test(app_matrix applications/matrix_program.py)
 slow_test(app_shortcuts applications/shortcuts_program.py)
 program_test(timing_sample applications/timing_program.py Quick)
 slow_test(app_timing applications/timing_program.py Slow)
-program_test(generated_sample applications/generated_program.py kafka:2 nats:2)
+program_test(generated_sample applications/generated_program.py kafka:4 nats:2)
 set_tests_properties(generated_sample PROPERTIES SKIP_RETURN_CODE 77)
 
 program_test(services_sample applications/services_program.py
