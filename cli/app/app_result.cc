@@ -59,9 +59,7 @@ std::string summary_of(const AppResult& result) {
 
   if (search.is_interrupted() && search.is_cut_short) text += ", then interrupted";
   const std::size_t untried = untried_kinds(search).size();
-  const bool has_suspicion = std::ranges::any_of(
-      search.doubts, [](const auto& doubt) { return doubt.first.starts_with("a failure "); });
-  return (has_suspicion ? "an unconfirmed failure in " : "no failure in ") + text +
+  return (search.has_unconfirmed_failure ? "an unconfirmed failure in " : "no failure in ") + text +
          (untried == 0 ? "" : fmt::format("; {} of fault not tried", count_text(untried, "kind")));
 }
 

@@ -23,7 +23,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, co
                                    assertions, injected, starts, hash, was_preempted, diverges,
                                    difference, diverges_from_copy, took_shortcut, was_batched,
                                    was_coalesced, warnings_before_rest, alone_because,
-                                   failing_batch, hit_rows, provoked, has_kept_bad_input, checks)
+                                   failing_batch, hit_rows, provoked, has_kept_bad_input, checks,
+                                   has_unconfirmed_failure)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.

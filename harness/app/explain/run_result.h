@@ -81,6 +81,7 @@ struct AppRunResult {
 
   /// See search/worker.h. A run with a shortcut is never reported as a failure.
   bool took_shortcut = false;
+  bool has_unconfirmed_failure = false;  // One of `doubts` describes it.
   bool was_batched = false;
   bool was_coalesced = false;
   std::vector<Warning> warnings_before_rest{};  // Coalescing cannot have caused these.

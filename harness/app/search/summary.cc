@@ -112,6 +112,7 @@ void SearchSummary::add(
     const bool is_pair =
         made.category != planned.category || made.faults.size() > planned.faults.size();
     search_.starts.add(run.starts);
+    if (run.has_unconfirmed_failure) search_.has_unconfirmed_failure = true;
     if (is_pair) ++search_.runs;
     if (!is_pair && std::exchange(is_replaced, true)) {
       for (const Warning warning : run.warnings) kind.warnings.try_emplace(warning, 1);

@@ -71,7 +71,8 @@ struct AppSearch {
   std::uint64_t last_new_run = 0;  // The count of runs when the last new behaviour appeared.
   std::uint64_t first_failed_run = 0;
   bool has_outlasting_retries = false;  // The program still retried after the longest fault.
-  bool is_cut_short = false;            // It has ended before its required runs, for any reason.
+  bool has_unconfirmed_failure = false;
+  bool is_cut_short = false;  // It has ended before its required runs, for any reason.
 
   std::optional<bool> is_deterministic{};  // True if a run that was made twice gave the same hash.
   sim::process::StartCounts starts{};

@@ -36,6 +36,7 @@ bool has_slow_start(const FaultSetting& setting) {
 /// Returns `result` with the doubt that a failure leaves which only a shortcut has shown.
 AppRunResult doubted(AppRunResult result, const AppRunResult& failed, std::string_view state) {
   result.outcome = AppOutcome::inconclusive;
+  result.has_unconfirmed_failure = true;
   result.doubts.push_back("a failure " + std::string(state) + ": " +
                           failed.findings.front().text());
   return result;
