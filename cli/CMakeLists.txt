@@ -25,7 +25,7 @@ target_link_libraries(faultline
     faultline::kafka faultline::assess faultline::verify faultline::formats faultline::log_checker
     faultline::linearizability faultline::isolation faultline::messaging faultline::server
     faultline::health faultline::client faultline::asio faultline::zookeeper_system
-    faultline::programs_system faultline::application faultline::project
+    faultline::programs_system faultline::application faultline::app_init
     faultline::admin faultline::operations faultline::proxy)
 faultline_compile(faultline cold)
 # The loader resolves all symbols at the start and makes their table read-only, so that a stray

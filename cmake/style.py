@@ -47,7 +47,9 @@ CHECKED = (
 )
 
 # `init` reads other people's Compose files, whose tools and start-up scripts belong to no server.
-APP_CORE = r"harness/(programs|app(?!/servers/|/project/(compose|images)))/.*\.(h|cc)"
+# The readers of other tools' files and frameworks have to know their names for servers.
+NOT_APP_CORE = "/servers/|/project/(compose|images)|/init/task_queues"
+APP_CORE = rf"harness/(programs|app(?!{NOT_APP_CORE}))/.*\.(h|cc)"
 OTHER_SERVER_NAMES = {"amqp", "jet ?stream", "mysql", "mongo", "postgresql", "rabbit"}
 
 # The program prints these pages.

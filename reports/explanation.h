@@ -116,6 +116,8 @@ struct Explanation {
   std::optional<RecordHistory> history;
   std::vector<Sequence> sequences;  // The entity that breaks a check, and one that does not.
   std::optional<StackTrace> stack;
+  /// If a setting is the cause: the lines of the project that have it, each without a function.
+  std::optional<StackTrace> setting;
   std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.
   Odds whole;  // The failure rate of the complete scenario, under fresh random streams.
   std::vector<Outlook> curve;  // Sorted by time. Empty if there was no time for experiments.

@@ -167,14 +167,14 @@ std::string sequences_text(const Explanation& explanation) {
 }
 
 // The frames of libraries are only in the report.
-std::string stack_text(const Explanation& explanation) {
+std::string stack_text(const char* title, const std::optional<StackTrace>& stack) {
   constexpr std::size_t frames_max = 4;
-  if (!explanation.stack) return {};
+  if (!stack) return {};
   std::string frames;
-  for (const StackFrame& frame : explanation.stack->frames) {
+  for (const StackFrame& frame : stack->frames) {
     if (frame.is_own && line_count(frames) < frames_max) frames += "  " + frame_text(frame) + "\n";
   }
-  return "\n" + wrapped("Stack trace:", explanation.stack->heading) + frames;
+  return "\n" + wrapped(title, stack->heading) + frames;
 }
 
 }  // namespace
@@ -207,7 +207,8 @@ std::string baseline_text(const Explanation& explanation) {
 std::string fix_text(const std::string& fix) { return fix.empty() ? "" : wrapped("Fix:", fix); }
 
 std::string frame_text(const StackFrame& frame) {
-  return fmt::format("{}:{} in {}{}{}", frame.file, frame.line, frame.function,
+  return fmt::format("{}:{}{}{}{}", frame.file, frame.line,
+                     frame.function.empty() ? "" : " in " + frame.function,
                      frame.source.empty() ? "" : ": ", frame.source);
 }
 
@@ -217,9 +218,10 @@ std::string causes_text(const Explanation& explanation, std::size_t lines_max) {
 }
 
 std::string stack_and_fix_text(const Explanation& explanation) {
-  const bool has_evidence = explanation.history || explanation.stack;
-  return stack_text(explanation) + (has_evidence && !explanation.fix.empty() ? "\n" : "") +
-         fix_text(explanation.fix);
+  const bool has_evidence = explanation.history || explanation.stack || explanation.setting;
+  return stack_text("Setting:", explanation.setting) +
+         stack_text("Stack trace:", explanation.stack) +
+         (has_evidence && !explanation.fix.empty() ? "\n" : "") + fix_text(explanation.fix);
 }
 
 std::string chain_text(const Explanation& explanation, std::size_t lines_max) {

@@ -573,12 +573,14 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       sequence["steps"].push_back(
           {{"from", step.from}, {"to", step.to}, {"label", step.label}, {"problem", step.problem}});
   }
-  if (const std::optional<reports::StackTrace>& stack = explanation.stack) {
+  for (const auto& [key, stack] :
+       {std::pair("stack", explanation.stack), {"setting", explanation.setting}}) {
+    if (!stack) continue;
     std::vector<std::string> frames;
     for (const reports::StackFrame& frame : stack->frames) {
       if (frame.is_own) frames.push_back(reports::frame_text(frame));
     }
-    json["failure"]["stack"] = {{"heading", stack->heading}, {"frames", frames}};
+    json["failure"][key] = {{"heading", stack->heading}, {"frames", frames}};
   }
   json["failure"]["report"] = report_path(result);
   json["failure"]["command"] = command_of(result);

@@ -3,17 +3,20 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <re2/re2.h>
-#include <unistd.h>
 
-#include <iostream>
+#include <algorithm>
 
 #include "base/shell_quote.h"
 #include "base/text.h"
 #include "cli/app/app_scenario.h"
 #include "cli/app/project.h"
+#include "cli/common/interruption.h"
+#include "cli/common/progress.h"
+#include "cli/init/questions.h"
+#include "harness/app/init/watcher.h"
 #include "harness/app/project/compose_draft.h"
+#include "harness/app/project/compose_search.h"
 #include "harness/app/project/repository.h"
-#include "harness/app/project/watcher.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
@@ -21,14 +24,7 @@
 namespace faultline::cli {
 namespace {
 
-bool agrees_to_overwrite() {
-  if (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0) return false;
-  fmt::print(stderr, "{} exists. Overwrite it? [y/N] ", harness::project_file_name);
-  std::string line;
-  std::getline(std::cin, line);
-  const std::string word = in_lower_case(without_blanks(line));
-  return word == "y" || word == "yes";
-}
+using Lack = harness::WatchResult::Lack;
 
 std::optional<int> installed_major(const harness::Program& server) {
   const std::string command =
@@ -43,41 +39,11 @@ std::optional<int> installed_major(const harness::Program& server) {
   return RE2::PartialMatch(text, R"((\d+)\.\d)", &major) ? std::optional(major) : std::nullopt;
 }
 
-/// Adds a note if there is no file, or if it is not clear which one is meant.
-std::vector<std::string> find_compose_files(harness::Draft& draft) {
-  if (shell_variables().contains("COMPOSE_FILE")) {
-    const std::vector<std::string_view> files =
-        list_items(shell_variables().at("COMPOSE_FILE"), ":");
-    return {files.begin(), files.end()};
-  }
-  std::vector<std::string> own = harness::compose_files_in(".", harness::read_if_there);
-  if (!own.empty()) return own;
-
-  std::vector<std::string> others;
-  std::set<std::filesystem::path> folders;
-  for (const std::filesystem::path& file : harness::repository_files()) {
-    if (!RE2::PartialMatch(file.filename().string(), R"(compose.*\.ya?ml$)")) continue;
-    others.push_back(file);
-    if (std::distance(file.begin(), file.end()) == 2 &&
-        !harness::compose_files_in(file.parent_path(), harness::read_if_there).empty())
-      folders.insert(file.parent_path());
-  }
-  if (folders.size() == 1)
-    return harness::compose_files_in(*folders.begin(), harness::read_if_there);
-  if (others.size() == 1) return others;
-
-  constexpr std::size_t listed_max = 8;
-  others.resize(std::min(others.size(), listed_max));
-  draft.notes.push_back(
-      others.empty() ? "There is no Compose file."
-                     : fmt::format("No Compose file was read. --compose names one, such as {}.",
-                                   fmt::join(others, ", ")));
-  return {};
-}
-
 Result<> add_compose_files(const InitOptions& options, harness::Draft& draft) {
-  const std::vector<std::string> files =
-      options.compose_files.empty() ? find_compose_files(draft) : options.compose_files;
+  const auto [files, note] = options.compose_files.empty()
+                                 ? harness::find_compose_files(shell_variables())
+                                 : harness::FoundComposeFiles{options.compose_files};
+  if (!note.empty()) draft.notes.push_back(note);
   if (files.empty() && !options.service.empty())
     return Error(Errc::invalid_argument, "--service: name the Compose file with --compose");
   if (files.empty()) return {};
@@ -102,7 +68,7 @@ Result<harness::Draft> make_draft(const InitOptions& options) {
 
   for (const std::string& server : options.with) {
     if (const Result<harness::Program> known = harness::preset_for(server);
-        !known && !server.ends_with(".toml"))
+        !known && server != "kafka" && !server.ends_with(".toml"))
       return Error(Errc::invalid_argument, "--with: " + known.error().detail);
     draft.add("with", {server});
   }
@@ -113,13 +79,37 @@ Result<harness::Draft> make_draft(const InitOptions& options) {
     std::string value = equals == std::string::npos ? "" : assignment.substr(equals + 1);
     RE2::GlobalReplace(&value, R"(\$)", "$$");
     std::erase_if(draft.environment, [&](const auto& one) { return one.first == name; });
+    for (harness::DraftService& service : draft.services)
+      std::erase_if(service.environment, [&](const auto& one) { return one.first == name; });
     draft.environment.push_back({name, {equals == std::string::npos ? "${" + name + "}" : value}});
   }
 
-  const auto scenario_of = [](const harness::Draft& watched) -> Result<harness::Scenario> {
-    return fault_free_scenario(TRY(options_in_draft(draft_text(watched))));
-  };
-  if (!options.no_watch) TRY(watch_program(options.sample, scenario_of, draft));
+  if (!options.reads.empty()) draft.add("reads", {options.reads});
+  for (const std::string& output : options.writes) draft.add("writes", {output});
+  for (const std::string& step : options.setup) draft.add("setup", {step});
+  for (const std::string& query : options.checks)
+    draft.checks.push_back({fmt::format("check {}", draft.checks.size() + 1), {query}});
+  if (draft.command.empty() && draft.services.empty())
+    return Error(Errc::invalid_argument,
+                 "COMMAND is required, unless a Compose file builds services");
+  return draft;
+}
+
+/// Adds a commented line for each thing that the draft does not have.
+void add_examples(harness::Draft& draft) {
+  if (!draft.services.empty() && draft.checks.empty()) {
+    const std::vector<harness::DraftLine>& outputs = draft.lists["writes"];
+    const auto table = std::ranges::find_if(outputs, [](const harness::DraftLine& one) {
+      return one.value.find(":select ") != std::string::npos;
+    });
+    draft.checks.push_back(
+        {"nothing stays pending",
+         {(table != outputs.end() ? table->value : "postgres:select id from orders") +
+              " where status = 'PENDING'",
+          "An example of an invariant. Each row of SERVER:QUERY, or line of sh:COMMAND, is a "
+          "violation (docs/applications/systems.md).",
+          false}});
+  }
   if (draft.lists["reads"].empty() && draft.active("writes").empty())
     draft.add("reads", {"TOPIC",
                         "Fill in what the program reads: a topic, a queue such as rabbitmq:orders, "
@@ -130,27 +120,100 @@ Result<harness::Draft> make_draft(const InitOptions& options) {
                          "Fill in what it writes: a topic, \"postgres:select * from invoices\", "
                          "s3:BUCKET/PREFIX, or - for its standard output.",
                          false});
-  draft.texts["guarantee"] = {"exactly-once",
-                              "The default is at-least-once, which allows duplicates.", false};
-  return draft;
+  draft.texts.try_emplace(
+      "guarantee",
+      harness::DraftLine{"exactly-once", "The default is at-least-once, which allows duplicates.",
+                         false});
 }
 
-void print_summary(const InitOptions& options, const harness::Draft& draft) {
-  std::FILE* out = options.print ? stderr : stdout;
-  for (const std::string& note : options.print ? std::vector<std::string>() : draft.notes)
-    fmt::print(out, "{}\n", note);
-  if (!options.print) fmt::print(out, "\nWrote {}:\n", harness::project_file_name);
-  for (const char* key : {"reads", "writes", "dead_letter", "with", "setup"}) {
-    if (const std::vector<std::string> values = draft.active(key);
-        !values.empty() && !options.print)
-      fmt::print(out, "  {:<12} {}\n", key, fmt::join(values, "\n               "));
+Result<std::vector<harness::Sample>> given_samples(const std::string& sample) {
+  const std::optional<std::string> text = harness::read_if_there(sample);
+  std::vector<harness::Sample> given =
+      harness::samples_in(text ? sample : "", text.value_or(sample));
+  const std::string record(without_blanks(text.value_or(sample)));
+  if (given.empty() && RE2::FullMatch(record, R"(.*\{\{(id|uuid|number)\}\}.*)"))
+    given.push_back({"", record});
+  if (sample.empty() || !given.empty()) return given;
+  return Error(Errc::invalid_argument,
+               "--sample: " + sample +
+                   " is no JSON object, JSON Schema or Avro schema with a text or an id in it, no "
+                   "line with {{id}}, and no file with one of those");
+}
+
+struct WatchedDraft {
+  harness::Draft draft;
+  std::optional<harness::WatchResult> watched;  // Unset with --no-watch.
+};
+
+Result<WatchedDraft> draft_and_watch(const InitOptions& options) {
+  WatchedDraft outcome{TRY(make_draft(options)), {}};
+  const std::vector<harness::Sample> given = TRY(given_samples(options.sample));
+  if (options.no_watch) return outcome;
+  const auto is_missing = [](const harness::DraftService& one) { return !one.name.is_active; };
+  if (options.command.empty() && std::ranges::any_of(outcome.draft.services, is_missing)) {
+    outcome.watched = {Lack::baseline, "A service cannot be started."};
+    return outcome;
   }
 
-  const bool is_complete = !draft.active("writes").empty();
-  fmt::print(out, "\n{}\n{} app\n",
-             is_complete ? "Next:"
-                         : "Fill in the lines that the comments in the file ask for, and then run:",
-             options.program);
+  const Interruption interruption;
+  Progress progress("runs");
+  harness::DraftRunner runner(
+      {.scenario_of = [](const harness::Draft& draft) -> Result<harness::Scenario> {
+         return fault_free_scenario(TRY(options_in_draft(draft_text(draft))));
+       },
+       .on_run = [&](const std::string& what) { progress.say("progress: " + what); },
+       .on_status = [&](const std::string& status) { progress.show_text(status); },
+       .is_interrupted = [&] { return interruption.requested(); },
+       .time_limit = Duration(options.run_time_ns)});
+  outcome.watched = watch_program(given, runner, outcome.draft);
+  return outcome;
+}
+
+Result<> write_file(const InitOptions& options, WatchedDraft outcome) {
+  harness::Draft& draft = outcome.draft;
+  add_examples(draft);
+  // A table or a topic may have its name from a variable. Only the notes quote the program.
+  harness::Draft without_notes = draft;
+  without_notes.notes.clear();
+  harness::keep_public(harness::draft_text(without_notes));
+  if (outcome.watched && outcome.watched->lack != Lack::nothing)
+    draft.notes.push_back("This test is not complete. " + outcome.watched->text);
+
+  if (!options.print) return harness::save_text(harness::project_file_name, draft_text(draft));
+  fmt::print("{}", draft_text(draft));
+  return {};
+}
+
+/// The program's own words come first, and advice last.
+void print_summary(const InitOptions& options, const WatchedDraft& outcome) {
+  const auto& [draft, watched] = outcome;
+  std::FILE* out = options.print ? stderr : stdout;
+  if (watched && !watched->words.empty())
+    fmt::print(out, "From the run that came furthest:\n  {}\n\n",
+               fmt::join(watched->words, "\n  "));
+  if (!options.print) {
+    for (const std::string& note : draft.notes) fmt::print(out, "{}\n", note);
+    fmt::print(out, "\nWrote {}:\n", harness::project_file_name);
+    for (const harness::DraftService& service : draft.services) {
+      if (service.name.is_active)
+        fmt::print(out, "  {:<12} {}: {}\n", "service", service.name.value,
+                   fmt::join(service.command, " "));
+    }
+    for (const char* key : {"reads", "writes", "dead_letter", "with", "setup"}) {
+      if (const std::vector<std::string> values = draft.active(key); !values.empty())
+        fmt::print(out, "  {:<12} {}\n", key, fmt::join(values, "\n               "));
+    }
+  }
+
+  if (!watched) {
+    fmt::print(out,
+               "\nNothing was run. Fill in the lines that the comments in the file ask for.\n");
+  } else if (watched->lack == Lack::nothing) {
+    fmt::print(out, "\n{} Next:\n{} app\n", watched->text, options.program);
+  } else {
+    fmt::print(out, "\nThe test is not complete. {}\n", watched->text);
+  }
+  std::fflush(out);
 }
 
 }  // namespace
@@ -173,22 +236,27 @@ ExitCode init_project(const InitOptions& options) {
   if (has_existed && !options.print && !options.force && !agrees_to_overwrite())
     return refuse(taken);
 
-  const Result<harness::Draft> draft = make_draft(options);
-  if (!draft) return refuse(draft.error().detail);
-  // A table or a topic may have its name from a variable. Only the notes quote the program.
-  harness::Draft without_notes = *draft;
-  without_notes.notes.clear();
-  harness::keep_public(harness::draft_text(without_notes));
-  const std::string text = harness::draft_text(*draft);
-  if (options.print) {
-    fmt::print("{}", text);
-  } else if (exists() && !has_existed && !options.force) {
-    return refuse(taken);
-  } else if (const Result<> saved = harness::save_text(harness::project_file_name, text); !saved) {
-    return refuse(saved.error().detail);
+  Result<WatchedDraft> outcome = draft_and_watch(options);
+  if (!outcome) return refuse(outcome.error().detail);
+  if (exists() && !has_existed && !options.print && !options.force) return refuse(taken);
+
+  // The file is written before each question, so that Ctrl-C at a question loses nothing.
+  for (InitOptions answered = options;;) {
+    if (const Result<> written = write_file(options, *outcome); !written)
+      return refuse(written.error().detail);
+    print_summary(options, *outcome);
+    const Lack lack = outcome->watched ? outcome->watched->lack : Lack::nothing;
+    if (lack == Lack::nothing) return ExitCode::ok;
+    if (lack == Lack::interrupted) return ExitCode::interrupted;
+
+    do {
+      InitOptions next = answered;
+      if (!ask_for(lack, next)) return ExitCode::no_verdict;
+      outcome = draft_and_watch(next);
+      if (outcome) answered = std::move(next);
+      if (!outcome) refuse(outcome.error().detail);
+    } while (!outcome);
   }
-  print_summary(options, *draft);
-  return ExitCode::ok;
 }
 
 }  // namespace faultline::cli

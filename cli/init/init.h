@@ -1,6 +1,8 @@
-// `faultline init` writes faultline.toml. Its parts are in harness/app/project.
+// `faultline init` writes faultline.toml. Its parts are in harness/app/project and
+// harness/app/init.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -16,7 +18,12 @@ struct InitOptions {
   std::vector<std::string> profiles;
   std::vector<std::string> variables;  // NAME=VALUE
   std::vector<std::string> with;
-  std::string sample;
+  std::string sample;  // A file, or the record itself.
+  std::string reads;
+  std::vector<std::string> writes;
+  std::vector<std::string> checks;
+  std::vector<std::string> setup;
+  std::int64_t run_time_ns = 120'000'000'000;
   std::string name;
   bool no_compose = false;
   bool no_watch = false;

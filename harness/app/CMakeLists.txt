@@ -29,6 +29,7 @@ faultline_component(application harness/app COLD
   PRIVATE_LIBS fmt::fmt re2::re2)
 add_subdirectory(servers)
 add_subdirectory(project)
+add_subdirectory(init)
 
 # Boost.Beast is slow to compile, and the symbol audit lets only the client use real sockets.
 set_source_files_properties(protocols/http_reader.cc queues/queue_client.cc

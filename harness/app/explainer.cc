@@ -109,7 +109,7 @@ class ApplicationExplainer final : public Explainer {
     violation.fix = evidence.fix;
     violation.history = evidence.history;
     violation.sequences = evidence.sequences;
-    violation.decisive = evidence.decisive;
+    violation.leads = evidence.leads;
     return violation;
   }
 
@@ -138,10 +138,9 @@ class ApplicationExplainer final : public Explainer {
     cluster().add_interests(finding.variant, violation);
   }
 
-  std::optional<reports::StackTrace> stack_at(const DecisiveRequest& request,
-                                              const Scenario& sampled, std::uint64_t seed,
-                                              unsigned jobs) const override {
-    return take_stack_trace(request, sampled, seed, jobs);
+  void add_code(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, unsigned jobs,
+                reports::Explanation& explanation) const override {
+    find_code(leads, sampled, seed, jobs, explanation);
   }
 
   DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,

@@ -52,25 +52,6 @@ BaselineCheck check_each(const RunSetting& setting,
   return {};
 }
 
-std::vector<Expectation> first_expectations(const Scenario& scenario, const ScenarioInput& input) {
-  std::vector<Expectation> all;
-  for (const Program* program : applications_of(scenario)) {
-    const std::optional<WallTime> date =
-        program->real_time ? std::nullopt : std::optional(sim::Options().wall_start);
-    Expectation expectation{.program = *program,
-                            .has_input = has_input(scenario, *program),
-                            .upstream = {all.size()},
-                            .identity = *Identity::of(*program, input.ids, date),
-                            .limits = wait_limits_for(*program, nullptr)};
-    for (const Expectation& earlier : all) {
-      if (program->reads.empty() || reads_output_of(*program, earlier.program))
-        expectation.upstream.insert(earlier.upstream.begin(), earlier.upstream.end());
-    }
-    all.push_back(std::move(expectation));
-  }
-  return all;
-}
-
 OrFailure<Traces> run_baseline(const Scenario& fault_free, const RunSetting& setting,
                                std::uint64_t seed = baseline_seed, Duration clock_step = {}) {
   RunOptions options;
@@ -392,20 +373,23 @@ RunSetting Prepared::setting() const {
   return setting;
 }
 
-Result<AppTrace> watch_application(const Scenario& sampled) {
-  Scenario scenario = sampled;
-  scenario.duration = 1s;
-  const ScenarioInput input = TRY(input_of(scenario));
-  const ServerData servers = TRY(data_after_setup(programs_of(scenario)));
-
-  Result<AppTrace> trace = Error(Errc::internal, "the run did not end");
-  run_applications(sample(scenario, baseline_seed),
-                   {servers, input, first_expectations(scenario, input)}, {},
-                   [&](Run&, const RunEnd& end) {
-                     if (end.failure) trace = end.failure->error;
-                     if (!end.failure) trace = end.applications.front().trace;
-                   });
-  return trace;
+std::vector<Expectation> first_expectations(const Scenario& scenario, const ScenarioInput& input) {
+  std::vector<Expectation> all;
+  for (const Program* program : applications_of(scenario)) {
+    const std::optional<WallTime> date =
+        program->real_time ? std::nullopt : std::optional(sim::Options().wall_start);
+    Expectation expectation{.program = *program,
+                            .has_input = has_input(scenario, *program),
+                            .upstream = {all.size()},
+                            .identity = *Identity::of(*program, input.ids, date),
+                            .limits = wait_limits_for(*program, nullptr)};
+    for (const Expectation& earlier : all) {
+      if (program->reads.empty() || reads_output_of(*program, earlier.program))
+        expectation.upstream.insert(earlier.upstream.begin(), earlier.upstream.end());
+    }
+    all.push_back(std::move(expectation));
+  }
+  return all;
 }
 
 const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled,

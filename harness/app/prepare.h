@@ -26,8 +26,7 @@ struct Prepared {
 const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled,
                                                               const OnStatus& on_status = {});
 
-/// Makes one fault-free run, and checks nothing. Requires: the same, and one application.
-/// Errors: a server or the program cannot be started, or the input cannot be made.
-Result<AppTrace> watch_application(const Scenario& sampled);
+/// Returns the expectations of a run about which nothing is known yet.
+std::vector<Expectation> first_expectations(const Scenario& scenario, const ScenarioInput& input);
 
 }  // namespace faultline::harness

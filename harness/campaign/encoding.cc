@@ -38,8 +38,14 @@ void list_fields(const JsonFields& field, RunOutcome& it) {
                                                                                         it.impact);
 }
 
-void list_fields(const JsonFields& field, DecisiveRequest& it) {
+void list_fields(const JsonFields& field, TracedRequest& it) {
   field("node", it.node)("probe", it.probe)("occurrence", it.occurrence)("text", it.text);
+  field("role", it.role)("one_way", it.is_one_way)("id", it.id)("input", it.input)("row", it.row);
+}
+
+void list_fields(const JsonFields& field, CodeLeads& it) {
+  field("application", it.application)("mistake", it.mistake)("requests", it.requests);
+  field("libraries", it.libraries)("opened_files", it.opened_files);
 }
 
 void list_fields(const JsonFields& field, Violation& it) {
@@ -47,7 +53,7 @@ void list_fields(const JsonFields& field, Violation& it) {
                                                                                        it.at);
   field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
       "witness", it.witness)("spans", it.spans);
-  field("interests", it.interests)("fix", it.fix)("history", it.history)("decisive", it.decisive);
+  field("interests", it.interests)("fix", it.fix)("history", it.history)("leads", it.leads);
   field("sequences", it.sequences);
 }
 

@@ -174,11 +174,22 @@ std::string missing_quotes_hint(std::string_view line) {
   return "; did you mean " + quote_text(value) + ", in quotes?";
 }
 
+// Such a line nests nothing, whatever its length. It cannot end a string of several lines either.
+bool assigns_one_string(std::string_view line) {
+  const std::size_t open = line.find_first_of("\"'");
+  if (open > max_line_bytes || line.find(R"(""")") != line.npos || line.find("'''") != line.npos)
+    return false;
+  std::size_t close = open + 1;
+  while (close < line.size() && line[close] != line[open])
+    close += line[open] == '"' && line[close] == '\\' ? 2U : 1U;
+  return close < line.size() && open + line.size() - close <= max_line_bytes;
+}
+
 // Returns the number of the first line that is too long, or 0 if there is none.
 std::uint32_t overlong_line(std::string_view text) {
   for (std::uint32_t line = 1; !text.empty(); ++line) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    if (end > max_line_bytes) return line;
+    if (end > max_line_bytes && !assigns_one_string(text.substr(0, end))) return line;
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return 0;

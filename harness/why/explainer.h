@@ -38,14 +38,11 @@ class Explainer {
   /// `events` are all events of the run.
   virtual void focus_chain(Violation& violation, const checkers::Finding& finding,
                            const RunResult& result, std::span<const RunEvent> events) const;
-  /// Replays the seed in other processes, and returns where the program was at `request`. Only a
-  /// system whose violations have a decisive request overrides this.
-  virtual std::optional<reports::StackTrace> stack_at(const DecisiveRequest& /*request*/,
-                                                      const Scenario& /*sampled*/,
-                                                      std::uint64_t /*seed*/,
-                                                      unsigned /*jobs*/) const {
-    return std::nullopt;
-  }
+  /// Replays the seed in other processes, and adds the stack trace and the setting. Only a system
+  /// whose violations have leads overrides this.
+  virtual void add_code(const CodeLeads& /*leads*/, const Scenario& /*sampled*/,
+                        std::uint64_t /*seed*/, unsigned /*jobs*/,
+                        reports::Explanation& /*explanation*/) const {}
 
   /// Adds the listeners that the page needs to `options`. `record` comes from an earlier run of the
   /// same seed, and must outlive this run.

@@ -127,10 +127,10 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
                           budget, options);
     failure.rule = explanation.rule;
     options.on_chain(failure);
-    const auto& decisive = recorded.record.violation_of(failure.rule)->decisive;
-    if (decisive && options.takes_stack_trace)
-      explanation.stack = explainer_of(recorded.sampled)
-                              .stack_at(*decisive, recorded.sampled, failure.seed, options.jobs);
+    const auto& leads = recorded.record.violation_of(failure.rule)->leads;
+    if (leads && options.takes_stack_trace)
+      explainer_of(recorded.sampled)
+          .add_code(*leads, recorded.sampled, failure.seed, options.jobs, explanation);
     options.on_stack_trace(failure);
   }
 

@@ -44,7 +44,7 @@ struct Violation {
   std::string fix{};  // The usual fix, if the finding looks like a known mistake.
   std::optional<reports::RecordHistory> history{};
   std::vector<reports::Sequence> sequences{};
-  std::optional<DecisiveRequest> decisive{};
+  std::optional<CodeLeads> leads{};
   /// The offset of the affected item. The chain follows the steps of that item.
   std::optional<std::int64_t> offset{};
   std::vector<RunEvent> witness{};  // The client operations that the chain always includes.

@@ -60,6 +60,7 @@ void list_fields(const JsonFields& field, Explanation& it) {
                                                                                   it.decided);
   field("whole", it.whole)("runs", it.runs)("complete", it.complete)("fix", it.fix);
   field("history", it.history)("stack", it.stack);
+  if (field.reading || it.setting) field("setting", it.setting);
   if (field.reading || !it.sequences.empty()) field("sequences", it.sequences);
 }
 void list_fields(const JsonFields& field, Summary& it) {

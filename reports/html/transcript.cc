@@ -131,18 +131,18 @@ std::string history_html(const Explanation& explanation) {
   return html;
 }
 
-std::string stack_html(const Explanation& explanation) {
-  if (!explanation.stack) return {};
+std::string stack_html(const std::optional<StackTrace>& stack) {
+  if (!stack) return {};
 
   std::string own;
   std::string all;
   bool has_others = false;
-  for (const StackFrame& frame : explanation.stack->frames) {
+  for (const StackFrame& frame : stack->frames) {
     if (frame.is_own) own += frame_text(frame) + "\n";
     has_others = has_others || !frame.is_own;
     all += frame_text(frame) + "\n";
   }
-  std::string html = element("p", explanation.stack->heading);
+  std::string html = element("p", stack->heading);
   if (!own.empty()) html += element("pre", own);
   if (has_others)
     html += "<details><summary>With the frames of libraries</summary>" + element("pre", all) +

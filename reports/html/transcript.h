@@ -16,6 +16,6 @@ std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain
 
 std::string output_changes_html(const Diagram& diagram);
 std::string history_html(const Explanation& explanation);
-std::string stack_html(const Explanation& explanation);
+std::string stack_html(const std::optional<StackTrace>& stack);
 
 }  // namespace faultline::reports

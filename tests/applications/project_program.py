@@ -115,6 +115,63 @@ class Compose(InProject):
         if "nats" in FOLDERS:
             self.assertIn("nats://broker:4222", self.draft("--profile", "extra")[0])
 
+    def test_where_projects_keep_the_file(self):
+        for path in ("deploy/local/compose.yaml", ".devcontainer/dev.yaml", "own.yaml"):
+            self.write(path, "services: {cache: {image: redis}}")
+        self.write("deploy/compose.yaml", "services: {charts: {image: grafana/grafana}}")
+        self.assertIn("From deploy/local/compose.yaml", self.draft()[0])
+        self.write(".devcontainer/devcontainer.json", '{\n"dockerComposeFile": ["dev.yaml",], // a')
+        self.assertIn("From .devcontainer/dev.yaml", self.draft()[0])
+        self.write(".env", "COMPOSE_FILE=own.yaml")
+        self.assertIn("From own.yaml", self.draft()[0])
+
+    def test_unknown_images_jobs_and_built_services(self):
+        self.write(".env", "KEY=top-secret")
+        self.write("sql/1_orders.sql", "create table a (b int);\n-- +goose Down\ndrop table a;")
+        self.write("api/target/api-1.jar", "")
+        self.write(
+            "api/Dockerfile",
+            """
+            FROM maven AS build
+            WORKDIR /src
+            COPY . .
+            FROM jre
+            WORKDIR /app
+            ENV PREFIX=/api
+            COPY --from=build /src/target/*.jar app.jar
+            CMD java $OPTIONS \\
+                -jar /app/app.jar
+            """,
+        )
+        self.write(
+            "compose.yaml",
+            """
+            services:
+              db: {image: corp/base:7, ports: [5432], environment: {POSTGRES_DB: shop}}
+              viewer: {image: corp/viewer, environment: {POSTGRES_DB: shop, POSTGRES_HOST: db}}
+              schema: {image: corp/goose, volumes: ["./sql:/sql"]}
+              seed: {build: api, command: ["echo", "a b", "--key=${KEY}"]}
+              api: {build: api, depends_on: {seed: {condition: service_completed_successfully}}}
+              worker: {build: api, command: "echo --db mysql://db"}
+            """,
+        )
+        text = self.command(0, "init", "--no-watch", "--print").stdout
+        (test,) = tomllib.loads(text)["test"].values()
+        self.assertEqual(list(test["service"]), ["api", "worker"])
+        self.assertEqual(
+            test["service"]["api"],
+            {
+                "command": ["sh", "-c", "java $OPTIONS -jar ./target/api-1.jar"],
+                "directory": "api",
+                "environment": {"PREFIX": "/api"},
+            },
+        )
+        self.assertIn("sed '/^-- +goose Down/,$d' sql/1_orders.sql", test["setup"][0])
+        self.assertIn('"--key=${KEY}"', test["setup"][1])
+        self.assertNotIn("top-secret", text)
+        for words in ("'db' is taken to be postgres", "viewer (corp/viewer)", "stays pending"):
+            self.assertIn(words, text.replace("\n# ", " "))
+
     def test_a_login_is_escaped_for_its_url(self):
         login = """{POSTGRES_USER: "a'b@c", POSTGRES_DB: "50%41,$$x"}"""
         self.write("compose.yaml", f"services: {{db: {{image: postgres, environment: {login}}}}}")
@@ -171,15 +228,13 @@ class Init(InProject):
     def test_an_avro_schema_gives_a_record_for_the_registry(self):
         fields = [{"name": "id", "type": ["null", "string"]}, {"name": "cents", "type": "int"}]
         self.write("order.avsc", json.dumps({"type": "record", "name": "O", "fields": fields}))
-        variables = ("--env", "BROKERS=kafka:9092", "--env", "PAYMENTS=")
-        ran = self.command(0, "init", "--print", *variables, "--", PYTHON, WORKER)
+        relay = WORKER.with_name("init_worker.py"), "relay"
+        ran = self.command(0, "init", "--print", "--", PYTHON, *relay)
 
         (test,) = tomllib.loads(ran.stdout)["test"].values()
         record = base64.b64decode(json.loads(test["input_template"])["value_base64"])
         self.assertEqual(record, b"\0\0\0\0\1\x02\x0c{{id}}\x02")
         self.assertEqual((test["setup"], test["with"]), (["order.avsc"], ["schema-registry"]))
-        self.assertNotIn("writes", test)
-        self.assertIn("Fill in the lines", ran.stderr)
 
 
 class ProjectFile(InProject):
@@ -242,5 +297,6 @@ class ProjectFile(InProject):
         self.assertIn("dotenv: docker/.env", self.command(2, "app").stderr)
 
 
-unprivileged.leave_root(PROGRAM)
-unittest.main(argv=sys.argv[:1] + sys.argv[2:])
+if __name__ == "__main__":
+    unprivileged.leave_root(PROGRAM)
+    unittest.main(argv=sys.argv[:1] + sys.argv[2:])

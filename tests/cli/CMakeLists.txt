@@ -88,6 +88,8 @@ slow_test(slow_server_contract applications/contract.py postgres mariadb zookeep
 program_test(verdicts_program applications/verdicts_program.py)
 program_test(queues_program applications/queues_program.py)
 program_test(project_program applications/project_program.py)
+program_test(init_sample applications/init_program.py Quick)
+slow_test(app_init applications/init_program.py Slow)
 program_test(results_sample applications/results_program.py -k ctrl_c -k two_checkouts)
 slow_test(app_results applications/results_program.py)
 program_test(files_sample applications/files_program.py Sample)

@@ -1,7 +1,11 @@
-// Feeds the same bytes to the readers of Compose files, env files, faultline.toml and samples.
+// Feeds the same bytes to the readers of faultline.toml, and of all that `init` reads.
+#include "harness/app/init/api_documents.h"
+#include "harness/app/init/complaints.h"
+#include "harness/app/init/sample_search.h"
+#include "harness/app/init/samples.h"
 #include "harness/app/project/compose.h"
+#include "harness/app/project/dockerfile.h"
 #include "harness/app/project/project_file.h"
-#include "harness/app/project/samples.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline::harness;
@@ -12,6 +16,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(read_compose({"compose.yaml"}, {{"A", "b"}}, read));
   static_cast<void>(parse_env_file(".env", text, {}));
   static_cast<void>(samples_in("orders.json", text));
+  static_cast<void>(built_command({.name = "a", .context = "/none"}, text));
+
+  const ProjectText files[] = {{"api.yaml", text}, {"test_a.py", text}, {"a.go", text}};
+  static_cast<void>(routes_in_open_api(files[0], "http://a:1"));
+  static_cast<void>(messages_in_async_api(files[0], "a"));
+  static_cast<void>(guess_routes(files));
+  static_cast<void>(SampleSearch(files).samples_for("a"));
+  static_cast<void>(corrected_template(text.substr(0, text.find('\n')), std::vector{text}));
 
   const ProjectOption options[] = {{"--with", ProjectOption::Type::list}, {"--budget"}};
   static_cast<void>(ProjectFile::parse("faultline.toml", text, options));

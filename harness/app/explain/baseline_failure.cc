@@ -24,6 +24,25 @@ std::string last_words_of(const ProgramStart& start) {
                      fmt::join(start.last_lines, "\n  "));
 }
 
+/// The stack trace of a JVM or of Go pushes its message out of the last lines.
+std::string error_before_last_lines(const AppTrace& seen, const ProgramStart& start) {
+  const auto is_shown = [&](const ErrorLine& error) {
+    return std::ranges::any_of(start.last_lines, [&](const std::string& line) {
+      return one_line(line, SIZE_MAX) == error.text;
+    });
+  };
+  if (seen.error_lines.empty() || std::ranges::any_of(seen.error_lines, is_shown)) return {};
+  return " Its last error was \"" + seen.error_lines.back().text + "\".";
+}
+
+/// Returns what the servers and the program have said, and then the advice on a line of its own.
+std::string evidence_and_advice(const AppTrace& seen, const std::string& words,
+                                const std::string& advice) {
+  const std::string refusal =
+      seen.last_server_error.empty() ? "" : "\n" + seen.last_server_error + ".";
+  return words + refusal + (advice.empty() ? "" : "\n" + advice.substr(1));
+}
+
 /// Returns sentences on what Faultline itself has refused, defaulted or replaced. Each sentence
 /// starts with a space.
 std::string interference_in(const AppTrace& seen) {
@@ -55,7 +74,6 @@ std::string obstacles_in(const AppTrace& seen) {
   std::string text;
   if (!seen.requests.refused.empty())
     text += " Use --input-template to change the body of the requests.";
-  if (!seen.last_server_error.empty()) text += " " + seen.last_server_error + ".";
   std::set<std::string_view> advice;
   for (const ServerKind* kind : server_kinds()) {
     for (const Need& need : kind->needs) {
@@ -324,7 +342,7 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
        (seen.requests.refused.size() == seen.input.size() && !seen.system->has_checks));
   const std::string work_left = work_left_in(seen, expectation);
   const std::string interference = interference_in(seen);
-  const std::string obstacles = interference + obstacles_in(seen);
+  const std::string obstacles = obstacles_in(seen) + interference;
 
   if (const std::set<std::string>& unreadable = seen.interference.unreadable; !unreadable.empty())
     return BaselineFailure(
@@ -347,8 +365,8 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   if (!crashes.empty() && (is_incomplete || (program.writes.empty() && has_crashed_at_work))) {
     const bool got_plain_input =
         is_empty && program.input.empty() && program.input_template.empty() && !seen.input.empty();
-    if (!obstacles.empty())
-      return BaselineFailure(Reason::crashed, crashes + "\n" + obstacles.substr(1));
+    if (!obstacles.empty() || !seen.last_server_error.empty())
+      return BaselineFailure(Reason::crashed, evidence_and_advice(seen, crashes, obstacles));
     return BaselineFailure(
         Reason::crashed,
         crashes + (got_plain_input
@@ -356,28 +374,28 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
                        : ""));
   }
 
-  const std::string details = obstacles + last_words_of(seen.starts.back());
+  const std::string last_words = last_words_of(seen.starts.back());
+  const std::string details = evidence_and_advice(seen, last_words, obstacles);
   if (fails_requests)
     return BaselineFailure(Reason::cannot_test,
                            fmt::format("in the fault-free baseline, the input {}.{}",
                                        seen.requests.last_failure, details));
   if (seen.unreadable_output)
-    return BaselineFailure(
-        Reason::cannot_test,
-        seen.unreadable_output->detail + (obstacles.empty() ? "" : "\n" + obstacles.substr(1)));
+    return BaselineFailure(Reason::cannot_test,
+                           evidence_and_advice(seen, seen.unreadable_output->detail, obstacles));
   if (const std::string hint = is_empty ? hint_from_logs(program, seen, true) : ""; !hint.empty())
     return BaselineFailure(
         Reason::cannot_test,
         fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",
                     channels_text(program.writes), hint, details));
   if (is_empty) {
+    const std::string guess =
+        seen.interference.refused_versions.empty() ? " " + why_nothing(program, seen) : "";
     return BaselineFailure(
         Reason::tested_nothing,
-        fmt::format(
-            "in the fault-free baseline, the program wrote nothing to {}.{}{}{}{}",
-            channels_text(program.writes), interference,
-            seen.interference.refused_versions.empty() ? " " + why_nothing(program, seen) : "",
-            obstacles_in(seen), last_words_of(seen.starts.back())));
+        fmt::format("in the fault-free baseline, the program wrote nothing to {}.{}",
+                    channels_text(program.writes),
+                    evidence_and_advice(seen, last_words, obstacles + guess)));
   }
   if (!seen.client.unread_queues.empty()) {
     return BaselineFailure(
@@ -443,8 +461,9 @@ std::string crashes_in(const AppTrace& baseline) {
   const auto first = std::ranges::find_if(baseline.starts, &ProgramStart::has_crashed);
   if (first == baseline.starts.end()) return {};
   const std::int64_t crashes = std::ranges::count_if(baseline.starts, &ProgramStart::has_crashed);
-  return fmt::format("in the fault-free baseline, the program crashed {}: it {}.{}",
-                     counted(crashes, "time"), how_it_ended(*first), last_words_of(*first));
+  return fmt::format("in the fault-free baseline, the program crashed {}: it {}.{}{}",
+                     counted(crashes, "time"), how_it_ended(*first),
+                     error_before_last_lines(baseline, *first), last_words_of(*first));
 }
 
 }  // namespace faultline::harness

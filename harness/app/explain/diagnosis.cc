@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 #include "harness/app/check/controls.h"
 #include "harness/app/check/invariants.h"
+#include "harness/app/explain/code_leads.h"
 #include "harness/app/explain/failed_check.h"
 #include "harness/app/explain/file_causes.h"
 #include "harness/app/explain/follower.h"
@@ -307,13 +308,6 @@ class VerdictReporter {
     return {};
   }
 
-  std::optional<DecisiveRequest> decisive_request(const Explanation& explanation) const {
-    const auto found = std::ranges::find(requests_, explanation.decisive, &LoggedRequest::id);
-    if (found == requests_.end() || found->kind == nullptr) return std::nullopt;
-    return DecisiveRequest{found->operation.lane, std::string(found->kind->before.name),
-                           found->occurrence, found->name};
-  }
-
   void report(std::string_view rule, const std::string& impact, const Explanation& cause) {
     report_as_is(rule, where() + impact, with_kill_at_file(cause, seen_), "");
   }
@@ -332,7 +326,7 @@ class VerdictReporter {
       if (operation_of_.contains(request)) witness.insert(operation_of_.at(request));
     }
 
-    const FindingEvidence evidence{explanation.history, decisive_request(explanation),
+    const FindingEvidence evidence{explanation.history, leads_of(explanation, seen_, expectation_),
                                    first_error(), found.fix, explanation.sequences};
     if (evidence.first_error) witness.insert(*evidence.first_error);
     run_.result.program.of_rule.try_emplace(found.rule, evidence);

@@ -64,6 +64,21 @@ void mark_copies(Steps& steps) {
   }
 }
 
+/// The baseline's write says something about a run only if the program has had the record there.
+void add_writes(const Steps& run, const Steps& baseline, Explanation& found) {
+  const auto is_write = [](const Step& step) {
+    return step.request != nullptr && step.action >= Action::staged &&
+           step.action <= Action::stored && step.action != Action::aborted;
+  };
+  const auto last = std::find_if(run.rbegin(), run.rend(), is_write);
+  const auto usual = std::ranges::find_if(baseline, is_write);
+  if (last != run.rend()) {
+    found.last_write = *last;
+  } else if (usual != baseline.end() && first_step(run, Action::received) != nullptr) {
+    found.usual_write = *usual;
+  }
+}
+
 }  // namespace
 
 struct RecordFollower::Histories {
@@ -158,6 +173,8 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
     found = loss_at_file(run_, baseline_, *input, histories.run, histories.is_traceable(), name)
                 .value_or(found);
 
+  found.input = input;
+  add_writes(histories.run, histories.baseline, found);
   std::erase_if(histories.run, std::mem_fn(&Step::is_circumstance));
   for (std::size_t index = 0; index < histories.run.size(); ++index) {
     if (std::min(index, histories.run.size() - 1 - index) < witness_steps_max / 2 &&

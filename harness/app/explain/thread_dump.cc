@@ -46,12 +46,6 @@ std::string go_root_in(const ThreadDump& dump) {
   return {};
 }
 
-bool is_installed(const std::string& file, const std::string& go_root) {
-  static const RE2 folders(
-      R"(/(site-packages|dist-packages|python\d\.\d+|node_modules|pkg/mod|vendor)/)");
-  return RE2::PartialMatch(file, folders) || (!go_root.empty() && file.starts_with(go_root));
-}
-
 /// Returns the place of a thread in the user's code, or an empty string if it has none.
 std::string own_place_of(const Frames& frames) {
   std::string place;
@@ -63,14 +57,21 @@ std::string own_place_of(const Frames& frames) {
 
 }  // namespace
 
+bool is_installed(const std::string& file) {
+  static const RE2 folders(
+      R"(/(site-packages|dist-packages|python\d\.\d+|node_modules|pkg/mod|vendor)/)");
+  return RE2::PartialMatch(file, folders);
+}
+
 ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source) {
-  static const RE2 heading(R"(Thread |Current thread |Last stack |goroutine \d|")");
+  static const RE2 heading(R"(Thread |Current thread |Handler of |goroutine \d|")");
   ThreadDump dump;
   std::string previous;
+  std::optional<std::size_t> handler;
   for (const std::string& line : lines) {
     re2::StringPiece rest(line);
     if (RE2::Consume(&rest, heading)) dump.threads.emplace_back();
-    if (line.starts_with("Last stack ")) dump.is_last_stack = true;
+    if (line.starts_with("Handler of ")) handler = dump.threads.size() - 1;
 
     std::optional<reports::StackFrame> frame = frame_in(line, std::exchange(previous, line));
     if (frame && !dump.threads.empty() && dump.threads.back().size() < frames_per_thread_max)
@@ -80,12 +81,14 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
   const std::string go_root = go_root_in(dump);
   for (Frames& frames : dump.threads) {
     for (reports::StackFrame& frame : frames) {
-      const auto source =
-          is_installed(frame.file, go_root) ? std::nullopt : find_source(frame.file, frame.line);
+      const bool is_foreign =
+          is_installed(frame.file) || (!go_root.empty() && frame.file.starts_with(go_root));
+      const auto source = is_foreign ? std::nullopt : find_source(frame.file, frame.line);
       frame.is_own = source.has_value();
       if (source) std::tie(frame.file, frame.source) = *source;
     }
   }
+  if (handler) dump.handler = std::exchange(dump.threads[*handler], {});
   return dump;
 }
 
@@ -97,10 +100,10 @@ reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& rele
         "Node can print one."};
   const auto has_own_frame = [](const Frames& frames) { return !own_place_of(frames).empty(); };
   if (std::ranges::none_of(held.threads, has_own_frame))
-    return {"There is none, because no frame has its source file in the working directory."};
-  if (held.is_last_stack)
-    return {fmt::format("This code of yours ran last while {} was held back.", request),
-            *std::ranges::find_if(held.threads, has_own_frame)};
+    return {
+        fmt::format("No line is blamed, because no thread was in a source file of the project at "
+                    "{}. The client may send it in the background.",
+                    request)};
   if (released.threads.empty())
     return {"There is none, because the program exited before its threads could be dumped."};
 
@@ -118,6 +121,27 @@ reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& rele
       fmt::format("No line is blamed, because no thread of yours was seen to wait for {}. The "
                   "client may send it in the background.",
                   request)};
+}
+
+std::optional<reports::StackTrace> handling_stack(const ThreadDump& held,
+                                                  const ThreadDump& released,
+                                                  const TracedRequest& write) {
+  const Frames waiting = write.is_one_way ? Frames() : waiting_stack(held, released, "").frames;
+  const Frames& frames = waiting.empty() ? held.handler : waiting;
+  if (own_place_of(frames).empty()) return std::nullopt;
+
+  const std::string record = write.id.empty() ? "the record" : write.id;
+  const char* deed = waiting.empty() ? "passes the record to a library" : "waits for the write";
+  if (write.role == TracedRequest::Role::usual_write)
+    return {
+        {fmt::format(
+             "The program received {}, and sent no write of it. Without faults, your code {} here.",
+             record, deed),
+         frames}};
+  return {{fmt::format("Your code last handled {} with {}. At the first attempt it {} here, and "
+                       "the mistake may be in what follows.",
+                       record, write.text, deed),
+           frames}};
 }
 
 }  // namespace faultline::harness

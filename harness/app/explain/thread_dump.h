@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/explanation.h"
+#include "harness/run/program_evidence.h"
 
 namespace faultline::harness {
 
@@ -16,20 +16,30 @@ struct ThreadDump {
   /// The innermost frame of each thread comes first. A frame of the JVM has the path of its source
   /// below the source root, such as com/shop/Billing.java.
   std::vector<std::vector<reports::StackFrame>> threads;
-  bool is_last_stack = false;  // Node shows the user's code that ran last, and no waiting thread.
+  /// Where the user's code has last passed the record's id to a library. Only Python and Node show
+  /// it.
+  std::vector<reports::StackFrame> handler;
 };
 
 /// Finds a source file of the user. Returns: its path for display, and the text of one line.
 using FindSource = std::function<std::optional<std::pair<std::string, std::string>>(
     const std::string& file, std::uint32_t line)>;
 
-/// A frame is the user's own if it lies outside the folders in which runtimes install libraries,
-/// and `find_source` finds its file.
+/// Returns whether the file lies in a folder in which a runtime installs libraries.
+bool is_installed(const std::string& file);
+
+/// A frame is the user's own if it is not installed, and `find_source` finds its file.
 ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source);
 
 /// `held` was taken while the request was held back, and `released` at the same instant of a run in
 /// which it was not. `request` is text such as "its commit of offset 8 of in-0".
 reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& released,
                                   const std::string& request);
+
+/// Like waiting_stack(), for the write of a record. Returns nothing if no line is connected with
+/// it.
+std::optional<reports::StackTrace> handling_stack(const ThreadDump& held,
+                                                  const ThreadDump& released,
+                                                  const TracedRequest& write);
 
 }  // namespace faultline::harness

@@ -206,7 +206,9 @@ class HttpWriter final : public RequestWriter {
     has_served_ = true;
     seen.ended = now();
     seen.status = fmt::format("status {}", response->status);
-    if (trace.system->has_checks) seen.response = response->body;
+    seen.http_status = response->status;
+    if (trace.system->has_checks || target().expectation.is_baseline())
+      seen.response = response->body;
     if (response->is_refusal()) seen.outcome = ClientRequest::Outcome::refused;
 
     // A successful form submission may redirect to its result page.

@@ -72,6 +72,19 @@ struct Fix {
   Traits needs{};  // The history must have these.
 };
 
+/// A setting of the client libraries that causes a mistake. explain/settings.h looks for it.
+struct ClientSetting {
+  std::string_view fixes;  // The ids of that mistake's fixes, separated by blanks.
+  std::string_view name;   // It completes "The project sets ...".
+  // These patterns ignore case, and a blank in them stands for an optional '.', '_' or '-'.
+  const char* spellings;
+  const char* harmful;  // It matches from a spelling to the end of its value.
+  /// The libraries whose default causes the mistake. See CodeLeads::libraries.
+  /// With "any", the requests show the value, and the spellings cover all ways to set it.
+  std::string_view default_of = "any";
+  bool acts_in_background = false;  // It is not the cause if a thread waits for the request.
+};
+
 /// `libraries` is WireTrace::libraries.
 std::string text_of(const Fix& fix, const std::set<std::string>& libraries);
 

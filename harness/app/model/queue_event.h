@@ -27,6 +27,8 @@ struct QueueEvent {
     cancelled,   // The server has ended a subscription.
     published,
     configured,  // `name` is a consumer of JetStream, or empty for the connection.
+    bound,       // The queue `name` gets the messages for `subject`.
+    missed,  // The server lacks what the program has asked for. The statement `verb` creates it.
     // `tag` names the message in later events. A delivery also has its body.
     delivered,  // The server keeps the message until it is acknowledged.
     taken,      // The server forgets the message as it sends it.

@@ -38,7 +38,7 @@ struct RequestErrors {
 struct Need {
   const char* error;  // A pattern, whose group is the name of the missing thing.
   std::string_view advice;
-  std::string_view setup{};  // `init` adds this statement, followed by that name.
+  std::string_view setup{};  // `init` adds this statement, with that name for \1.
 };
 
 /// The images of a Compose file for which this server runs.
@@ -96,6 +96,7 @@ struct ServerKind {
   const SimulatedCluster* cluster = nullptr;
 
   std::vector<Fix> fixes{};
+  std::vector<ClientSetting> settings{};
   std::vector<LibrarySign> libraries{};
   std::vector<Need> needs{};
   ComposeFacts compose{};

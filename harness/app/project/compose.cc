@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/shell_quote.h"
 #include "base/text.h"
 #include "harness/systems/kafka/assess/input/yaml.h"
 
@@ -212,21 +213,26 @@ class ComposeReader {
     if (key == "image") service.image = TRY(text_of(node, source));
     if (key == "hostname" || key == "container_name")
       service.hosts.insert(TRY(text_of(node, source)));
+    if (key == "working_dir") service.working_directory = TRY(text_of(node, source));
     if (key == "build") {
       const std::string name = TRY(text_of(node["dockerfile"], source));
-      const FilePath context =
+      service.stage = TRY(text_of(node["target"], source));
+      service.context =
           source.path_to(TRY(text_of(node.text.empty() ? node["context"] : node, source)));
-      service.dockerfile = (context / (name.empty() ? "Dockerfile" : name)).lexically_normal();
+      service.dockerfile =
+          (service.context / (name.empty() ? "Dockerfile" : name)).lexically_normal();
     }
     if (key == "command" || key == "entrypoint") {
       std::string& words = key == "command" ? service.command : service.entrypoint;
       words.clear();
-      if (key == "command") service.raw_command.clear();
+      std::string& raw = key == "command" ? service.raw_command : service.raw_entrypoint;
+      raw.clear();
       // A script often has a shell's variables in it, which Compose would only warn about.
       for (const YamlNode& word : yaml_items(node)) {
         const Result<std::string> text = interpolate(word.text, source.variables);
-        words += (text ? *text : word.text) + " ";
-        if (key == "command") service.raw_command += word.text + " ";
+        const std::string plain = text ? *text : word.text;
+        words += (node.text.empty() ? shell_quote(plain) : plain) + " ";
+        raw += (node.text.empty() ? shell_quote(word.text) : word.text) + " ";
       }
     }
 
@@ -237,6 +243,8 @@ class ComposeReader {
       if (key == "volumes") TRY(add_mount(item, source, service));
       if (key == "profiles") service.profiles.insert(TRY(text_of(item, source)));
       if (key == "depends_on") service.dependencies.insert(item.key.empty() ? item.text : item.key);
+      if (key == "depends_on" && item["condition"].text == "service_completed_successfully")
+        service.awaited_jobs.insert(item.key);
       if (key == "links") links_.push_back(TRY(text_of(item, source)));
       if (key == "secrets" || key == "configs")
         warn(fmt::format("{}: the `{}` of '{}' are not mounted", source.place_of(node), key,

@@ -29,9 +29,14 @@ struct ComposeService {
   std::string place{};  // "compose.yaml:12"
   std::string image{};
   std::filesystem::path dockerfile{};  // Set if the service is built.
+  std::filesystem::path context{};
+  std::string stage{};  // The `target` of its build.
+  std::string working_directory{};
+  // These four are lines for a shell.
   std::string entrypoint{};
   std::string command{};
-  std::string raw_command{};      // Before interpolation.
+  std::string raw_entrypoint{};  // Before interpolation.
+  std::string raw_command{};
   std::set<std::string> hosts{};  // The names under which other services reach it.
   std::vector<ComposePort> ports{};
   std::vector<ComposeVariable> environment{};
@@ -39,6 +44,7 @@ struct ComposeService {
   std::map<std::string, std::filesystem::path> mounts{};  // The key is the path in the container.
   std::set<std::string> profiles{};
   std::set<std::string> dependencies{};
+  std::set<std::string> awaited_jobs{};  // The dependencies that must have completed.
 
   /// All of its variables with their values, and the env file of each one that comes from there.
   Variables values{};

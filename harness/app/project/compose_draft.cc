@@ -8,11 +8,15 @@
 
 #include "base/text.h"
 #include "harness/app/model/cluster.h"
+#include "harness/app/project/compose_jobs.h"
+#include "harness/app/project/dockerfile.h"
 #include "harness/app/project/images.h"
 #include "harness/app/project/repository.h"
+#include "harness/app/records/text.h"
 #include "harness/programs/presets.h"
 #include "harness/programs/url.h"
 #include "harness/scenario/problems.h"
+#include "sim/process/command.h"
 
 namespace faultline::harness {
 namespace {
@@ -38,7 +42,11 @@ class ComposeDrafter {
     for (const ComposeService& service : project_.services) {
       if (&service != own) add_service(service);
     }
-    if (own != nullptr) add_variables(*own);
+    if (own != nullptr) {
+      for (const std::string& file : own->env_files) draft_.add("env_file", {file});
+      draft_.environment = variables_of(*own, ".");
+    }
+    for (const ComposeService* job : jobs_) add_job(*job);
 
     std::vector<std::string> dotenv = project_.dotenv;
     dotenv.insert(dotenv.end(), more_dotenv_.begin(), more_dotenv_.end());
@@ -52,7 +60,8 @@ class ComposeDrafter {
  private:
   static Image image_of(const ComposeService& service) {
     Image own = image_named(service.image);
-    if (service.dockerfile.empty()) return own;
+    if (service.dockerfile.empty())
+      return own.role == Image::Role::unknown ? image_by_its_use(service) : own;
     // The user chooses the name of an image that is built, so only its base says what it is.
     const std::string base = base_image_in(read_if_there(service.dockerfile).value_or(""));
     return base.find('$') != std::string::npos ? own : image_named(base);
@@ -67,27 +76,34 @@ class ComposeDrafter {
 
   /// Returns nullptr if the file does not show which service the command starts.
   Result<const ComposeService*> application() const {
+    if (draft_.command.empty()) return nullptr;
     std::vector<std::string_view> names;
     std::vector<const ComposeService*> named;
     std::vector<const ComposeService*> built;
+    std::vector<const ComposeService*> built_here;
     const std::string command = fmt::format("{} {}", fmt::join(draft_.command, " "), draft_.name);
     for (const ComposeService& service : project_.services) {
       if (service.name == choices_.service) return &service;
       names.push_back(service.name);
-      if (image_of(service).role != Image::Role::unknown) continue;
+      if (image_of(service).role != Image::Role::unknown || is_migration_job(service, project_))
+        continue;
 
       const std::string_view own_command = without_blanks(service.command);
       if (RE2::PartialMatch(
               command, R"((?:^|[^\w-]))" + RE2::QuoteMeta(service.name) + R"((?:$|[^\w-]|-\d))") ||
           (!own_command.empty() && command.find(own_command) != std::string::npos))
         named.push_back(&service);
-      if (!service.dockerfile.empty() && has_profile(service)) built.push_back(&service);
+      if (service.dockerfile.empty() || !has_profile(service)) continue;
+      built.push_back(&service);
+      if (std::error_code ignored; std::filesystem::equivalent(service.context, ".", ignored))
+        built_here.push_back(&service);
     }
 
     if (!choices_.service.empty())
       return Error(Errc::invalid_argument,
                    "--service: " + unknown_word("service", choices_.service, names));
     if (named.size() == 1) return named.front();
+    if (built_here.size() == 1) return built_here.front();
     return built.size() == 1 ? built.front() : nullptr;
   }
 
@@ -120,6 +136,13 @@ class ComposeDrafter {
       image = {Image::Role::server, "zookeeper", "zookeeper"};
     if (script.find("connect-distributed") != script.npos) image.role = Image::Role::unknown;
 
+    if (!has_steps && is_migration_job(service, project_)) return jobs_.push_back(&service);
+    if (service.dockerfile.empty() && !image.scheme.empty() &&
+        image_named(service.image).role == Image::Role::unknown)
+      draft_.notes.push_back(fmt::format(
+          "{}: the image {} is not known. By its ports and variables, '{}' is taken to be {}.",
+          service.place, service.image, service.name, image.scheme));
+
     if (is_job && image.role != Image::Role::monitoring) {
       draft_.notes.push_back(fmt::format(
           "{}: '{}' prepares a server, and is not run. {}", service.place, service.name,
@@ -131,10 +154,70 @@ class ComposeDrafter {
       add_server(service, image);
     } else if (image.role == Image::Role::monitoring) {
       monitoring_.push_back(service.name);
+    } else if (!service.dockerfile.empty()) {
+      add_built(service);
     } else {
-      unknown_.push_back(
-          fmt::format("{} ({})", service.name,
-                      service.image.empty() ? service.dockerfile.string() : service.image));
+      unknown_.push_back(fmt::format("{} ({})", service.name, service.image));
+    }
+  }
+
+  /// A command on the command line asks for a test of that one program.
+  void add_built(const ComposeService& service) {
+    BuiltCommand built = built_command(service, read_if_there(service.dockerfile).value_or(""));
+    DraftService& added = draft_.services.emplace_back(
+        DraftService{{in_lower_case(service.name), "From " + service.dockerfile.string() + ".",
+                      draft_.command.empty()},
+                     built.words});
+    RE2::GlobalReplace(&added.name.value, "[^a-z0-9]", "-");
+    if (built.directory != ".") added.directory = built.directory;
+    std::ranges::remove_copy(service.hosts, std::back_inserter(added.hosts), added.name.value);
+    added.env_files = service.env_files;
+    added.environment = variables_of(service, built.directory);
+    add_references(built, added.environment);
+    for (auto& [name, value] : built.environment) {
+      RE2::GlobalReplace(&value, R"(\$)", "$$");
+      if (!service.values.contains(name) && !built.variables.contains(name))
+        added.environment.push_back({name, {value}});
+    }
+
+    if (!added.command.empty())
+      added.command.front() = tool_of_project(added.command.front(), built.directory, draft_);
+    std::string obstacle = "Its Dockerfile has no command, so fill one in.";
+    if (!added.command.empty()) {
+      if (sim::process::find_executable({added.command, {}, built.directory})) return;
+      obstacle = fmt::format("There is no {}, so build or install it. Its Dockerfile runs: {}",
+                             added.command.front(),
+                             one_line(fmt::format("{}", fmt::join(built.build_steps, "; ")), 400));
+    }
+    added.name.comment += " " + obstacle;
+    if (std::exchange(added.name.is_active, false))
+      draft_.notes.push_back(
+          fmt::format("{}: '{}' cannot be started. {}", service.place, service.name, obstacle));
+  }
+
+  void add_references(const BuiltCommand& built, DraftVariables& variables) {
+    for (const std::string& name : built.variables) {
+      if (std::ranges::count(variables, name, &DraftVariables::value_type::first) == 0)
+        variables.push_back({name, {text_for_draft("${" + name + "}")}});
+    }
+  }
+
+  void add_job(const ComposeService& job) {
+    const std::vector<DraftLine> steps = steps_of_job(job, draft_);
+    for (const DraftLine& step : steps) draft_.add("setup", step);
+    draft_.notes.push_back(fmt::format("{}: '{}' prepares a server{}", job.place, job.name,
+                                       steps.empty()
+                                           ? ", and is not run. Put its work into `setup`."
+                                           : ", so its work is in `setup`."));
+    if (steps.empty() || job.dockerfile.empty()) return;
+
+    for (const std::string& file : job.env_files) draft_.add("env_file", {file});
+    add_references(built_command(job, ""), draft_.environment);
+
+    for (const auto& [name, line] : variables_of(job, ".")) {
+      if (has_variable(line.value) &&
+          std::ranges::count(draft_.environment, name, &DraftVariables::value_type::first) == 0)
+        draft_.environment.emplace_back(name, line);
     }
   }
 
@@ -374,8 +457,9 @@ class ComposeDrafter {
     }
   }
 
-  void add_variables(const ComposeService& service) {
-    for (const std::string& file : service.env_files) draft_.add("env_file", {file});
+  DraftVariables variables_of(const ComposeService& service,
+                              const std::filesystem::path& directory) {
+    DraftVariables variables;
     uses_variables_ = uses_variables_ || !service.env_files.empty();
     for (const ComposeVariable& variable : service.environment) {
       DraftLine line{variable.text.value_or("${" + variable.name + "}")};
@@ -384,10 +468,12 @@ class ComposeDrafter {
       // The program runs outside of its container, so a mounted file has its path in the project.
       for (const auto& [target, source] : service.mounts) {
         if (line.value == target || line.value.starts_with(target + "/"))
-          line.value = source.string() + line.value.substr(target.size());
+          line.value =
+              source.lexically_proximate(directory).string() + line.value.substr(target.size());
       }
-      draft_.environment.emplace_back(variable.name, line);
+      variables.emplace_back(variable.name, line);
     }
+    return variables;
   }
 
   void add_notes(const ComposeService* own) {
@@ -397,17 +483,26 @@ class ComposeDrafter {
     for (const std::string& bucket : buckets_) draft_.add("setup", {"s3:mb " + bucket, "", has_s3});
 
     std::vector<std::string>& notes = draft_.notes;
-    notes.insert(
-        notes.begin(),
-        fmt::format("From {}. {}{}", fmt::join(project_.files, ", "),
-                    own != nullptr ? fmt::format("The program is taken to be the service '{}', and "
-                                                 "has its variables (--service names another).",
-                                                 own->name)
-                                   : "No service is taken to be the program, so it has no "
-                                     "variables from there (--service names one).",
-                    brokers_.empty() ? ""
-                                     : fmt::format(" Faultline's brokers replace {}.",
-                                                   fmt::join(brokers_, ", "))));
+    std::string origin = fmt::format("From {}.", fmt::join(project_.files, ", "));
+    if (own != nullptr) {
+      origin += fmt::format(
+          " The program is taken to be the service '{}', and has its variables (--service names "
+          "another).",
+          own->name);
+    } else if (!draft_.command.empty()) {
+      origin +=
+          " No service is taken to be the program, so it has no variables from there (--service "
+          "names one).";
+    }
+    if (!brokers_.empty())
+      origin += fmt::format(" Faultline's brokers replace {}.", fmt::join(brokers_, ", "));
+    notes.insert(notes.begin(), origin);
+
+    if (!brokers_.empty() && draft_.command.empty()) draft_.add("with", {"kafka"});
+    if (!draft_.services.empty() && !draft_.command.empty())
+      notes.emplace_back(
+          "The other built services are in the file, commented out. To test all of them together, "
+          "run `init` without a command.");
     if (!unknown_.empty())
       notes.push_back(
           fmt::format("Not started, because Faultline does not know how: {}. If the program "
@@ -434,6 +529,7 @@ class ComposeDrafter {
   Variables known_ = project_.variables;  // With those of `more_dotenv_`.
   std::string own_texts_;                 // The application's variables, before interpolation.
   bool uses_variables_ = false;
+  std::vector<const ComposeService*> jobs_;
   // The services, for the notes.
   std::vector<std::string> brokers_;
   std::vector<std::string> unknown_;

@@ -55,6 +55,35 @@ std::string draft_list(const std::string& key, const std::vector<DraftLine>& lin
   return text + "]\n";
 }
 
+std::string draft_array(const std::vector<std::string>& values) {
+  std::vector<std::string> words;
+  for (const std::string& value : values) words.push_back(draft_value(value));
+  return fmt::format("[{}]", fmt::join(words, ", "));
+}
+
+std::string draft_table(const std::string& name, const DraftVariables& entries) {
+  std::string text = entries.empty() ? "" : "\n[" + name + "]\n";
+  for (const auto& [key, line] : entries)
+    text += draft_line(line, "", quote_key(key) + " = " + draft_value(line.value));
+  return text;
+}
+
+std::string service_table(const std::string& test, const DraftService& service) {
+  std::string text =
+      "\n" + draft_line(service.name, "",
+                        fmt::format("[{}.service.{}]", test, quote_key(service.name.value)));
+  const auto add = [&](const std::string& key, const std::string& value, bool is_active = true) {
+    text += draft_line({"", "", is_active && service.name.is_active}, "", key + " = " + value);
+  };
+  add("command", draft_array(service.command));
+  if (!service.directory.empty()) add("directory", draft_value(service.directory));
+  if (!service.hosts.empty()) add("hosts", draft_array(service.hosts));
+  if (!service.env_files.empty()) add("env_file", draft_array(service.env_files));
+  for (const auto& [name, line] : service.environment)
+    add("environment." + quote_key(name), draft_value(line.value), line.is_active);
+  return text;
+}
+
 }  // namespace
 
 bool Draft::add(const std::string& key, DraftLine line) {
@@ -79,10 +108,9 @@ std::string draft_text(const Draft& draft) {
       "wins.\n";
   for (const std::string& note : draft.notes) text += "#\n" + comment_lines(note, "");
 
-  std::vector<std::string> words;
-  for (const std::string& word : draft.command) words.push_back(draft_value(word));
-  text +=
-      fmt::format("\n[test.{}]\ncommand = [{}]\n", quote_key(draft.name), fmt::join(words, ", "));
+  const std::string test = "test." + quote_key(draft.name);
+  text += "\n[" + test + "]\n";
+  if (!draft.command.empty()) text += "command = " + draft_array(draft.command) + "\n";
 
   const std::vector<std::vector<std::string>> paragraphs{
       {"reads", "input_template", "enqueue", "writes", "dead_letter", "guarantee", "settle"},
@@ -98,11 +126,9 @@ std::string draft_text(const Draft& draft) {
     if (!paragraph.empty()) text += "\n" + paragraph;
   }
 
-  if (!draft.environment.empty())
-    text += fmt::format("\n[test.{}.environment]\n", quote_key(draft.name));
-  for (const auto& [name, line] : draft.environment)
-    text += draft_line(line, "", quote_key(name) + " = " + draft_value(line.value));
-  return text;
+  text += draft_table(test + ".environment", draft.environment);
+  for (const DraftService& service : draft.services) text += service_table(test, service);
+  return text + draft_table(test + ".check", draft.checks);
 }
 
 }  // namespace faultline::harness

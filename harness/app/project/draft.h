@@ -14,14 +14,27 @@ struct DraftLine {
   bool is_active = true;
 };
 
+using DraftVariables = std::vector<std::pair<std::string, DraftLine>>;
+
+struct DraftService {
+  DraftLine name;  // If it is not active, the whole table is commented out.
+  std::vector<std::string> command{};
+  std::string directory{};
+  std::vector<std::string> hosts{};
+  std::vector<std::string> env_files{};
+  DraftVariables environment{};
+};
+
 struct Draft {
   std::string name;
-  std::vector<std::string> command;
+  std::vector<std::string> command;  // Empty if the test has only services.
   std::vector<std::string> notes{};  // They open the file, and `init` prints them.
   /// The key is that of the file, such as "with".
   std::map<std::string, std::vector<DraftLine>> lists{};
   std::map<std::string, DraftLine> texts{};
-  std::vector<std::pair<std::string, DraftLine>> environment{};
+  DraftVariables environment{};
+  std::vector<DraftService> services{};
+  DraftVariables checks{};
 
   /// Returns whether the value is new in that list, where an inactive one counts too.
   bool add(const std::string& key, DraftLine line);

@@ -1,6 +1,9 @@
 #include "harness/app/project/images.h"
 
 #include <re2/re2.h>
+#include <algorithm>
+#include "base/text.h"
+#include "harness/programs/presets.h"
 
 namespace faultline::harness {
 namespace {
@@ -44,6 +47,39 @@ Image image_named(const std::string& reference) {
 
   // The tag of such an image is Debezium's version.
   if (reference.find("debezium/") != std::string::npos) image.major.reset();
+  return image;
+}
+
+// A client has the variables of its server too, and any service may have the port of one on HTTP.
+Image image_by_its_use(const ComposeService& service) {
+  Image image = image_named(service.image);
+  image.major.reset();
+  const auto is_listener = [](const auto& one) {
+    return one.first.ends_with("ADVERTISED_LISTENERS");
+  };
+  if (std::ranges::any_of(service.values, is_listener))
+    return {Image::Role::cluster, image.name, "kafka"};
+
+  for (const ServerKind* kind : server_kinds()) {
+    const Result<Program> preset = preset_for(kind->name);
+    if (!preset || kind->compose.images.empty()) continue;
+    const auto has_one_of = [&](std::string_view names) {
+      return std::ranges::any_of(list_items(names), [&](std::string_view name) {
+        return service.values.contains(std::string(name));
+      });
+    };
+    const auto is_address = [](const auto& one) {
+      return RE2::PartialMatch(one.first, "_(HOST|URL|URI)$");
+    };
+    const bool has_login = has_one_of(kind->compose.user) || has_one_of(kind->compose.password) ||
+                           has_one_of(kind->compose.database);
+    const bool has_port =
+        std::ranges::count(service.ports, preset->ready.port, &ComposePort::target) > 0;
+    const bool may_be_client = !service.ports.empty() || !service.dependencies.empty() ||
+                               std::ranges::any_of(service.values, is_address);
+    if (has_port ? has_login || !kind->is_over_http : has_login && !may_be_client)
+      return {Image::Role::server, image.name, std::string(kind->name)};
+  }
   return image;
 }
 

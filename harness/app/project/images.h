@@ -1,9 +1,10 @@
-// Says what a container image is, from its name. Pure.
+// Says what a container image is, from its name or its use. Pure.
 #pragma once
 
 #include <optional>
 #include <string>
 #include "harness/app/model/server_kind.h"
+#include "harness/app/project/compose.h"
 
 namespace faultline::harness {
 
@@ -25,6 +26,9 @@ struct Image {
 
 /// `reference` has the form [REGISTRY/][OWNER/]NAME[:TAG][@DIGEST].
 Image image_named(const std::string& reference);
+
+/// Returns the server that the ports and the variables of a service show, or an unknown image.
+Image image_by_its_use(const ComposeService& service);
 
 /// Returns the image of the last stage, or an empty text.
 std::string base_image_in(const std::string& dockerfile);

@@ -1,20 +1,9 @@
-// Repository lists the files of the user's project, so that `init` can look for schemas, sample
-// records and SQL. It leaves out hidden folders, dependencies and the results of builds.
+// Finds the SQL in the user's project with which `init` prepares a database.
 #pragma once
 
-#include <filesystem>
-#include <optional>
-#include <string>
-#include <vector>
+#include "harness/campaign/project_files.h"
 
 namespace faultline::harness {
-
-/// Returns nothing if there is no such regular file, or if it has more than 16 MiB.
-std::optional<std::string> read_if_there(const std::filesystem::path& path);
-
-/// Returns the files below the working directory, with the shallowest first. A very large folder
-/// is listed only in part.
-std::vector<std::filesystem::path> repository_files();
 
 /// Returns the SQL files of a folder, with the numbers in their names in order, and without the
 /// migrations that undo others. Returns a file itself if it is SQL.

@@ -62,6 +62,7 @@ struct WireResponse {
   std::optional<std::string> data{};
   std::vector<QueueEvent> events{};
   bool is_refusal = false;  // Over HTTP: the error says that the request has had no effect.
+  unsigned http_status = 0;
   std::vector<std::size_t> failed_items{};  // Then `text` is the error of the first one.
 };
 

@@ -75,6 +75,11 @@ void QueueLog::note_setting(const QueueMove& move) {
   if (event.heartbeat > Duration{}) shortest_timeout = std::min(shortest_timeout, event.heartbeat);
 
   if (event.kind == Kind::declared) declarations.insert_or_assign(event.name, event);
+  if (event.kind == Kind::bound) bindings.emplace(event.name, event.subject);
+  if (event.kind == Kind::missed) missed = event;
+  if ((event.kind == Kind::declared || event.kind == Kind::configured) && missed &&
+      (missed->name.empty() || missed->name == event.name))
+    missed.reset();
   if (event.kind == Kind::cancelled && subscribers_.erase(move.connection) > 0) {
     has_lost_connection = true;
     const bool has_asked_last = rules.is_polled && last_subscriber_ == move.connection;

@@ -94,6 +94,8 @@ class QueueLog final : public ServerLog {
   std::map<std::string, QueueEvent> configurations;
   std::map<std::string, QueueEvent> subscriptions;
   std::map<std::string, QueueEvent> destinations;
+  std::set<std::pair<std::string, std::string>> bindings;  // A queue and its route.
+  std::optional<QueueEvent> missed;           // Unless the program has then created it.
   std::set<std::size_t> transient_publishes;  // Indices into AppTrace::calls.
 
   /// The end of the program's last subscription, unless it has subscribed again.

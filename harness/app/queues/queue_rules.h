@@ -37,6 +37,7 @@ struct QueueRules {
   /// For `init`: the names to which input for this subscription is sent, if not to its own.
   std::vector<std::string> (*names_of)(const QueueLog& log,
                                        const QueueEvent& subscription) = nullptr;
+  std::string_view wildcard{};  // At the end of a name, it stands for any further words.
 };
 
 }  // namespace faultline::harness

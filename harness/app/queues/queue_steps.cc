@@ -251,15 +251,11 @@ ServerLog::Hint QueueLog::hint(const Program& program, const AppTrace& trace) co
 }
 
 void QueueLog::add_use(const AppTrace& trace, ChannelUse& use) const {
+  if (missed) use.missing_steps.insert(prefix + missed->verb);
   for (const auto& [name, event] : subscriptions) {
-    // Such queues and subjects are for replies and for the workers' own coordination.
-    const auto declared = declarations.find(name);
-    if (event.is_for_replies ||
-        (declared != declarations.end() && declared->second.ends_with_connection))
-      continue;
-
+    if (event.is_for_replies) continue;
     if (event.style == QueueStyle::script) {
-      use.has_script_input = true;
+      use.script_keys.insert(prefix + name);
     } else if (rules.names_of != nullptr && event.style == QueueStyle::broker) {
       for (const std::string& subject : rules.names_of(*this, event))
         use.inputs.insert(prefix + subject);
@@ -275,9 +271,11 @@ void QueueLog::add_use(const AppTrace& trace, ChannelUse& use) const {
     };
     if (use.inputs.contains(prefix + name)) continue;
     const bool has_id_in_subject =
-        rules.names_of != nullptr && !trace.identity.input_ids().distinct_in(name).empty();
+        !rules.wildcard.empty() && !trace.identity.input_ids().distinct_in(name).empty();
     (std::ranges::any_of(trace.calls, has_id) ? use.outputs : use.other_outputs)
-        .insert(prefix + (has_id_in_subject ? fixed_prefix_of(name, ".") + ">" : name));
+        .insert(prefix + (has_id_in_subject
+                              ? fixed_prefix_of(name, "./") + std::string(rules.wildcard)
+                              : name));
   }
 }
 

@@ -65,6 +65,7 @@ Result<std::unique_ptr<Listener>> ApplicationNetwork::listen(const Endpoint& loc
                                     " after its call to localhost has reached another service on "
                                     "that port. Give each service a port of its own");
   interceptor_.seen.missing_addresses.erase(to_string(Endpoint{"localhost", local.port}));
+  interceptor_.seen.ports.insert(local.port);
   dependencies_.services().note_listener(program_, local.port);
   return RoutedNetwork::listen(local);
 }

@@ -19,7 +19,7 @@ Applications::Applications(Run& run, RunSetting setting, const MakeBrokers& make
       setting_(std::move(setting)),
       dependencies_(run, setting_.servers),
       brokers_(make_brokers(dependencies_)),
-      context_{run, dependencies_, {}, setting_.dumper, setting_.varies_start},
+      context_{run, dependencies_, {}, setting_.dumper, setting_.varies_start, setting_.on_line},
       compared_(setting_.expectations.size()) {
   if (ThreadDumper* dumper = setting_.dumper)
     context_.interception.hold_until = std::bind_front(&ThreadDumper::hold_until, dumper);

@@ -26,6 +26,8 @@ struct RunSetting {
   ThreadDumper* dumper = nullptr;  // With a dumper, the run ends early and has no verdict.
   std::function<void(Run& run, Applications& applications)> on_deployed{};
   OnStatus on_status{};
+  /// Receives each line that an application prints, and its trace so far.
+  std::function<void(const AppTrace& trace, std::string_view line)> on_line{};
 };
 
 /// Why a run has no traces.

@@ -68,6 +68,7 @@ class CommandNetwork::ClientStream final : public ForwardingStream {
     ClientRequest& request = *awaited_.extract(oldest).mapped();
     request.ended = context_.run.world.now();
     request.status = response.text;
+    request.http_status = response.http_status;
     request.response = response.data.value_or("").substr(0, history_bytes_max);
     if (!response.is_error) request.outcome = ClientRequest::Outcome::confirmed;
     if (response.is_refusal) request.outcome = ClientRequest::Outcome::refused;

@@ -43,7 +43,7 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
   options->start_seed = context_.varies_start ? 2 : 1;
   options->may_be_preempted = true;
   options->shares_restarts = program_.share_restarts;
-  if (context_.dumper != nullptr) ThreadDumper::prepare(*options);
+  if (context_.dumper != nullptr) context_.dumper->prepare(*options);
 
   const auto take_line = [this](const ProgramNode& node, sim::process::Output output,
                                 std::string_view line) {
@@ -110,6 +110,7 @@ void Instances::on_line(const ProgramNode& node, sim::process::Output output,
     if (trace_.confirmed.emplace(start, *std::move(id)).second) trace_.last_confirmation = now();
   }
   note_error(line);
+  if (context_.on_line) context_.on_line(trace_, line);
   if (output == sim::process::Output::standard && has_item(program_.writes, standard_output))
     trace_.add_written({/*output=*/"", /*key=*/"", std::string(line), now()});
 }
@@ -128,9 +129,11 @@ void Instances::note_error(std::string_view line) {
       RE2::PartialMatch({line.data(), line.size()}, harmless))
     return;
 
-  ErrorLine found{one_line(line, line_bytes_max), one_line(line, line_bytes_max),
+  ErrorLine found{one_line(line, line_bytes_max), one_line(line, 10 * line_bytes_max),
                   context_.run.faults_begun() > 0};
   RE2::GlobalReplace(&found.form, R"(\w*\d\w*)", "");
+  // A number of another width must not move the cut.
+  found.form = one_line(found.form, line_bytes_max);
   if (std::ranges::count(known, found.form, &ErrorLine::form) == 0)
     known.push_back(std::move(found));
 }
@@ -250,6 +253,7 @@ void Instances::remove() {
       std::ranges::transform(notes.read_paths,
                              std::inserter(trace_.read_files, trace_.read_files.end()),
                              FilePaths(program_.directory));
+    trace_.opened_files.merge(notes.read_paths);
   }
 }
 

@@ -14,7 +14,8 @@ struct ApplicationContext {
   Dependencies& dependencies;
   Interception interception;
   ThreadDumper* dumper = nullptr;
-  bool varies_start = false;  // See RunSetting.
+  bool varies_start = false;  // See RunSetting for this member and the next.
+  std::function<void(const AppTrace&, std::string_view)> on_line{};
   /// Called before the harness itself writes input or reads output.
   std::function<void()> on_own_request = [] {};
   /// The number of faults that the program has caught up with, while a batch waits for its next.

@@ -1,7 +1,8 @@
 // ThreadDumper holds one request of a program back, and asks the program's runtime for a dump of
 // its threads. It is used only in extra replays, which it ends once it has the dump.
 //
-// The JVM and Go print a dump on SIGQUIT. Python and Node get a few lines of code that do the same.
+// The JVM and Go print a dump on SIGQUIT. Python and Node get code that does the same on SIGPWR,
+// because servers such as Gunicorn and Celery take SIGQUIT for themselves.
 #pragma once
 
 #include <optional>
@@ -18,11 +19,11 @@ class ThreadDumper {
  public:
   /// If `releases` is set, the request goes on some time before the dump. The dump is taken at the
   /// same instant either way, so two dumps differ only in the threads that wait for the request.
-  ThreadDumper(DecisiveRequest request, bool releases)
+  ThreadDumper(TracedRequest request, bool releases)
       : request_(std::move(request)), releases_(releases) {}
 
   /// Adds the files and the variables that make a runtime respond to the signal.
-  static void prepare(sim::process::MachineOptions& options);
+  void prepare(sim::process::MachineOptions& options) const;
   /// See Interception::hold_until.
   std::optional<Time> hold_until(const Probe& probe, const Reached& reached,
                                  const ProgramStart& sender);
@@ -37,12 +38,15 @@ class ThreadDumper {
   const std::vector<std::string>& lines() const { return lines_; }
 
  private:
-  const DecisiveRequest request_;
+  bool is_target(const Probe& probe, const Reached& reached, const ProgramStart& sender) const;
+
+  const TracedRequest request_;
   const bool releases_;
 
   const ProgramStart* sender_ = nullptr;
   Time dump_at_ = no_deadline;
   bool is_requested_ = false;
+  bool has_sent_quit_ = false;
   bool is_done_ = false;
   std::vector<std::string> lines_;
 };

@@ -19,6 +19,11 @@ struct Explanation {
   std::optional<reports::RecordHistory> history{};
   RequestId decisive = nullptr;  // The request at which a stack trace shows the mistake.
   std::vector<reports::Sequence> sequences{};
+
+  // If it follows a record: see TracedRequest. The usual write is a request of the baseline.
+  std::optional<std::size_t> input{};
+  std::optional<Step> last_write{};
+  std::optional<Step> usual_write{};
 };
 
 struct ExplainedWarning {
@@ -64,7 +69,9 @@ struct ChannelUse {
   std::set<std::string> outputs;  // Their records have the ids of the input.
   std::set<std::string> other_outputs;
   std::set<std::string> missing_topics;
-  bool has_script_input = false;  // Only a framework can write to such a queue.
+  std::set<std::string>
+      missing_steps;                  // Items of `setup` for what a server has said that it lacks.
+  std::set<std::string> script_keys;  // Only a framework can write to such a queue.
 };
 
 class ServerLog {

@@ -48,7 +48,7 @@ std::set<std::string> SystemTrace::unserved_since(std::size_t first) const {
   std::set<std::string> served;
   std::set<std::string> unserved;
   for (const ClientRequest& one : requests | std::views::drop(first)) {
-    if (one.outcome != ClientRequest::Outcome::open && one.status != "status 429")
+    if (one.outcome != ClientRequest::Outcome::open && one.http_status != 429)
       served.insert(shape_of(one.text, false));
   }
   for (const ClientRequest& one : requests | std::views::drop(first)) {

@@ -30,7 +30,8 @@ struct ClientRequest {
 
   Outcome outcome = Outcome::open;
   std::optional<Time> ended{};
-  std::string status{};  // "status 201"
+  std::string status{};      // "status 201"
+  unsigned http_status = 0;  // 0 without a response over HTTP.
   std::string response{};
 };
 

@@ -166,6 +166,7 @@ struct ProcessTrace {
   std::deque<ProgramStart> starts;
   bool was_preempted = false;  // See MachineNotes for this member and the next.
   std::uint64_t start_calls = 0;
+  std::set<std::string> opened_files;  // See MachineNotes::read_paths.
   Assertions assertions;
   std::vector<ErrorLine> error_lines;
   /// The records that the program has confirmed. Each entry holds an index into `starts` and the

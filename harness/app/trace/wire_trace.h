@@ -163,6 +163,7 @@ struct WireTrace {
   Retries retries;
   /// Each HOST or HOST:PORT that the program tried and failed to reach.
   std::set<std::string> missing_addresses;
+  std::set<std::uint16_t> ports;    // The program has listened on them.
   std::set<std::string> libraries;  // Those that a fix may name (model/fix.h).
   Interference interference;
   ClientFacts client;

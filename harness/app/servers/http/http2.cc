@@ -100,7 +100,8 @@ class Http2Protocol final : public WireProtocol {
             .has_changed_data = !is_error,
             .key = std::to_string(last.stream),
             .data = message.body,
-            .is_refusal = message.is_refusal() || is_grpc_refusal(grpc)};
+            .is_refusal = message.is_refusal() || is_grpc_refusal(grpc),
+            .http_status = message.status};
   }
 
   Http2FrameReader requests_;

@@ -42,7 +42,8 @@ class HttpProtocol final : public WireProtocol {
                            .is_error = message.status >= 400,
                            .has_changed_data = message.is_success(),
                            .data = plain_body(message),
-                           .is_refusal = message.is_refusal()});
+                           .is_refusal = message.is_refusal(),
+                           .http_status = message.status});
     return responses;
   }
 

@@ -149,6 +149,7 @@ const ServerKind& kafka_kind() {
       .usual_address = "909.$|kafka|broker",
       .cluster = &own,
       .fixes = kafka_fixes(),
+      .settings = kafka_settings(),
       .compose = {.images = {{"kafka(-native|-kraft|-arm)?"},
                              {"cp-(enterprise-)?kafka|cp-server|confluent-local", "", 0, 4},
                              {"redpanda", "Kafka"}}}};

@@ -121,4 +121,21 @@ std::vector<Fix> kafka_fixes() {
       read_uncommitted};
 }
 
+std::vector<ClientSetting> kafka_settings() {
+  return {
+      {"reset-to-latest", "where a new group begins (auto.offset.reset)",
+       R"(offset reset|from beginning|offsets\.initial|(start|reset|last) offset|offset (newest|end)|seek to end)",
+       "latest|largest|newest|last offset|(at|to|offset) end|false"},
+      {"acks-not-all", "the producer's acks", R"((\b|_|set|required )acks|leader ack)",
+       R"(^(\w*required|set)? acks\w*[^\w-]+([01]\b|.*(local|one|leader|no response))|leader ack)"},
+      {"commit-before-processing no-flush auto-commit commit-on-close commit-on-revoke "
+       "commit-past-unfinished-work offsets-outside-transaction",
+       "automatic commits (enable.auto.commit)", "enable auto (commit|offset store)", "true",
+       "librdkafka package:kafka package:aiokafka", true},
+      {"retry-without-idempotence", "the producer's idempotence (enable.idempotence)",
+       "(disable )?idempoten(ce|t)", "false|disable"},
+      {"poll-interval-exceeded", "the rebalance timeout (max.poll.interval.ms)",
+       "max poll interval( ms)?|rebalance timeout", R"(\d)"}};
+}
+
 }  // namespace faultline::harness

@@ -10,6 +10,7 @@
 namespace faultline::harness {
 
 std::vector<Fix> kafka_fixes();
+std::vector<ClientSetting> kafka_settings();
 
 /// The log names these itself, because no history of a record shows them.
 namespace mistakes {

@@ -76,6 +76,15 @@ std::vector<Fix> nats_fixes() {
        "before you take the next message, or use a durable consumer and Ack after the work."}};
 }
 
+std::vector<ClientSetting> nats_settings() {
+  return {{"nats-max-deliver", "the limit of deliveries (MaxDeliver)", "max deliver", R"([^-]\b\d)",
+           ""},
+          {"nats-no-ack", "the ack policy", "ack none|ack policy", "none", ""},
+          {"nats-starts-at-end", "the deliver policy", "deliver (new|last|policy)", "new|last", ""},
+          {"nats-memory-stream", "the storage of the stream",
+           R"(memory storage|storage.{1,20}memory)", R"((memory|storage|true)\W*$)", ""}};
+}
+
 }  // namespace
 
 const ServerKind& nats_kind() {
@@ -84,7 +93,8 @@ const ServerKind& nats_kind() {
                                 .counts_held_messages = true,
                                 .is_routed = [](const std::string&) { return true; },
                                 .must_create = lacks_stream,
-                                .names_of = subjects_of};
+                                .names_of = subjects_of,
+                                .wildcard = ">"};
   static const ServerKind kind{.name = "nats",
                                .protocol = "nats",
                                .usual_address = ":4222$|nats",
@@ -94,6 +104,7 @@ const ServerKind& nats_kind() {
                                .requires_each_error = true,
                                .queues = &rules,
                                .fixes = nats_fixes(),
+                               .settings = nats_settings(),
                                .needs = {{"said: (stream|consumer) not found",
                                           "Check the name, or create it with --setup 'nats:stream "
                                           "NAME SUBJECT' or 'nats:consumer STREAM NAME'."}},

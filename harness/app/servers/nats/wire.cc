@@ -10,6 +10,7 @@
 #include <map>
 #include <utility>
 
+#include <re2/re2.h>
 #include "base/text.h"
 #include "harness/app/records/json.h"
 #include "harness/app/servers/nats/nats.h"
@@ -80,6 +81,37 @@ std::vector<QueueEvent> events_in_info(const JsonValue& info) {
   return events;
 }
 
+/// Returns an event if the response says that a stream or a consumer does not exist. A stream whose
+/// subjects the request does not show gets those that begin with its name.
+std::optional<QueueEvent> missed_in(const NatsOperation& request, const JsonValue& response) {
+  constexpr std::int64_t consumer_not_found = 10014;
+  constexpr std::int64_t stream_not_found = 10059;
+  constexpr std::int64_t filter_not_in_stream = 10093;
+  const auto missed = [](const std::string& name, const std::string& statement) {
+    return QueueEvent{QueueEvent::Kind::missed, name, statement};
+  };
+  const JsonValue asked = parse_json(request.body);
+  if (response.contains("streams") && response["streams"].empty() && asked.contains("subject")) {
+    std::string name = in_capitals(text_in(asked, "subject"));
+    RE2::GlobalReplace(&name, R"(\W)", "_");
+    return missed("", fmt::format("stream {} {}", name, text_in(asked, "subject")));
+  }
+
+  static const RE2 names(R"(\.(?:INFO|CREATE)\.([^.]+)\.?([^.]*))");
+  std::string stream;
+  std::string consumer;
+  if (!response.contains("error") || !RE2::PartialMatch(request.subject, names, &stream, &consumer))
+    return std::nullopt;
+  const std::int64_t code = number_in(response["error"], "err_code");
+  if (code == consumer_not_found)
+    return missed(stream + " " + consumer, fmt::format("consumer {} {}", stream, consumer));
+  if (code != stream_not_found && code != filter_not_in_stream) return std::nullopt;
+  const std::string filter =
+      asked.contains("config") ? text_in(asked["config"], "filter_subject") : "";
+  return missed(stream, fmt::format("stream {} {}", stream,
+                                    filter.empty() ? in_lower_case(stream) + ".>" : filter));
+}
+
 class NatsProtocol final : public WireProtocol {
  public:
   std::vector<WireRequest> read_requests(std::string_view bytes) override {
@@ -136,7 +168,7 @@ class NatsProtocol final : public WireProtocol {
       request.parts = {message.subject, message.headers, message.body};
       request.events.push_back({Kind::published, message.subject, "PUB", "", message.body});
     }
-    if (!request.is_one_way) subjects_[request.key] = message.subject;
+    if (!request.is_one_way) unanswered_[request.key] = message;
     return request;
   }
 
@@ -176,14 +208,16 @@ class NatsProtocol final : public WireProtocol {
     const std::string status = message.headers.starts_with(status_prefix)
                                    ? message.headers.substr(0, message.headers.find('\r'))
                                    : "";
-    if (const auto asked = subjects_.extract(message.subject)) {
+    if (const auto asked = unanswered_.extract(message.subject)) {
       const JsonValue json = parse_json(message.body);
       WireResponse response{.text = status.empty() ? message.body : status,
                             .is_error = !status.empty() || json.contains("error"),
                             .key = message.subject};
       response.has_changed_data = !response.is_error && !json.contains("duplicate");
       if (json.contains("error")) response.text = text_in(json["error"], "description");
-      if (asked.mapped().starts_with(api_prefix)) response.events = events_in_info(json);
+      if (!asked.mapped().subject.starts_with(api_prefix)) return response;
+      response.events = events_in_info(json);
+      if (const auto missed = missed_in(asked.mapped(), json)) response.events.push_back(*missed);
       return response;
     }
     if (status.ends_with("409 Leadership Change") || status.ends_with("409 Consumer Deleted"))
@@ -208,7 +242,7 @@ class NatsProtocol final : public WireProtocol {
   MessageBuffer from_server_;
   bool is_new_ = true;
   std::string foreign_;
-  std::map<std::string, std::string> subjects_;  // Of the unanswered requests, by their keys.
+  std::map<std::string, NatsOperation> unanswered_;  // By the keys of the requests.
 };
 
 }  // namespace

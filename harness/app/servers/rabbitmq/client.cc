@@ -40,6 +40,36 @@ amqp_table_t table_of(std::vector<amqp_table_entry_t>& entries) {
   return {static_cast<int>(entries.size()), entries.data()};
 }
 
+/// Returns false if the class basic has no such property, or if the value does not fit it.
+bool set_property(amqp_basic_properties_t& properties, std::string_view name,
+                  std::string_view value) {
+  const auto set = [&]<class Field>(std::string_view own_name, amqp_flags_t flag, Field& field) {
+    std::optional<Field> parsed;
+    if constexpr (std::is_integral_v<Field>) {
+      parsed = integer_value<Field>(value);
+    } else if (value.size() <= UINT8_MAX) {
+      parsed = bytes_of(value);
+    }
+    if (name != own_name || !parsed) return false;
+    field = *parsed;
+    properties._flags |= flag;
+    return true;
+  };
+  return set("content-type", AMQP_BASIC_CONTENT_TYPE_FLAG, properties.content_type) ||
+         set("content-encoding", AMQP_BASIC_CONTENT_ENCODING_FLAG, properties.content_encoding) ||
+         set("delivery-mode", AMQP_BASIC_DELIVERY_MODE_FLAG, properties.delivery_mode) ||
+         set("priority", AMQP_BASIC_PRIORITY_FLAG, properties.priority) ||
+         set("correlation-id", AMQP_BASIC_CORRELATION_ID_FLAG, properties.correlation_id) ||
+         set("reply-to", AMQP_BASIC_REPLY_TO_FLAG, properties.reply_to) ||
+         set("expiration", AMQP_BASIC_EXPIRATION_FLAG, properties.expiration) ||
+         set("message-id", AMQP_BASIC_MESSAGE_ID_FLAG, properties.message_id) ||
+         set("timestamp", AMQP_BASIC_TIMESTAMP_FLAG, properties.timestamp) ||
+         set("type", AMQP_BASIC_TYPE_FLAG, properties.type) ||
+         set("user-id", AMQP_BASIC_USER_ID_FLAG, properties.user_id) ||
+         set("app-id", AMQP_BASIC_APP_ID_FLAG, properties.app_id) ||
+         set("cluster-id", AMQP_BASIC_CLUSTER_ID_FLAG, properties.cluster_id);
+}
+
 /// Returns the exchange and the routing key. A queue is a key of the default exchange.
 std::pair<std::string, std::string> route_of(const std::string& name) {
   const std::size_t slash = name.find('/');
@@ -210,14 +240,16 @@ class RabbitConnection final : public QueueConnection {
 
     std::vector<amqp_table_entry_t> headers;
     for (const auto& [name, value] : message.headers) {
-      if (name == "content-type") {
-        properties.content_type = bytes_of(value);
-      } else if (name == "message-id") {
-        properties._flags |= AMQP_BASIC_MESSAGE_ID_FLAG;
-        properties.message_id = bytes_of(value);
-      } else {
+      // The server acts on these three, so a header of the program's own must not set them.
+      const bool needs_prefix =
+          name == "user-id" || name == "expiration" || name == "delivery-mode";
+      if (name.starts_with("amqp-") &&
+          set_property(properties, name.substr(name.find('-') + 1), value))
+        continue;
+      const bool is_property = !needs_prefix && set_property(properties, name, value);
+      // A program may have a header of its own with such an ordinary name.
+      if (!is_property || (name != "content-type" && name != "message-id"))
         headers.push_back(entry_of(name, value, false));
-      }
     }
     properties.headers = table_of(headers);
     return send(exchange, key, properties, message.body);

@@ -21,6 +21,7 @@ enum class AmqpMethod : std::uint32_t {
   channel_close_ok = method_id(20, 41),
   queue_declare = method_id(50, 10),
   queue_declare_ok = method_id(50, 11),
+  queue_bind = method_id(50, 20),
   qos = method_id(60, 10),
   consume = method_id(60, 20),
   consume_ok = method_id(60, 21),

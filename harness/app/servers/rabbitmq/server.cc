@@ -1,5 +1,6 @@
 // What Faultline knows of RabbitMQ. docs/applications/rabbitmq.md explains its mistakes.
 
+#include <re2/re2.h>
 #include "harness/app/queues/queue_log.h"
 #include "harness/app/servers/rabbitmq/rabbitmq.h"
 
@@ -61,18 +62,50 @@ std::vector<Fix> rabbitmq_fixes() {
            "fixed name, so that the next process gets what the last one has left."}};
 }
 
+// The clients for Go and Java take most of these by position.
+std::vector<ClientSetting> rabbitmq_settings() {
+  return {
+      {"rabbitmq-auto-ack", "automatic acks",
+       R"(\b(auto|no) ack|acknowledge mode|basic(Consume|Get)\([^,]*,\s*true|(\.|basic_)Consume(WithContext\(\w+,|\()([^,]*,){2}(\s|//.*)*true)",
+       "true|none", ""},
+      {"rabbitmq-early-ack", "when a task is acknowledged (task_acks_late)", "acks late", "false",
+       "package:celery", true},
+      {"rabbitmq-no-confirm", "publisher confirms",
+       R"(publisher confirm(s| type)?|confirm (delivery|select|channel|publish)|\.Confirm\()",
+       R"(^\w.*(false|none))", "java go package:amqp package:pika package:amqplib"},
+      {"rabbitmq-transient", "whether queues and messages are durable",
+       R"(\b(durable|persistent|delivery mode)|(QueueDeclare|new\sQueue)\([^,]*,(\s|//.*)*false)",
+       R"(false|^delivery.*(\b1|transient))", "package:pika"}};
+}
+
+// A queue that is new at each start gets its input through the exchanges to which it is bound.
+std::vector<std::string> routes_to(const QueueLog& log, const QueueEvent& queue) {
+  const auto declared = log.declarations.find(queue.name);
+  const bool is_temporary =
+      declared != log.declarations.end() && declared->second.ends_with_connection;
+  if (!is_temporary && !queue.name.starts_with("amq.gen-")) return {queue.name};
+
+  std::vector<std::string> routes;
+  for (const auto& [name, route] : log.bindings) {
+    if (name == queue.name) RE2::GlobalReplace(&routes.emplace_back(route), "[*#]", "test");
+  }
+  return routes;
+}
+
 }  // namespace
 
 const ServerKind& rabbitmq_kind() {
-  static const QueueRules rules{.connect = connect_to_rabbitmq,
-                                .requeues_on_disconnect = true,
-                                .counts_by_subscription = true,
-                                .read_removes = true,
-                                .is_routed = names_exchange,
-                                .must_create = lacks_queue,
-                                .is_transient = [](const RecordedRequest& publish) {
-                                  return !is_persistent_in_amqp(publish.at(2));
-                                }};
+  static const QueueRules rules{
+      .connect = connect_to_rabbitmq,
+      .requeues_on_disconnect = true,
+      .counts_by_subscription = true,
+      .read_removes = true,
+      .is_routed = names_exchange,
+      .must_create = lacks_queue,
+      .is_transient =
+          [](const RecordedRequest& publish) { return !is_persistent_in_amqp(publish.at(2)); },
+      .names_of = routes_to,
+      .wildcard = "#"};
   static const ServerKind kind{
       .name = "rabbitmq",
       .protocol = "amqp",
@@ -83,11 +116,13 @@ const ServerKind& rabbitmq_kind() {
       .requires_each_error = true,
       .queues = &rules,
       .fixes = rabbitmq_fixes(),
-      .libraries = {{"celery", "py-amqp"}, {"java", "\4Java"}},
+      .settings = rabbitmq_settings(),
+      .libraries = {{"celery", "py-amqp"}, {"java", "\4Java"}, {"go", "\6golang"}},
       .needs = {{R"(NOT_FOUND - no queue '([\w.-]+)')",
-                 "Check the name, or create it with --setup 'rabbitmq:queue NAME'.", "queue"},
-                {"NOT_FOUND - no exchange",
-                 "Check the name, or create it with --setup 'rabbitmq:exchange NAME TYPE'."}},
+                 "Check the name, or create it with --setup 'rabbitmq:queue NAME'.", R"(queue \1)"},
+                {R"(NOT_FOUND - no exchange '([^']*)')",
+                 "Check the name, or create it with --setup 'rabbitmq:exchange NAME TYPE'.",
+                 R"(exchange \1 topic)"}},
       .compose = {.images = {{"rabbitmq"}},
                   .user = "RABBITMQ_DEFAULT_USER,RABBITMQ_USERNAME",
                   .password = "RABBITMQ_DEFAULT_PASS,RABBITMQ_PASSWORD",

@@ -181,6 +181,7 @@ class AmqpProtocol final : public WireProtocol {
         add_request(nullptr, "channel.close").events = close(command.channel, "channel.close");
         return;
       case queue_declare: return read_declaration(channel, fields);
+      case queue_bind: return read_binding(channel, fields);
       case consume:
       case get: return read_subscription(command, channel, fields);
       case publish: return read_publish(command, channel, fields);
@@ -220,6 +221,18 @@ class AmqpProtocol final : public WireProtocol {
     if ((flags & passive) != 0) return;
     if ((flags & no_wait) != 0) return request.events.push_back(event);
     channel.declaration = event;
+  }
+
+  void read_binding(const Channel& channel, ParameterReader fields) {
+    fields.bytes(2);
+    QueueEvent event{Kind::bound, fields.short_string()};
+    if (event.name.empty()) event.name = channel.last_queue;
+    event.subject = fields.short_string() + "/";
+    event.subject += fields.short_string();
+
+    WireRequest& request = add_request(nullptr, "");
+    request.shape = method_name(AmqpMethod::queue_bind);
+    request.events.push_back(event);
   }
 
   void read_subscription(const AmqpCommand& command, Channel& channel, ParameterReader fields) {

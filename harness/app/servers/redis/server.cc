@@ -107,6 +107,10 @@ const ServerKind& redis_kind() {
       .has_statements = true,
       .queue_parameter = {"hz", "10"},  // Redis ends a blocking read only at its next tick.
       .fixes = redis_fixes(),
+      .settings = {{"redis-early-ack", "when a task is acknowledged (task_acks_late)", "acks late",
+                    "false", "package:celery", true},
+                   {"job-not-retried", "the attempts of a job", R"(\battempts\s*:|max retry\()",
+                    R"(\b\d\d?\b)", ""}},
       .libraries = {{"celery", "_kombu."}, {"bullmq", "bull:"}},
       .compose = {.images = {{"redis"}, {"valkey|keydb|dragonfly|redis-stack(-server)?", "Redis"}},
                   .password = "REDIS_PASSWORD,VALKEY_PASSWORD"},

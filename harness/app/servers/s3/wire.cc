@@ -101,7 +101,7 @@ const ServerKind& s3_kind() {
                     "After a fault a record is written again. Derive the object's key from its "
                     "partition and first offset, so that the second write replaces the first."}},
          .needs = {{R"(NoSuchBucket for \S+ ([\w.-]+))",
-                    "Create the bucket with --setup 's3:mb NAME'.", "mb"}},
+                    "Create the bucket with --setup 's3:mb NAME'.", R"(mb \1)"}},
          .compose = {.images = {{"minio"},
                                 {"localstack", "MinIO, which has only S3", 4566},
                                 {"s3mock|seaweedfs|rustfs|garage", "MinIO"}},

@@ -54,7 +54,7 @@ TEST_CASE("history: each kind of request has to be served") {
   trace.requests.push_back({.text = "POST /login", .outcome = RequestOutcome::confirmed});
   trace.requests.push_back({.text = "POST /orders/1"});
   trace.requests.push_back(
-      {.text = "POST /orders/2", .outcome = RequestOutcome::refused, .status = "status 429"});
+      {.text = "POST /orders/2", .outcome = RequestOutcome::refused, .http_status = 429});
   CHECK(trace.unserved_since(0) == std::set<std::string>{"POST /orders/*"});
   trace.requests.back().status = "status 409";
   CHECK(trace.unserved_since(0).empty());

@@ -1,4 +1,4 @@
-#include "harness/app/project/samples.h"
+#include "harness/app/init/samples.h"
 
 #include <re2/re2.h>
 
@@ -17,26 +17,12 @@ constexpr int sample_depth_max = 12;
 constexpr std::size_t sample_values_max = 2'000;
 
 constexpr std::int64_t sample_time_ms = 1'700'000'000'000;  // A run begins at this time.
-constexpr const char* sample_time = "2023-11-14T22:13:20Z";
 // The quotes around this text are removed from the template.
 constexpr const char* number_mark = "{{number}}";
 
 bool names_an_id(const std::string& member) {
   static const RE2 names("(?i:id|key|uuid|guid|.*[_.-](id|key|uuid))|.*[a-z](Id|ID|Key|Uuid)");
   return RE2::FullMatch(member, names);
-}
-
-const JsonValue& member_or_null(const JsonValue& object, const std::string& name) {
-  static const JsonValue null;
-  return object.contains(name) ? object[name] : null;
-}
-
-std::string json_template(const JsonValue& record) {
-  std::string text = plain_text_of(record);
-  RE2::GlobalReplace(&text, R"re("\{\{number\}\}")re", number_mark);
-  // A record with such a member would be taken for the description of one. With headers it is one.
-  const bool is_ambiguous = record.contains("value") && !record.contains("headers");
-  return is_ambiguous ? R"({"value": )" + text + "}" : text;
 }
 
 /// Gives one member a placeholder. The others may refer to rows that have to exist. Returns:
@@ -73,8 +59,8 @@ class JsonSchemaSampler {
   JsonValue value_of(const JsonValue& schema, const std::string& name, int depth) {
     if (!schema.is_object() || depth > sample_depth_max || ++values_ > sample_values_max)
       return nullptr;
-    if (schema.contains("$ref"))
-      return value_of(target_of(plain_text_of(schema["$ref"])), name, depth + 1);
+    if (schema.contains("$ref")) return value_of(resolved(root_, schema), name, depth + 1);
+    if (schema.contains("example") && !names_an_id(name)) return schema["example"];
     if (schema.contains("const")) return schema["const"];
     for (const char* list : {"enum", "examples", "oneOf", "anyOf"}) {
       const JsonValue& items = member_or_null(schema, list);
@@ -103,6 +89,7 @@ class JsonSchemaSampler {
         object.update(own);
     }
     for (const auto& [member, inner] : member_or_null(schema, "properties").items()) {
+      if (member_or_null(inner, "readOnly") == true) continue;
       if (JsonValue value = value_of(inner, member, depth + 1); !value.is_null())
         object[member] = value;
     }
@@ -117,14 +104,6 @@ class JsonSchemaSampler {
     if (format == "date") return std::string(sample_time, 10);
     if (format == "email") return "{{id}}@example.com";
     return format == "uri" ? "https://example.com/{{id}}" : "{{id}}";
-  }
-
-  const JsonValue& target_of(const std::string& reference) const {
-    const JsonValue* target = &root_;
-    for (const std::string_view name : list_items(reference, "/")) {
-      if (name != "#") target = &member_or_null(*target, std::string(name));
-    }
-    return *target;
   }
 
   const JsonValue& root_;
@@ -230,26 +209,51 @@ std::string binary_template(const std::string& bytes) {
   return R"({"value_base64": ")" + sasl::to_base64(bytes) + R"("})";
 }
 
-/// A README often shows a record in a block of code.
-std::vector<Sample> samples_in_markdown(const std::filesystem::path& file, std::string_view text) {
-  constexpr std::size_t blocks_max = 2;
-  static const RE2 block(R"((?s)```\w*\s*\n\s*(\{.*?)```)", RE2::Latin1);
-  std::vector<Sample> samples;
-  re2::StringPiece rest(text.data(), text.size());
-  for (std::string code; samples.size() < blocks_max && RE2::FindAndConsume(&rest, block, &code);) {
-    for (Sample& sample : samples_in("", code)) {
-      sample.file = file;
-      if (!sample.needs_registry) samples.push_back(std::move(sample));
-    }
-  }
-  return samples;
-}
-
 }  // namespace
 
+const JsonValue& member_or_null(const JsonValue& object, const std::string& name) {
+  static const JsonValue null;
+  return object.contains(name) ? object[name] : null;
+}
+
+std::string json_template(const JsonValue& record) {
+  std::string text = plain_text_of(record);
+  RE2::GlobalReplace(&text, R"re("\{\{number\}\}")re", number_mark);
+  // A record with such a member would be taken for the description of one. With headers it is one.
+  const bool is_ambiguous = record.contains("value") && !record.contains("headers");
+  return is_ambiguous ? R"({"value": )" + text + "}" : text;
+}
+
+const JsonValue& resolved(const JsonValue& root, const JsonValue& value) {
+  const JsonValue* target = &value;
+  for (int depth = 0; depth < sample_depth_max && target->contains("$ref"); ++depth) {
+    const std::string reference = plain_text_of((*target)["$ref"]);
+    target = &root;
+    for (const std::string_view part : list_items(reference, "/")) {
+      std::string name(part);
+      RE2::GlobalReplace(&name, "~1", "/");
+      if (name != "#") target = &member_or_null(*target, name);
+    }
+  }
+  return *target;
+}
+
+JsonValue value_for_schema(const JsonValue& root, const JsonValue& schema) {
+  return JsonSchemaSampler(root).value_of(schema, "", 0);
+}
+
+JsonValue parse_template(std::string text) {
+  RE2::GlobalReplace(&text, R"(([:,\[]\s*)(\{\{number\}\}))", R"(\1"\2")");
+  return parse_json(text);
+}
+
+bool add_placeholder(JsonValue& record) {
+  return RE2::PartialMatch(plain_text_of(record), R"(\{\{(id|uuid|number)\}\})") ||
+         mark_id(record, false) || mark_id(record, true);
+}
+
 std::vector<Sample> samples_in(const std::filesystem::path& file, std::string_view text) {
-  if (file.extension() == ".md") return samples_in_markdown(file, text);
-  JsonValue json = parse_json(text);
+  JsonValue json = parse_template(std::string(text));
   if (json.is_discarded()) json = parse_json(text.substr(0, text.find('\n')));  // JSON lines.
 
   if (member_or_null(json, "type") == "record" || file.extension() == ".avsc") {
@@ -264,38 +268,9 @@ std::vector<Sample> samples_in(const std::filesystem::path& file, std::string_vi
   const bool is_schema = json.contains("$schema") ||
                          (json.contains("properties") && member_or_null(json, "type") == "object");
   if (json.is_array() && !json.empty()) json = JsonValue(json.front());
-  if (is_schema) json = JsonSchemaSampler(json).value_of(json, "", 0);
-  if (!json.is_object()) return {};
-  const bool has_placeholder =
-      RE2::PartialMatch(plain_text_of(json), R"(\{\{(id|uuid|number)\}\})");
-  if (!has_placeholder && !mark_id(json, false) && !mark_id(json, true)) return {};
+  if (is_schema) json = value_for_schema(json, json);
+  if (!json.is_object() || !add_placeholder(json)) return {};
   return {{file, json_template(json)}};
-}
-
-std::vector<std::filesystem::path> sample_files_for(
-    const std::string& input, const std::vector<std::filesystem::path>& files) {
-  static const RE2 kinds(R"(\.(avsc|json|jsonl|ndjson)$)");
-  static const RE2 hints("schema|sample|example|fixture|payload|message|event|testdata");
-  const std::string name = in_lower_case(input.substr(input.find(':') + 1));
-
-  std::multimap<int, std::filesystem::path, std::greater<>> by_score;
-  for (const std::filesystem::path& file : files) {
-    const std::string path = in_lower_case(file.string());
-    if (path == "readme.md") by_score.emplace(2, file);
-    if (!RE2::PartialMatch(path, kinds)) continue;
-
-    int score = (path.ends_with(".avsc") ? 2 : 0) + (RE2::PartialMatch(path, hints) ? 1 : 0);
-    for (std::string_view word : list_items(name, "._-/")) {
-      if (word.ends_with('s')) word.remove_suffix(1);
-      if (word.size() > 2 && in_lower_case(file.stem().string()).find(word) != std::string::npos)
-        score += 3;
-    }
-    if (score > 0) by_score.emplace(score, file);
-  }
-
-  std::vector<std::filesystem::path> ordered;
-  for (const auto& [score, file] : by_score) ordered.push_back(file);
-  return ordered;
 }
 
 }  // namespace faultline::harness

@@ -1,0 +1,40 @@
+// Gives a draft what a run has lacked: an address, a topic, a stream, a database or a table.
+#pragma once
+
+#include <filesystem>
+
+#include "harness/app/init/observation.h"
+#include "harness/app/project/draft.h"
+
+namespace faultline::harness {
+
+class NeedSupplier {
+ public:
+  /// Requires: both outlive this object.
+  NeedSupplier(Draft& draft, const std::vector<std::filesystem::path>& files)
+      : draft_(draft), files_(files) {}
+
+  /// Returns a draft with additions that let a run show more, and that the file does not get.
+  Draft for_watching(Draft draft) const;
+  /// Returns whether the next run has something that this one lacked.
+  bool supply(const Observation& seen);
+  /// Comments out the servers that were only a guess, and that no run has used.
+  void drop_unused();
+
+ private:
+  bool supply_variable(const std::vector<std::string>& lines);
+  bool supply_address(const std::string& address);
+  bool supply_in_server(const std::string& error);
+  bool supply_step(const std::string& step);
+  bool change_url(const std::string& server, const char* part, const std::string& replacement);
+
+  Draft& draft_;
+  const std::vector<std::filesystem::path>& files_;
+
+  std::set<std::string> unknown_hosts_;
+  std::set<std::string> tried_;                              // Addresses and steps.
+  std::map<std::string, std::string> guessed_mock_servers_;  // The name for each URL.
+  std::set<std::string> used_servers_;
+};
+
+}  // namespace faultline::harness

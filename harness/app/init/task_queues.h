@@ -1,0 +1,18 @@
+// Recognises a task queue by the keys and the queues that its worker uses, and drafts the command
+// for `enqueue`. That command calls the project's own copy of the framework.
+#pragma once
+
+#include <span>
+
+#include "harness/app/explain/settings.h"
+#include "harness/app/init/observation.h"
+#include "harness/app/init/samples.h"
+#include "harness/app/project/draft.h"
+
+namespace faultline::harness {
+
+/// Returns nothing if the program is no worker of Celery, RQ, BullMQ or Bull.
+std::vector<InputCandidate> task_inputs(const Observation& seen, const Draft& draft,
+                                        std::span<const ProjectText> files);
+
+}  // namespace faultline::harness

@@ -1,0 +1,126 @@
+// The code with which Python and Node print a thread dump at SIGPWR (thread_dumper.h).
+//
+// No thread waits for a write that a library sends in the background. So if $FAULTLINE_RECORD has
+// an id, both also print where the user's code has last passed that id to a library.
+#pragma once
+
+#include <string_view>
+
+namespace faultline::harness {
+
+// faulthandler also sees a thread that is blocked in an extension module. The coroutines of asyncio
+// are not on any thread's stack.
+inline constexpr std::string_view python_dumper = R"py(import faulthandler, signal
+record, handler = os.environ.get("FAULTLINE_RECORD"), []
+
+def line_of(frame):
+    return f'  File "{frame.f_code.co_filename}", line {frame.f_lineno} in {frame.f_code.co_name}\n'
+
+def has_record(value, depth=4):
+    if type(value) in (str, bytes):
+        return (record if type(value) is str else record.encode()) in value
+    if type(value) is int:
+        return record.isdigit() and value == int(record)
+    items = list(value.values()) if type(value) is dict else value
+    return depth and type(items) in (list, tuple) and any(has_record(one, depth - 1) for one in items)
+
+def note_call(frame, event, _):
+    caller = frame.f_back
+    if event != "call" or not caller or "-packages/" not in frame.f_code.co_filename:
+        return
+    if "/lib/python" in caller.f_code.co_filename or caller.f_code.co_filename.startswith("<"):
+        return
+    is_log = frame.f_globals.get("__name__", "").startswith(("loguru", "structlog"))
+    if not is_log and has_record(dict(frame.f_locals)):
+        handler.clear()
+        while frame:
+            handler.append(line_of(frame))
+            frame = frame.f_back
+
+def dump_tasks(*_):
+    asyncio = sys.modules.get("asyncio")
+    for task in asyncio.all_tasks() if asyncio and asyncio._get_running_loop() else ():
+        lines, awaited = [], task.get_coro()
+        while frame := getattr(awaited, "cr_frame", None):
+            lines.append(line_of(frame))
+            awaited = awaited.cr_await
+        os.write(2, "".join(["Thread of a task:\n", *reversed(lines)]).encode())
+    if handler:
+        os.write(2, "".join(["Handler of the record:\n", *handler]).encode())
+
+signal.signal(signal.SIGPWR, dump_tasks)
+faulthandler.register(signal.SIGPWR, file=2, chain=True)
+if record:
+    import threading
+    threading.setprofile(note_call)
+    sys.setprofile(note_call)
+)py";
+
+// Node has no thread that waits. So each pending promise that was made below a frame outside of
+// node_modules counts as one, and is printed in Python's format. A client encodes a record before
+// it sends it, and the stack then also has the functions that await the client.
+inline constexpr std::string_view node_dumper = R"js(Error.stackTraceLimit = 40;
+const fs = require("fs"), path = require("path"), net = require("net");
+const place = /at (?:async )?(?:(.*) \()?(?:file:\/\/)?(\/[^():]*):(\d+):(\d+)\)?$/;
+function ownStack() {
+  const frames = String(new Error().stack).split("\n").map((line) => place.exec(line))
+    .filter((frame) => frame && frame[2] != __filename);
+  return frames.some((frame) => !frame[2].includes("/node_modules/")) ? frames : null;
+}
+
+const record = process.env.FAULTLINE_RECORD;
+const hasRecord = (data) => typeof data == "string" ? data.includes(record)
+  : data instanceof Uint8Array && Buffer.prototype.indexOf.call(data, record) >= 0;
+const pending = new Map();
+let encoded = [], sent = [];
+function watch(object, name) {
+  const original = object[name];
+  object[name] = function (...values) {
+    const result = original.apply(this, values);
+    if (this?.fd == 1 || this?.fd == 2 || !(hasRecord(values[0]) || hasRecord(result))) return result;
+    encoded = ownStack() ?? encoded;
+    if (this instanceof net.Socket && !this.server) sent = encoded;
+    return result;
+  };
+}
+if (record) {
+  watch(JSON, "parse");
+  watch(JSON, "stringify");
+  watch(Buffer, "from");
+  watch(TextEncoder.prototype, "encode");
+  watch(require("stream").Duplex.prototype, "write");
+}
+require("v8").promiseHooks.createHook({
+  init(promise) {
+    const frames = ownStack();
+    if (frames) pending.set(promise, frames);
+  },
+  settled(promise) { pending.delete(promise); },
+});
+
+function behindSourceMap(file, line, column) {
+  try {
+    const url = /^\/\/# sourceMappingURL=(\S+)\s*$/m.exec(fs.readFileSync(file, "utf8"))[1];
+    const isInline = url.startsWith("data:");
+    const home = isInline ? file : path.resolve(path.dirname(file), url);
+    const map = JSON.parse(isInline ? Buffer.from(url.split(",")[1], "base64") : fs.readFileSync(home));
+    const entry = new (require("module").SourceMap)(map).findEntry(line - 1, column - 1);
+    const bundled = /^webpack:\/\/[^/]*\/(?:\.\/)?(.*)/.exec(entry.originalSource);
+    const source = bundled ? path.resolve(bundled[1])
+      : path.resolve(path.dirname(home), map.sourceRoot ?? "", entry.originalSource);
+    if (fs.existsSync(source)) return [source, entry.originalLine + 1];
+  } catch {}
+  return [file, line];
+}
+const text = (frames) => frames.map(([, name, ...where]) => {
+  const [file, line] = where[0].includes("/node_modules/") ? where : behindSourceMap(...where);
+  return `  File "${file}", line ${line} in ${name ?? "<anonymous>"}\n`;
+}).join("");
+process.on("SIGPWR", () => {
+  for (const frames of [...pending.values(), []].reverse().slice(0, 500))
+    fs.writeSync(2, "Thread of a promise:\n" + text(frames));
+  if (sent.length) fs.writeSync(2, "Handler of the record:\n" + text(sent));
+});
+)js";
+
+}  // namespace faultline::harness

@@ -1,0 +1,158 @@
+"""Tests that `faultline init` proves its file, or says what is missing.
+usage: init_program.py FAULTLINE [CLASS]"""
+
+import json
+import os
+import pathlib
+import pty
+import signal
+import subprocess
+import sys
+import tomllib
+import unittest
+
+import unprivileged
+from app_program import PROGRAM, PYTHON
+from contract import FOLDERS
+from project_program import InProject
+
+WORKER = pathlib.Path(__file__).resolve().with_name("init_worker.py")
+PAID = '{"kind": "paid", "order_id": "a"}'
+
+
+class WithInit(InProject):
+    def written(self):
+        (test,) = tomllib.loads((self.folder / "faultline.toml").read_text())["test"].values()
+        return test
+
+    def init(self, status, *words):
+        text = self.command(status, "init", "--force", *words).stdout
+        self.assertEqual("Next:" in text, status == 0, text)
+        return text, self.written()
+
+    def watch(self, status, mode, *options):
+        return self.init(status, *options, "--", PYTHON, WORKER, mode)
+
+
+class Quick(WithInit):
+    def test_the_complaints_of_the_program_lead_to_its_record(self):
+        self.write("order-fixtures/package-lock.json", '{"name": "api"}')
+        _, test = self.watch(0, "strict")
+        self.assertEqual(json.loads(test["input_template"])["amount"], 1)
+        self.assertEqual(test["writes"], ["invoices"])
+
+    def test_a_served_document_gives_the_route_and_the_body(self):
+        _, test = self.watch(0, "documented-api")
+        self.assertEqual(test["reads"], ["http://localhost:8080/v2/orders"])
+        self.assertEqual(test["writes"], ["orders"])
+
+    def test_a_write_at_the_start_proves_nothing(self):
+        text, test = self.watch(6, "api")
+        self.assertNotIn("writes", test)
+        self.assertIn("--reads", text)
+
+    def test_the_error_of_a_program_that_does_not_start_comes_first(self):
+        script = "echo Error: no licence; seq 20; exit 3"
+        text, _ = self.init(6, "--", "sh", "-c", script)
+        self.assertEqual(text.splitlines()[1], "  Error: no licence")
+        ran = self.command(2, "app", "--writes", "out", "--", "sh", "-c", script)
+        self.assertIn("Error: no licence", ran.stderr)
+
+    def test_ctrl_c_keeps_what_is_known(self):
+        with subprocess.Popen(
+            [PROGRAM, "init", "--", PYTHON, WORKER, "spins"],
+            cwd=self.folder,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        ) as init:
+            next(line for line in init.stdout if "with input" in line)
+            init.send_signal(signal.SIGINT)
+            self.assertIn("interrupted", init.stdout.read())
+        self.assertEqual((init.returncode, self.written()["reads"]), (130, ["orders"]))
+
+
+class Slow(WithInit):
+    def test_a_route_of_the_readme_is_confirmed_by_a_request(self):
+        self.write("README.md", "POST /v1/orders is gone. Use POST /v2/orders now.")
+        self.assertEqual(self.watch(0, "api")[1]["reads"], ["http://localhost:8080/v2/orders"])
+
+    def test_an_aggregate_and_a_producer(self):
+        self.assertEqual(self.watch(0, "sum")[1]["guarantee"], "last-value")
+        self.assertEqual(self.watch(0, "producer")[1]["writes"], ["ticks"])
+
+    def test_traces_and_printed_lines_are_no_result_by_default(self):
+        self.assertFalse(self.watch(6, "traces")[1].get("writes"))
+        self.assertEqual(self.watch(0, "traces", "--writes", "-")[1]["writes"], ["-"])
+
+    def test_a_run_that_does_not_end_is_bounded(self):
+        text, _ = self.watch(6, "spins", "--sample", PAID, "--run-time", "5s")
+        self.assertIn("--run-time", text)
+
+    def test_a_terminal_gets_a_question(self):
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        os.write(keyboard, PAID.encode() + b"\n\n\n\n")
+        command = [PROGRAM, "init", "--", PYTHON, WORKER, "picky"]
+        streams = {"stdin": terminal, "stderr": terminal, "stdout": subprocess.DEVNULL}
+        subprocess.run(command, cwd=self.folder, check=True, timeout=300, **streams)
+        self.assertIn("paid", self.written()["input_template"])
+
+    def test_a_large_record(self):
+        self.write("order.json", json.dumps(json.loads(PAID) | {"prices": [1.5] * 5000}))
+        self.assertGreater(len(self.watch(0, "picky")[1]["input_template"]), 20_000)
+
+    def test_all_built_services_need_a_check(self):
+        for name, mode in (("api", "documented-api"), ("billing", "picky")):
+            self.write(f"{name}/main.py", WORKER.read_text())
+            lines = f"FROM python\nWORKDIR /srv\nCOPY . .\nCMD {PYTHON} /srv/main.py {mode}"
+            self.write(f"{name}/Dockerfile", lines)
+        self.write("compose.yaml", "services: {api: {build: api}, billing: {build: billing}}")
+        text, test = self.init(6)
+        self.assertIn("a system needs a check", text)
+        self.assertEqual(test["reads"], ["http://api:8080/v2/orders"])
+        self.init(0, "--check", "sh:true")
+        self.assertIn("could not run", self.init(6, "--check", "sh:no-such-command")[0])
+
+        self.write("billing/Dockerfile", "FROM scratch\nCMD ./not-built")
+        self.assertIn("'billing' cannot be started", self.init(6, "--check", "sh:true")[0])
+
+    @unittest.skipUnless("nats" in FOLDERS, "needs the folder of NATS")
+    def test_a_missing_stream_is_created(self):
+        self.write(
+            "worker.py",
+            r"""
+            import socket
+            link = socket.create_connection(("localhost", 4222)).makefile("rwb", 0)
+            link.write(b"CONNECT {}\r\nSUB _INBOX.a 1\r\n")
+            link.write(b"PUB $JS.API.STREAM.INFO.SHOP _INBOX.a 0\r\n\r\n")
+            print("found:", b"error" not in next(line for line in link if line.startswith(b"{")))
+            """,
+        )
+        text, test = self.init(6, "--with", "nats", "--", PYTHON, "worker.py")
+        self.assertEqual(test["setup"], ["nats:stream SHOP shop.>"])
+        self.assertIn("found: True", text)
+
+    def test_a_queue_that_the_server_names_and_the_properties_of_amqp(self):
+        self.write(
+            "worker.py",
+            """
+            import pika
+            channel = pika.BlockingConnection().channel()
+            channel.exchange_declare("events", "topic", durable=True)
+            queue = channel.queue_declare("", exclusive=True).method.queue
+            channel.queue_bind(queue, "events", "order.*")
+            for _, own, body in channel.consume(queue, auto_ack=True):
+                if (own.type, own.priority, own.user_id) == ("paid", 3, None):
+                    channel.basic_publish("", "done", body)
+            """,
+        )
+        record = {"value": "{{id}}", "headers": {"type": "paid", "amqp-priority": 3, "user-id": 7}}
+        options = "--with", "rabbitmq", "--sample", json.dumps(record)
+        _, test = self.init(0, *options, "--", PYTHON, "worker.py")
+        self.assertEqual(test["reads"], ["rabbitmq:events/order.test"])
+
+
+unprivileged.leave_root(PROGRAM)
+unittest.main(argv=sys.argv[:1] + sys.argv[2:])

@@ -1,0 +1,82 @@
+"""The programs of init_program.py. The first argument chooses one."""
+
+import http.server
+import json
+import sys
+import time
+import urllib.request
+
+from confluent_kafka import Consumer, Producer
+
+BROKERS = {"bootstrap.servers": "localhost:9092"}
+MODE = sys.argv[1]
+DOCUMENT = {
+    "openapi": "3.1.0",
+    "paths": {"/v2/orders": {"post": {"requestBody": {"$ref": "#/body"}}}},
+    "body": {
+        "content": {"application/json": {"schema": {"properties": {"sku": {"type": "string"}}}}}
+    },
+}
+producer = Producer(BROKERS)
+
+
+def send(topic, value, key=None):
+    producer.produce(topic, str(value), key)
+    producer.flush()
+
+
+class Api(http.server.BaseHTTPRequestHandler):
+    def respond(self, status, body=""):
+        self.send_response(status)
+        self.send_header("Content-Length", len(body))
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+    def do_GET(self):
+        is_served = self.path == "/openapi.json" and MODE == "documented-api"
+        self.respond(*((200, json.dumps(DOCUMENT)) if is_served else (404,)))
+
+    def do_POST(self):
+        order = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.path != "/v2/orders":
+            return self.respond(404)
+        if "sku" not in order:
+            return self.respond(400, "sku is required")
+        send("orders", json.dumps(order))
+        return self.respond(201)
+
+
+def consume():
+    consumer = Consumer(BROKERS | {"group.id": "g", "auto.offset.reset": "earliest"})
+    consumer.subscribe(["orders"])
+    total = 0
+    while True:
+        record = consumer.poll(1)
+        if not record or record.error():
+            continue
+        if MODE == "relay":
+            send("invoices", record.value())
+            continue
+        order = json.loads(record.value())
+        if MODE == "strict":
+            send("invoices", (order["customer"], float(order["amount"])))
+        if MODE == "picky" and order.get("kind") == "paid":
+            send("invoices", order)
+        if MODE == "sum":
+            send("totals", total := total + int(order["amount"]), "all")
+        if MODE == "traces":
+            urllib.request.urlopen("http://localhost:9411/api/v2/spans", record.value())
+            print(order)
+        while MODE == "spins":
+            pass
+
+
+if MODE == "producer":
+    for number in range(5):
+        send("ticks", f"tick-{number}")
+        time.sleep(1)
+elif MODE.endswith("api"):
+    send("starts", "here")
+    http.server.HTTPServer(("", 8080), Api).serve_forever()
+else:
+    consume()
