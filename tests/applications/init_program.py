@@ -99,6 +99,14 @@ class Slow(WithInit):
         subprocess.run(command, cwd=self.folder, check=True, timeout=300, **streams)
         self.assertIn("paid", self.written()["input_template"])
 
+    def test_the_id_goes_into_the_member_by_which_the_program_deduplicates(self):
+        _, test = self.watch(0, "once", "--sample", '{"ticket": "t-17", "user_id": "a"}')
+        self.assertEqual(json.loads(test["input_template"])["ticket"], "{{id}}")
+        self.assertEqual(test["dead_letter"], ["orders-dlt"])
+
+    def test_a_program_that_reads_one_partition(self):
+        self.assertEqual(self.watch(0, "one-partition")[1]["partitions"], 1)
+
     def test_a_large_record(self):
         self.write("order.json", json.dumps(json.loads(PAID) | {"prices": [1.5] * 5000}))
         self.assertGreater(len(self.watch(0, "picky")[1]["input_template"]), 20_000)

@@ -6,7 +6,7 @@ import sys
 import time
 import urllib.request
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, Producer, TopicPartition
 
 BROKERS = {"bootstrap.servers": "localhost:9092"}
 MODE = sys.argv[1]
@@ -48,13 +48,17 @@ class Api(http.server.BaseHTTPRequestHandler):
 
 def consume():
     consumer = Consumer(BROKERS | {"group.id": "g", "auto.offset.reset": "earliest"})
-    consumer.subscribe(["orders"])
+    if MODE == "one-partition":
+        consumer.assign([TopicPartition("orders", 0)])
+    else:
+        consumer.subscribe(["orders", "orders-dlt"] if MODE == "once" else ["orders"])
+    seen = set()
     total = 0
     while True:
         record = consumer.poll(1)
         if not record or record.error():
             continue
-        if MODE == "relay":
+        if MODE in ("relay", "one-partition"):
             send("invoices", record.value())
             continue
         order = json.loads(record.value())
@@ -64,6 +68,9 @@ def consume():
             send("invoices", order)
         if MODE == "sum":
             send("totals", total := total + int(order["amount"]), "all")
+        if MODE == "once" and order.get("ticket") not in seen:
+            seen.add(order.get("ticket"))
+            urllib.request.urlopen("http://localhost:7000/tickets", record.value())
         if MODE == "traces":
             urllib.request.urlopen("http://localhost:9411/api/v2/spans", record.value())
             print(order)

@@ -172,6 +172,22 @@ class Compose(InProject):
         for words in ("'db' is taken to be postgres", "viewer (corp/viewer)", "stays pending"):
             self.assertIn(words, text.replace("\n# ", " "))
 
+    def test_the_program_is_the_built_service_with_its_arguments(self):
+        self.write("Dockerfile", "FROM python\nCMD python serve.py")
+        self.write(
+            "compose.yaml",
+            """
+            services:
+              a: {build: ., command: python work.py}
+              b: {build: .}
+              replica: {build: .}
+              kafka: {image: kafka, environment: {KAFKA_CREATE_TOPICS: "${UNSET}:1:1"}}
+            """,
+        )
+        text = self.command(0, "init", "--no-watch", "--print", "--", "python3", "serve.py").stdout
+        self.assertIn("the service 'b'", text)
+        self.assertNotIn("topics", text)
+
     def test_a_login_is_escaped_for_its_url(self):
         login = """{POSTGRES_USER: "a'b@c", POSTGRES_DB: "50%41,$$x"}"""
         self.write("compose.yaml", f"services: {{db: {{image: postgres, environment: {login}}}}}")

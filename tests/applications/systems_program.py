@@ -141,6 +141,22 @@ class Slow(WithSystem):
         self.assertEqual(self.search(1, keys, "forgets")["failure"]["check"], "eventually_leak")
         self.assertIn("parallel_driver_buy", self.search(1, keys, "insists")["failure"]["check"])
 
+    def test_the_other_drivers_of_antithesis(self):
+        orders = f"for n in 1 2 3; do CLIENT=$n$CLIENT {BUY}; done"
+        alone = f"mkdir /tmp/lock && {orders} && rmdir /tmp/lock && echo >> /tmp/runs"
+        for driver, runs in (("serial", "-ge 3"), ("singleton", "= 1")):
+            (self.folder / driver).mkdir()
+            scripts = {f"{driver}_driver_a": alone, "finally_a": f"[ $(wc -l < /tmp/runs) {runs} ]"}
+            for name, script in scripts.items():
+                (self.folder / driver / name).write_text(f"#!/bin/sh\n{script}\n")
+                (self.folder / driver / name).chmod(0o755)
+            result = self.search(0, f'test_commands = "{driver}"')
+            self.assertGreater(result["checks"]["finally_a"]["runs"], 0)
+
+    def test_the_two_keys_of_a_request_differ(self):
+        body = """input_template = '{"id": "{{id}}", "way": "{{key}}>{{other_key}}"}'\nkeys = 2\n"""
+        self.search(0, READS + body + """check.a = "sh:sed '/1>2/d; /2>1/d' $FAULTLINE_HISTORY" """)
+
     @unittest.skipUnless(importlib.util.find_spec("grpc"), "needs python3-grpcio")
     def test_grpc(self):
         self.check_overtaking("grpc")

@@ -13,6 +13,18 @@ import unittest
 PROGRAM = pathlib.Path(sys.argv[1]).resolve()
 ROOT = pathlib.Path(sys.argv[2])
 NEVER_INJECTED = '[[fault]]\nat = "0s"\nkind = "kill"\nnode = "actor"\nwhen = "after EndTxn"\n'
+SYSTEM = """
+[test.shop]
+with = "redis"
+reads = "http://shop:8080/orders"
+records = 4
+settle = "1m"
+faults = "lost-response"
+environment.WORDS = "forgets"
+service.shop.command = ["python3", "{0}", "shop"]
+service.stock = {{ command = ["python3", "{0}", "stock"], hosts = ["stock.internal"] }}
+check."no leak" = "redis:SDIFF reserved sold cancelled"
+"""
 
 
 class Wrappers(unittest.TestCase):
@@ -55,15 +67,30 @@ class Wrappers(unittest.TestCase):
         kept.write_text(kept.read_text() + NEVER_INJECTED)
         self.assertIn("cannot be tested any more", self.pytest(1, kept))
 
+    def write_system(self):
+        worker = ROOT / "tests/applications/systems_worker.py"
+        (self.project / "faultline.toml").write_text(SYSTEM.format(worker))
+
+    def test_pytest_keeps_the_failure_of_a_system(self):
+        self.write_system()
+        (self.project / "test_shop.py").write_text("def test_shop(faultline): faultline.app()")
+        output = self.pytest(1, "test_shop.py")
+        self.assertIn("GuaranteeBroken: a check failed", output)
+
+        kept = pathlib.Path(re.search(r"E +(/.*\.faultline\.toml)", output)[1])
+        self.assertIn("no leak", self.pytest(1, kept))
+        kept.write_text(kept.read_text().replace('"forgets"', '""'))
+        self.assertIn("1 passed", self.pytest(0, kept))
+
     def test_the_cluster_of_pytest_survives_a_kill(self):
         self.assertIn("1 passed", self.pytest(0, "test_cluster.py"))
 
-    def test_the_action_puts_the_verdict_and_the_report_into_the_summary(self):
+    def summary_of_action(self, arguments):
         summary = self.folder / "summary"
         self.python(
             1,
             ROOT / "packaging/action/run.py",
-            INPUT_ARGUMENTS="app --reads orders --writes invoices --faults kill -- python3 app.py",
+            INPUT_ARGUMENTS=arguments,
             INPUT_PROGRAM=PROGRAM,
             INPUT_WORKING_DIRECTORY=".",
             INPUT_ARTIFACT="pages",
@@ -72,8 +99,17 @@ class Wrappers(unittest.TestCase):
             GITHUB_OUTPUT=self.folder / "outputs",
             GITHUB_STEP_SUMMARY=summary,
         )
-        self.assertRegex(summary.read_text(), r"<pre>\nat-least-once is broken(?s:.*)report\.html`")
+        return summary.read_text()
+
+    def test_the_action_puts_the_verdict_and_the_report_into_the_summary(self):
+        test = "app --reads orders --writes invoices --faults kill -- python3 app.py"
+        summary = self.summary_of_action(test)
+        self.assertRegex(summary, r"<pre>\nat-least-once is broken(?s:.*)report\.html`")
+
+    def test_the_action_tests_a_system(self):
+        self.write_system()
+        self.assertRegex(self.summary_of_action("app"), r"a check failed(?s:.*)report\.html`")
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:])

@@ -18,15 +18,20 @@ std::optional<TracedRequest> traced(TracedRequest::Role role, RequestId id, cons
 }
 
 /// Adds the record to a write, if that request has its id.
-void add_record(TracedRequest& write, std::size_t input, const AppTrace& trace) {
-  for (const auto& [moment, times] : trace.moments) {
-    const auto reached = std::ranges::find(times, write.occurrence, &Reached::occurrence);
-    if (moment.first != write.probe || reached == times.end() ||
-        std::ranges::count(reached->context.inputs, input) == 0)
-      continue;
+void add_record(TracedRequest& write, const Step& step, std::size_t input, const AppTrace& trace) {
+  const auto take = [&](const auto& request) {
+    if (std::ranges::count(request.inputs, input) == 0) return;
     write.id = trace.identity.input_ids().id_of(input);
     write.input = input;
-    write.row = reached->context.row;
+    write.row = request.row;
+  };
+  // A call that has failed is no moment.
+  for (const ServerCall& call : trace.calls) {
+    if (&call == step.request) take(call);
+  }
+  for (const auto& [moment, times] : trace.moments) {
+    const auto reached = std::ranges::find(times, write.occurrence, &Reached::occurrence);
+    if (moment.first == write.probe && reached != times.end()) take(reached->context);
   }
 }
 
@@ -64,7 +69,7 @@ CodeLeads leads_of(const Explanation& explanation, const AppTrace& seen,
       step ? traced(is_usual ? usual_write : last_write, step->request, trace) : std::nullopt;
   if (!write) return leads;
   write->is_one_way = step->traits.has(Trait::one_way);
-  if (explanation.input) add_record(*write, *explanation.input, trace);
+  if (explanation.input) add_record(*write, *step, *explanation.input, trace);
   if (!write->id.empty() || !(is_usual || write->is_one_way)) leads.requests.push_back(*write);
   return leads;
 }

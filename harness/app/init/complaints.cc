@@ -38,28 +38,6 @@ constexpr const char* mistyped_members[] = {
     R"(Go struct field \w*\.([\w.]+) of type (\S+))",
     R"re(([\w.]+)['"]? must be ((?:an?|one of) [^"\n]*))re"};
 
-/// Returns null if the words name no type.
-JsonValue value_wanted_by(const std::string& words, const std::string& member) {
-  if (std::string first;
-      RE2::PartialMatch(words, R"((?:^|one of[\w ]*:? |Enum class: )[\['"]+([\w.-]+))", &first))
-    return first;
-  const std::pair<const char*, JsonValue> types[] = {
-      {R"(^\[\]|\b(array|list)\b)", JsonValue::array()},
-      {"uuid|guid", "{{uuid}}"},
-      {R"(isoformat|date|timestamp|time (data|value)|parsing time|time\.)", sample_time},
-      {"e-?mail", "{{id}}@example.com"},
-      {R"(\bur[il]\b)", "http://example.com/{{id}}"},
-      {"bool", true},
-      {R"(\b(u?int\d*|integer|bigint|long|number|numeric|float\d*|double|real|(big)?decimal)\b)",
-       in_lower_case(member).ends_with("id") ? JsonValue("{{number}}") : JsonValue(1)},
-      {R"(\b(object|dict\w*|map)\b)", JsonValue::object()},
-      {R"(^(a |valid )*string)", "{{id}}-" + member}};
-  for (const auto& [pattern, value] : types) {
-    if (RE2::PartialMatch(in_lower_case(words), pattern)) return value;
-  }
-  return nullptr;
-}
-
 std::vector<std::string> names_in(const std::string& list) {
   std::vector<std::string> names;
   re2::StringPiece rest(list);
@@ -133,6 +111,27 @@ void for_each_complaint(std::span<const char* const> patterns, const std::string
 }
 
 }  // namespace
+
+JsonValue value_wanted_by(const std::string& words, const std::string& member) {
+  if (std::string first;
+      RE2::PartialMatch(words, R"((?:^|one of[\w ]*:? |Enum class: )[\['"]+([\w.-]+))", &first))
+    return first;
+  const std::pair<const char*, JsonValue> types[] = {
+      {R"(^\[\]|\b(array|list)\b)", JsonValue::array()},
+      {"uuid|guid", "{{uuid}}"},
+      {R"(isoformat|date|timestamp|time (data|value)|parsing time|time\.)", sample_time},
+      {"e-?mail", "{{id}}@example.com"},
+      {R"(\bur[il]\b)", "http://example.com/{{id}}"},
+      {"bool", true},
+      {R"(\b(u?int\d*|integer|bigint|long|number|numeric|float\d*|double|real|(big)?decimal)\b)",
+       in_lower_case(member).ends_with("id") ? JsonValue("{{number}}") : JsonValue(1)},
+      {R"(\b(object|dict\w*|map)\b)", JsonValue::object()},
+      {R"(^(a |valid )*string)", "{{id}}-" + member}};
+  for (const auto& [pattern, value] : types) {
+    if (RE2::PartialMatch(in_lower_case(words), pattern)) return value;
+  }
+  return nullptr;
+}
 
 std::optional<std::string> corrected_template(const std::string& input_template,
                                               std::span<const std::string> lines) {

@@ -8,8 +8,12 @@
 #include <optional>
 #include <span>
 #include <string>
+#include "harness/app/records/json.h"
 
 namespace faultline::harness {
+
+/// Returns a value for a member, of the type that the words name. Returns null if they name none.
+JsonValue value_wanted_by(const std::string& words, const std::string& member);
 
 /// `lines` has what the program has printed and responded, and the errors of its servers. Returns
 /// nothing if they ask for no change, or if the template is no JSON object.

@@ -104,7 +104,7 @@ Result<std::string> DraftRunner::in_worker(const std::function<Result<std::strin
     const Result<std::string> done = work();
     return done ? "+" + *done : "-" + done.error().detail;
   };
-  std::string status;
+  std::string status = "starting the servers";
   run_in_workers(
       {0, 0}, 1, with_sign,
       {.on_result =

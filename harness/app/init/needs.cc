@@ -40,6 +40,12 @@ bool NeedSupplier::supply(const Observation& seen) {
   used_servers_.insert(seen.used_servers.begin(), seen.used_servers.end());
   bool has_changed = supply_in_server(seen.server_error);
   for (const std::string& step : seen.missing_steps) has_changed = supply_step(step) || has_changed;
+  if (seen.skips_partitions && draft_.texts.try_emplace("partitions", DraftLine{"1"}).second) {
+    draft_.notes.emplace_back(
+        "The program reads only some partitions, so its topics get one. If your real ones have "
+        "more, it loses the records there.");
+    has_changed = true;
+  }
   for (const std::string& topic : seen.missing_topics) {
     if (std::ranges::count(draft_.active("reads"), topic) == 0 && draft_.add("topics", {topic}))
       has_changed = true;

@@ -23,6 +23,7 @@ std::string query_for_call(const ServerCall& call, const InputIds& ids) {
 }
 
 void add_calls(const AppTrace& trace, Observation& seen) {
+  std::set<std::size_t> written;
   for (const ServerCall& call : trace.calls) {
     if (call.kind == nullptr) continue;
     seen.used_servers.insert(server_on_node(call.server));
@@ -30,10 +31,12 @@ void add_calls(const AppTrace& trace, Observation& seen) {
     const bool is_at_work =
         !call.inputs.empty() || trace.input.empty() || call.sent >= trace.input.front().written;
     if (!call.is_write() || !is_at_work || !call.responded || !call.error.empty()) continue;
+    written.insert(call.inputs.begin(), call.inputs.end());
     if (const std::string query = query_for_call(call, trace.identity.input_ids()); !query.empty())
       (call.inputs.empty() ? seen.other_outputs : seen.outputs)
           .insert(server_on_node(call.server) + ":" + query);
   }
+  seen.keeps_one_input = seen.keeps_one_input || (written.size() == 1 && trace.input.size() > 1);
 }
 
 void add_states(const AppTrace& trace, Observation& seen) {
@@ -67,7 +70,9 @@ void add_last_words(const std::string& name, const AppTrace& trace, Observation&
                                     std::views::take(errors_max) | std::views::reverse) {
     if (std::ranges::count(lines, error.text) == 0) seen.last_words.push_back(error.text);
   }
-  seen.last_words.insert(seen.last_words.end(), lines.begin(), lines.end());
+  std::ranges::remove_copy_if(
+      lines, std::back_inserter(seen.last_words),
+      [](const std::string& line) { return without_blanks(line).starts_with("at "); });
 }
 
 }  // namespace
@@ -86,6 +91,9 @@ Observation observe(std::span<const TracedApp> applications) {
     seen.missing_addresses.insert(trace.missing_addresses.begin(), trace.missing_addresses.end());
     seen.default_responses.merge(std::set(trace.interference.default_responses));
     if (seen.server_error.empty()) seen.server_error = trace.last_server_error;
+    if (trace.client.first_delivery && !trace.client.unread_queues.empty() &&
+        trace.starts.size() == 1)
+      seen.skips_partitions = true;
     add_calls(trace, seen);
     add_states(trace, seen);
     add_last_words(is_alone ? "The program" : name, trace, seen);
@@ -106,9 +114,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ObservedResponse, request, status, body)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, inputs, outputs, other_outputs, missing_topics,
                                    missing_steps, script_keys, origins, readers, libraries,
                                    opened_files, missing_addresses, used_servers, default_responses,
-                                   server_error, responses, reactions, prints_ids, states,
-                                   record_counts, stored_outputs, has_checked, is_out_of_time,
-                                   crash, last_words)
+                                   server_error, responses, reactions, prints_ids, keeps_one_input,
+                                   skips_partitions, states, record_counts, stored_outputs,
+                                   has_checked, is_out_of_time, crash, last_words)
 
 std::string encode(const Observation& seen) {
   return nlohmann::json(seen).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

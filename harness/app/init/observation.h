@@ -32,6 +32,8 @@ struct Observation : ChannelUse {
   std::vector<ObservedResponse> responses;
   std::vector<std::string> reactions;  // The lines that were printed once there was input.
   bool prints_ids = false;
+  bool keeps_one_input = false;  // It has written one input to its servers, and none of the others.
+  bool skips_partitions = false;
   /// For each item of `writes`: its rows, or the last value of each of its keys.
   std::map<std::string, std::set<std::string>> states;
   std::map<std::string, std::size_t> record_counts;  // Likewise, of its different records.

@@ -43,9 +43,12 @@ void add_outputs(const Observation& seen, const std::set<std::string>& proven, D
 
   std::set<std::string> all = seen.outputs;
   all.insert(seen.other_outputs.begin(), seen.other_outputs.end());
-  for (const std::string& topic : draft.active("topics")) {
-    if (std::ranges::count(seen.inputs, topic) == 0) all.insert(topic);
+  for (const std::string& topic : draft.active("topics")) all.insert(topic);
+  // A topic keeps its dead letters, also if the program reads them.
+  for (const std::string& input : seen.inputs) {
+    if (IoChannel(input).is_topic()) all.insert(input);
   }
+  for (const std::string& input : draft.active("reads")) all.erase(input);
   for (const std::string& output : all) {
     if (is_named_like_dead_letters(output) && !proven.contains(output))
       draft.add("dead_letter", {output, "By its name, this takes the records that fail."});

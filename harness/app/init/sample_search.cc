@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/text.h"
+#include "harness/app/init/record_types.h"
 #include "harness/campaign/project_files.h"
 
 namespace faultline::harness {
@@ -100,6 +101,8 @@ SampleSearch::SampleSearch(std::span<const ProjectText> files) {
       if (!literal.empty()) rest = re2::StringPiece(file.text).substr(at + literal.size());
     }
   }
+  for (const auto& [file, record, uses] : typed_records(files))
+    add(file, json_template(record), uses);
 }
 
 void SampleSearch::add(const std::string& file, std::string record, std::string before) {
@@ -112,7 +115,9 @@ void SampleSearch::add(const std::string& file, std::string record, std::string 
   RE2::GlobalReplace(&record, R"(://[^/"@]*@)", "://");
   Found found{samples_in(file, record), std::move(before), {}};
   if (found.forms.empty()) return;
-  add_member_names(parse_template(found.forms.back().input_template), found.members);
+  const JsonValue whole = parse_template(found.forms.back().input_template);
+  add_member_names(whole.contains("headers") ? member_or_null(whole, "value") : whole,
+                   found.members);
   found_.push_back(std::move(found));
 }
 

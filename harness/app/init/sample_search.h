@@ -1,4 +1,4 @@
-// Finds records in the fixtures, tests and documents of a project, and ranks them. Pure.
+// Finds records in the fixtures, tests, documents and types of a project, and ranks them. Pure.
 //
 // A record is likely if the program's code has the names of its members, and if the input is named
 // by its file or just before it. This only orders the attempts: a run decides.

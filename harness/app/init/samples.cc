@@ -21,7 +21,7 @@ constexpr std::int64_t sample_time_ms = 1'700'000'000'000;  // A run begins at t
 constexpr const char* number_mark = "{{number}}";
 
 bool names_an_id(const std::string& member) {
-  static const RE2 names("(?i:id|key|uuid|guid|.*[_.-](id|key|uuid))|.*[a-z](Id|ID|Key|Uuid)");
+  static const RE2 names("(?i:id|key|uuid|guid|.*[_.-](id|key|u?uid))|.*[a-z](Id|U?ID|Key|Uu?id)");
   return RE2::FullMatch(member, names);
 }
 
@@ -245,6 +245,19 @@ JsonValue value_for_schema(const JsonValue& root, const JsonValue& schema) {
 JsonValue parse_template(std::string text) {
   RE2::GlobalReplace(&text, R"(([:,\[]\s*)(\{\{number\}\}))", R"(\1"\2")");
   return parse_json(text);
+}
+
+std::optional<std::string> with_id_in_each_text(const std::string& input_template) {
+  JsonValue record = parse_template(input_template);
+  if (!record.is_object() || record.contains("value_base64")) return std::nullopt;
+  const JsonValue before = record;
+  for (JsonValue& value : record) {
+    // A text without a digit is more likely one of a few allowed words.
+    if (value.is_string() &&
+        RE2::FullMatch(plain_text_of(value), R"(([A-Za-z][\w-]*\d|\d+[A-Za-z])[\w-]*)"))
+      value = "{{id}}";
+  }
+  return record == before ? std::nullopt : std::optional(json_template(record));
 }
 
 bool add_placeholder(JsonValue& record) {

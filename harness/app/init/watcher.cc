@@ -86,7 +86,7 @@ struct Attempt {
     const auto is_refused = [](const ObservedResponse& one) {
       return one.status != 0 && !is_success(one);
     };
-    return !has_complaint && seen.crash.empty() &&
+    return !has_complaint && !seen.keeps_one_input && seen.crash.empty() &&
            std::ranges::none_of(seen.responses, is_refused) &&
            std::ranges::none_of(seen.outputs, is_named_like_dead_letters);
   }
@@ -136,6 +136,7 @@ class ProgramWatcher {
       draft.lists["reads"].clear();
       draft.checks.clear();
     }));
+    if (!idle_.crash.empty() && !is_system()) return {};
     texts_ = texts_of(files_, idle_.opened_files);
     samples_.emplace(texts_);
     if (!stated_inputs_.empty()) {
@@ -163,11 +164,12 @@ class ProgramWatcher {
     std::vector<InputCandidate> inputs = task_inputs(idle_, draft_, texts_);
     if (!inputs.empty()) return inputs;
     for (const std::string& channel : idle_.inputs) {
+      // A program may read its own retries and dead letters.
+      if (!may_be_result(channel) && std::ranges::any_of(idle_.inputs, may_be_result)) continue;
       InputCandidate& input = inputs.emplace_back(channel);
       for (const ProjectText& file : texts_)
         std::ranges::move(messages_in_async_api(file, channel), std::back_inserter(input.samples));
     }
-    // The queues for retries have the name of the main one, and a suffix.
     std::ranges::sort(inputs, {}, [](const InputCandidate& one) {
       return std::pair(one.channel.size(), one.channel);
     });
@@ -259,9 +261,11 @@ class ProgramWatcher {
       }
       // What the program also says without input is not about the record.
       for (const std::string& usual : idle_.last_words) std::erase(lines, usual);
-      const std::optional<std::string> corrected = corrected_template(sample.input_template, lines);
+      std::optional<std::string> corrected = corrected_template(sample.input_template, lines);
       attempt.has_complaint = corrected || !seen;
       TRY(find_evidence(attempt));
+      if (!corrected && attempt.seen.keeps_one_input)
+        corrected = with_id_in_each_text(sample.input_template);
 
       const bool improves_best = best_ && left < corrections_max &&
                                  best_->input.channel == input.channel &&
@@ -292,8 +296,9 @@ class ProgramWatcher {
 
   void use_sample(const Sample& sample) {
     const std::string registration = "The registry gets the schema of the input.";
-    std::erase_if(draft_.lists["setup"],
-                  [&](const DraftLine& line) { return line.comment == registration; });
+    for (const char* key : {"setup", "with"})
+      std::erase_if(draft_.lists[key],
+                    [&](const DraftLine& line) { return line.comment == registration; });
     draft_.texts["input_template"] = {
         sample.input_template, sample.file.empty() ? "" : "From " + sample.file.string() + "."};
     if (!sample.needs_registry) return;
@@ -303,7 +308,7 @@ class ProgramWatcher {
       const auto has_it = [kind](const std::string& one) { return one.starts_with(kind->name); };
       if (RE2::FullMatch(sample.file.filename().string(), kind->setup_files) &&
           std::ranges::none_of(servers, has_it))
-        draft_.add("with", {std::string(kind->name)});
+        draft_.add("with", {std::string(kind->name), registration});
     }
     draft_.add("setup", {sample.file, registration});
   }
@@ -319,7 +324,8 @@ class ProgramWatcher {
   Result<> find_evidence(Attempt& attempt) {
     const Observation& seen = attempt.seen;
     // A record that the program refuses may be stored or passed on all the same.
-    if (!attempt.is_accepted() && (given_.empty() || !seen.crash.empty())) return {};
+    if (!attempt.is_accepted() && (given_.empty() || seen.keeps_one_input || !seen.crash.empty()))
+      return {};
     const bool has_stated_outputs = !stated_outputs_.empty();
     std::ranges::copy_if(
         has_stated_outputs ? seen.stored_outputs : seen.outputs,

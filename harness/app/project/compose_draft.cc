@@ -95,7 +95,8 @@ class ComposeDrafter {
         named.push_back(&service);
       if (service.dockerfile.empty() || !has_profile(service)) continue;
       built.push_back(&service);
-      if (std::error_code ignored; std::filesystem::equivalent(service.context, ".", ignored))
+      if (std::error_code ignored; std::filesystem::equivalent(service.context, ".", ignored) ||
+                                   service.dockerfile == "Dockerfile")
         built_here.push_back(&service);
     }
 
@@ -103,8 +104,28 @@ class ComposeDrafter {
       return Error(Errc::invalid_argument,
                    "--service: " + unknown_word("service", choices_.service, names));
     if (named.size() == 1) return named.front();
-    if (built_here.size() == 1) return built_here.front();
-    return built.size() == 1 ? built.front() : nullptr;
+    return with_nearest_command(built_here.empty() ? built : built_here, !built_here.empty());
+  }
+
+  /// Returns the service whose arguments have most in common with the program's. Services with the
+  /// same command from this folder are replicas.
+  const ComposeService* with_nearest_command(const std::vector<const ComposeService*>& built,
+                                             bool is_here) const {
+    std::multimap<std::ptrdiff_t, const ComposeService*, std::greater<>> by_shared;
+    std::set<std::vector<std::string>> commands;
+    for (const ComposeService* service : built) {
+      const BuiltCommand own =
+          built_command(*service, read_if_there(service->dockerfile).value_or(""));
+      const auto is_shared = [&](const std::string& word) {
+        return std::ranges::count(own.words, word) > 0 && word != draft_.command.front() &&
+               !word.starts_with('-');
+      };
+      if (commands.insert(own.words).second || !is_here)
+        by_shared.emplace(std::ranges::count_if(draft_.command, is_shared), service);
+    }
+    return !by_shared.empty() && by_shared.count(by_shared.begin()->first) == 1
+               ? by_shared.begin()->second
+               : nullptr;
   }
 
   void enable(const ComposeService* service) {
@@ -241,6 +262,7 @@ class ComposeDrafter {
         list->emplace_back(item.substr(0, item.find(':')));
     }
 
+    std::erase(topics, "");
     for (const std::string& name : topics) draft_.add("topics", {name});
     buckets_.insert(buckets.begin(), buckets.end());
     return !topics.empty() || !buckets.empty();

@@ -114,14 +114,17 @@ std::string draft_text(const Draft& draft) {
 
   const std::vector<std::vector<std::string>> paragraphs{
       {"reads", "input_template", "enqueue", "writes", "dead_letter", "guarantee", "settle"},
-      {"with", "setup", "responses", "topics", "broker_addresses", "like", "login"},
+      {"with", "setup", "responses", "topics", "partitions", "broker_addresses", "like", "login"},
       {"dotenv", "env_file"}};
   for (const std::vector<std::string>& keys : paragraphs) {
     std::string paragraph;
     for (const std::string& key : keys) {
       if (draft.lists.contains(key)) paragraph += draft_list(key, draft.lists.at(key));
       if (const auto line = draft.texts.find(key); line != draft.texts.end())
-        paragraph += draft_line(line->second, "", key + " = " + draft_value(line->second.value));
+        paragraph += draft_line(
+            line->second, "",
+            key + " = " +
+                (key == "partitions" ? line->second.value : draft_value(line->second.value)));
     }
     if (!paragraph.empty()) text += "\n" + paragraph;
   }

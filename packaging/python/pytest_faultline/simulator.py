@@ -6,6 +6,7 @@ A call raises unless the guarantee has held, so a test cannot pass through a for
 import json
 import os
 import pathlib
+import re
 import shlex
 import warnings
 
@@ -53,7 +54,9 @@ class Simulator:
         if not result.get("violated"):
             return require_held(ran, result)
 
-        message, report = ran.stderr.rstrip(), self._report_in(result)
+        # pytest's summary has only the first line, so that has to be the verdict.
+        message = re.sub(r"\AUsing .*\n", "", ran.stderr.rstrip())
+        report = self._report_in(result)
         if report:
             message += "\n" + saved.keep(report.parent, self._root, self._plain_environment)
         raise GuaranteeBroken(message, result, report)

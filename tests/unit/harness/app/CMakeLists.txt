@@ -1,1 +1,1 @@
-faultline_test(application DEPS application app_servers LIBS rapidcheck)
+faultline_test(application DEPS application app_servers app_init LIBS rapidcheck)

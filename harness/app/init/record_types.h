@@ -1,0 +1,23 @@
+// Makes records from the types that a program declares: structs of Go with JSON tags, records and
+// classes of Java, annotated classes of Python, and interfaces of TypeScript. Pure.
+//
+// A program in a typed language often takes a missing member as empty, and so never complains.
+#pragma once
+
+#include <span>
+
+#include "harness/app/explain/settings.h"
+#include "harness/app/init/samples.h"
+
+namespace faultline::harness {
+
+struct TypedRecord {
+  std::string file;
+  JsonValue record;
+  std::string uses{};  // The code around the places that decode or receive this type.
+};
+
+/// Returns only the types that have such a place.
+std::vector<TypedRecord> typed_records(std::span<const ProjectText> files);
+
+}  // namespace faultline::harness

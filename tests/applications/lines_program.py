@@ -1,0 +1,113 @@
+"""Tests that a failure points into the user's code, also if no thread waits for its commit.
+usage: lines_program.py FAULTLINE [CLASS]"""
+
+import base64
+import json
+import shutil
+import subprocess
+import sys
+import unittest
+
+import unprivileged
+from app_program import PROGRAM, PYTHON
+from project_program import InProject
+
+MOCK = "--with", "http://bank:80", "--writes", "bank:POST /", "--records", 24, "--settle", "1m"
+CONSUMER = """
+    import signal, time, urllib.request, confluent_kafka
+    signal.signal(signal.SIGQUIT, signal.SIG_IGN)
+    settings = {"bootstrap.servers": "kafka", "group.id": "g", "auto.offset.reset": "earliest"}
+    consumer = confluent_kafka.Consumer(settings | {MORE})
+    consumer.subscribe(["orders"])
+    while True:
+        for record in consumer.consume(10, 1):
+            time.sleep(1)
+            try:
+                urllib.request.urlopen("http://bank/", record.value())
+            except OSError:
+                pass
+    """
+
+
+class WithFailure(InProject):
+    def failure_of(self, faults, *arguments):
+        return self.app(1, *MOCK, "--faults", faults, *arguments)["failure"]
+
+    def of_consumer(self, faults, more=""):
+        self.write("app.py", CONSUMER.replace("MORE", more))
+        return self.failure_of(faults, "--reads", "orders", "--", PYTHON, "app.py")
+
+    def of_server(self, *command):
+        return self.failure_of("error-response", "--reads", "http://localhost:81/", "--", *command)
+
+
+class Quick(WithFailure):
+    def test_the_write_that_failed(self):
+        failure = self.of_consumer("error-response")
+        self.assertRegex(failure["stack"]["heading"], r"last handled record-\d+")
+        self.assertIn("urlopen", failure["stack"]["frames"][0])
+        self.assertNotIn("setting", failure)
+
+    def test_the_line_with_the_setting(self):
+        self.write("other.py", "enable_auto_commit = True")
+        failure = self.of_consumer("kill", '"enable.auto.commit": True')
+        self.assertEqual([one[:9] for one in failure["setting"]["frames"]], ["app.py:4:"])
+        self.assertIn("urlopen", failure["stack"]["frames"][0])
+        self.assertIn("The project sets", (self.folder / failure["report"]).read_text())
+
+
+class Slow(WithFailure):
+    def test_the_default_of_the_library(self):
+        self.assertIn("the default", self.of_consumer("kill")["setting"]["heading"])
+
+    @unittest.skipUnless(shutil.which("node"), "needs Node")
+    def test_a_source_map_and_a_timer_of_node(self):
+        self.write("src/app.ts", "types\n\ntimer\nserver\nbody\nthe write\n")
+        mappings = {"version": 3, "sources": ["../src/app.ts"], "mappings": "AAEA" + ";AACA" * 5}
+        inline = base64.b64encode(json.dumps(mappings).encode()).decode()
+        self.write(
+            "dist/app.js",
+            """
+            (async () => { for (;;) await new Promise((done) => setTimeout(done, 500)); })();
+            require("http").createServer((request, response) => {
+              request.on("data", async (body) => {
+                await fetch("http://bank/", { method: "POST", body }).catch(() => {});
+                response.end();
+            }); }).listen(81);
+            //# sourceMappingURL=data:application/json;base64,"""
+            + inline,
+        )
+        frame = self.of_server("node", "dist/app.js")["stack"]["frames"][0]
+        self.assertRegex(frame, "^src/app.ts:6 .*the write")
+
+    @unittest.skipUnless(shutil.which("javac"), "needs a JDK")
+    def test_a_source_in_another_module(self):
+        self.write("settings.gradle", "")
+        self.write(
+            "core/src/main/java/Api.java",
+            """
+            package shop;
+            class Api {
+              public static void main(String[] none) throws Exception {
+                var address = new java.net.InetSocketAddress(81);
+                var server = com.sun.net.httpserver.HttpServer.create(address, 0);
+                server.createContext("/", order -> {
+                  var call = new java.net.URL("http://bank/").openConnection();
+                  call.setDoOutput(true);
+                  order.getRequestBody().transferTo(call.getOutputStream());
+                  call.getHeaderField(0);
+                  order.sendResponseHeaders(200, -1);
+                });
+                server.start();
+              }
+            }
+            """,
+        )
+        source = "core/src/main/java/Api.java"
+        subprocess.run(["javac", "-d", "service", source], cwd=self.folder, check=True)
+        self.folder /= "service"
+        self.assertIn(f"../{source}:10", self.of_server("java", "shop.Api")["stack"]["frames"][0])
+
+
+unprivileged.leave_root(PROGRAM)
+unittest.main(argv=sys.argv[:1] + sys.argv[2:])
