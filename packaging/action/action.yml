@@ -1,7 +1,7 @@
 # A GitHub Action around `faultline app` and `faultline run` (docs/testing/ci.md). The work is in
 # run.py, which can be tested without GitHub.
 name: Faultline
-description: Test a Kafka application under faults, show the result, and keep the report of a failure
+description: Test an application under faults, show the result, and keep the report of a failure
 inputs:
   arguments:
     description: >-

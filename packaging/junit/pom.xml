@@ -4,7 +4,7 @@
   <groupId>faultline</groupId>
   <artifactId>faultline-junit</artifactId>
   <version>0-SNAPSHOT</version>
-  <description>Tests Kafka applications under faults, from JUnit</description>
+  <description>Tests message-driven applications under faults, from JUnit</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

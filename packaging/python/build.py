@@ -25,7 +25,7 @@ METADATA = """\
 Metadata-Version: 2.4
 Name: pytest-faultline
 Version: {version}
-Summary: Find out in pytest whether a Kafka application loses or duplicates records
+Summary: Find out in pytest whether a message-driven application loses or duplicates records
 License: Apache-2.0, and the licences of the libraries in the program
 Classifier: Framework :: Pytest
 Classifier: Operating System :: POSIX :: Linux

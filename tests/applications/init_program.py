@@ -16,7 +16,7 @@ from app_program import PROGRAM, PYTHON
 from contract import FOLDERS
 from project_program import InProject
 
-WORKER = pathlib.Path(__file__).resolve().with_name("init_worker.py")
+WORKER = pathlib.Path(__file__).resolve().parent / "project/init_worker.py"
 PAID = '{"kind": "paid", "order_id": "a"}'
 
 
@@ -106,6 +106,10 @@ class Slow(WithInit):
 
     def test_a_program_that_reads_one_partition(self):
         self.assertEqual(self.watch(0, "one-partition")[1]["partitions"], 1)
+
+    def test_a_cache_beside_the_output_is_no_result(self):
+        self.assertEqual(self.watch(0, "caches")[1]["writes"], ["invoices"])
+        self.assertIn('# "redis:keys seen:*"', (self.folder / "faultline.toml").read_text())
 
     def test_a_large_record(self):
         self.write("order.json", json.dumps(json.loads(PAID) | {"prices": [1.5] * 5000}))

@@ -15,7 +15,7 @@ import unprivileged
 from app_program import PROGRAM, PYTHON, InFolder
 from contract import FOLDERS
 
-WORKER = pathlib.Path(__file__).resolve().with_name("project_worker.py")
+WORKER = pathlib.Path(__file__).resolve().parent / "project/project_worker.py"
 DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs/applications"
 
 

@@ -16,6 +16,7 @@ from ecosystem import (
     security,
     servers,
     streams,
+    task_queues,
     suites,
 )
 from ecosystem import (
@@ -353,6 +354,11 @@ TESTS = {
         )
         for name in ("rabbitmq", *real_services.STORES)
     },
+    "init-task-queues": EcosystemTest(
+        task_queues.drafted_commands,
+        "`faultline init` enqueues tasks for Celery, RQ, BullMQ and Bull",
+        nodes=(),
+    ),
     "service-tickets": EcosystemTest(
         whole_systems.tickets,
         "`faultline app` finds each mistake of `examples/systems/tickets`, which otherwise holds",

@@ -226,7 +226,7 @@ Explanation explain_check(const std::string& check, std::span<const TracedApp> a
   Explanation explanation;
   explanation.sequences.push_back(run.sequence_of(
       fmt::format("The steps with {}, {}", listed(ids),
-                  is_named ? "from that row" : "which has met the fault. The row has no id"),
+                  is_named ? "from a violation" : "which has met the fault. The row has no id"),
       bad.flow, ids));
   std::vector<std::string> sentences;
   const auto [last, start] = last_step_before_end(bad.flow, applications);

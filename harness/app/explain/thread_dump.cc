@@ -131,16 +131,16 @@ std::optional<reports::StackTrace> handling_stack(const ThreadDump& held,
   if (own_place_of(frames).empty()) return std::nullopt;
 
   const std::string record = write.id.empty() ? "the record" : write.id;
-  const char* deed = waiting.empty() ? "passes the record to a library" : "waits for the write";
+  const char* action = waiting.empty() ? "passes the record to a library" : "waits for the write";
   if (write.role == TracedRequest::Role::usual_write)
     return {
         {fmt::format(
              "The program received {}, and sent no write of it. Without faults, your code {} here.",
-             record, deed),
+             record, action),
          frames}};
   return {{fmt::format("Your code last handled {} with {}. At the first attempt it {} here, and "
                        "the mistake may be in what follows.",
-                       record, write.text, deed),
+                       record, write.text, action),
            frames}};
 }
 

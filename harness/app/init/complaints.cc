@@ -68,7 +68,7 @@ void add_member(JsonValue& record, const std::string& path) {
   JsonValue& member = member_at(record, path);
   if (member.is_null()) member = "{{id}}-" + path.substr(path.rfind('.') + 1);
   for (JsonValue& inner : record) {
-    if (inner.is_object() && (was_there || inner.empty())) add_member(inner, path);
+    if (inner.is_object() && (was_there || inner.size() <= 1)) add_member(inner, path);
   }
 }
 
@@ -172,7 +172,7 @@ std::optional<std::string> corrected_template(const std::string& input_template,
   if (RE2::PartialMatch(
           text, "string indices must be integers|'str' object has no attribute '(get|items)'") &&
       !record.empty() && record.back().is_string())
-    record.back() = JsonValue::object();
+    record.back() = JsonValue{{"id", "{{id}}"}};
 
   if (whole == before || !add_placeholder(whole)) return std::nullopt;
   return json_template(whole);

@@ -122,6 +122,11 @@ std::string bull_command(const std::string& prefix, const std::string& name, boo
 
 }  // namespace
 
+bool is_state_of_framework(const std::string& channel) {
+  return RE2::PartialMatch(
+      channel, R"( (unacked|_kombu|celery-task|rq:|bull:)|:(rq:results:|celeryev/)|\.pidbox)");
+}
+
 std::vector<InputCandidate> task_inputs(const Observation& seen, const Draft& draft,
                                         std::span<const ProjectText> files) {
   std::vector<InputCandidate> inputs;
@@ -145,8 +150,8 @@ std::vector<InputCandidate> task_inputs(const Observation& seen, const Draft& dr
     }
     if (RE2::FullMatch(queue, R"([\w-]+:rq:queue:[\w.-]+)"))
       add_rq_jobs(queue, worker, files, inputs);
-    // The workers coordinate themselves through exchanges.
-    if (seen.libraries.contains("celery") && RE2::FullMatch(queue, R"([\w-]+:[\w.-]+)"))
+    if (seen.libraries.contains("celery") && !is_state_of_framework(queue) &&
+        RE2::FullMatch(queue, R"([\w-]+:[\w.-]+)"))
       add_celery_tasks(queue, worker, files, inputs);
   }
   return inputs;

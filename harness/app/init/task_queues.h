@@ -11,6 +11,9 @@
 
 namespace faultline::harness {
 
+/// Returns whether one of those frameworks keeps its own state in this queue or key.
+bool is_state_of_framework(const std::string& channel);
+
 /// Returns nothing if the program is no worker of Celery, RQ, BullMQ or Bull.
 std::vector<InputCandidate> task_inputs(const Observation& seen, const Draft& draft,
                                         std::span<const ProjectText> files);

@@ -127,6 +127,8 @@ class ProgramWatcher {
       Draft watched = draft_;
       if (change) change(watched);
       Observation seen = TRY(runner_.watch(needs_.for_watching(watched), records, what));
+      std::erase_if(seen.outputs, is_state_of_framework);
+      std::erase_if(seen.other_outputs, is_state_of_framework);
       if (!needs_.supply(seen) || !has_runs_left()) return seen;
     }
   }
@@ -331,6 +333,12 @@ class ProgramWatcher {
         has_stated_outputs ? seen.stored_outputs : seen.outputs,
         std::inserter(attempt.proven, attempt.proven.end()),
         [&](const std::string& one) { return has_stated_outputs || may_be_result(one); });
+    // Beside another output, a key for each input is a cache, a lock or a mark against duplicates.
+    const auto is_key = [](const std::string& one) {
+      return IoChannel(one).text.starts_with("keys ");
+    };
+    if (!has_stated_outputs && !std::ranges::all_of(attempt.proven, is_key))
+      std::erase_if(attempt.proven, is_key);
     if (!attempt.proven.empty()) attempt.evidence = "The ids of its input reached the output.";
     // A health check or a page for logging in accepts any request.
     const bool has_effect = !stated_inputs_.empty() || !seen.outputs.empty() ||

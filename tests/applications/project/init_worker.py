@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import socket
 import sys
 import time
 import urllib.request
@@ -71,6 +72,12 @@ def consume():
         if MODE == "once" and order.get("ticket") not in seen:
             seen.add(order.get("ticket"))
             urllib.request.urlopen("http://localhost:7000/tickets", record.value())
+        if MODE == "caches":
+            with socket.create_connection(("localhost", 6379)) as cache:
+                key = f"seen:{order.get('id')}"
+                cache.sendall(f"*2\r\n$4\r\nINCR\r\n${len(key)}\r\n{key}\r\n".encode())
+                cache.recv(100)
+            send("invoices", order)
         if MODE == "traces":
             urllib.request.urlopen("http://localhost:9411/api/v2/spans", record.value())
             print(order)
