@@ -535,10 +535,10 @@ class Explanations(InFolder):
     def failure_of(self, *arguments):
         return self.app(1, *IN_AND_OUT, "--faults", "kill", "--runs", 6, *arguments)["failure"]
 
-    def test_no_line_is_blamed_for_a_commit_in_the_background(self):
+    def test_a_commit_in_the_background_shows_the_write_of_its_record(self):
         stack = self.failure_of("--", PYTHON, COPIER, "auto-commit")["stack"]
-        self.assertEqual(stack["frames"], [])
-        self.assertIn("No line is blamed", stack["heading"])
+        self.assertIn("producer.flush()", stack["frames"][0])
+        self.assertIn("waits for the write", stack["heading"])
 
     def test_a_coroutine_that_awaits_the_commit_is_shown(self):
         (self.folder / "later.py").write_text(COMMITS_IN_TASK)
@@ -587,12 +587,12 @@ class Explanations(InFolder):
         for file in filter(pathlib.Path.is_file, report.rglob("*")):
             self.assertNotIn("open-sesame", file.read_text(), file)
 
-    def test_what_faultline_has_defaulted_is_named_first(self):
+    def test_what_faultline_has_defaulted_precedes_the_advice(self):
         asks = "import urllib.request as web; web.urlopen('http://peer:8080/about')"
         result = self.app(
             1, "--with", "http://peer:8080", "--writes", "out", "--", PYTHON, "-c", asks
         )
-        self.assertRegex(result["reason"], r"to 'out'\. The mock server has answered GET /about")
+        self.assertRegex(result["reason"], r"nothing\.\nThe mock server has answered GET /about")
 
 
 class SavedFailure(InFolder):

@@ -125,6 +125,22 @@ def tries_once():
     http.server.HTTPServer(("", 8000), Handler).serve_forever()
 
 
+def ages():
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            order = json.loads(self.rfile.read(int(self.headers["content-length"])))
+            began = time.monotonic()
+            while True:
+                with contextlib.suppress(OSError):
+                    post(json.dumps(order | {"age": int(time.monotonic() - began) // 10}).encode())
+                    break
+                time.sleep(2)
+            self.send_response(204)
+            self.end_headers()
+
+    http.server.HTTPServer(("", 81), Handler).serve_forever()
+
+
 def skips_failures():
     store = redis.Redis.from_url(os.environ["REDIS_URL"])
     position = "0"

@@ -26,6 +26,11 @@ class Verdicts(InFolder):
             result = self.app(NO_FAILURE, *PRINTS, "--faults", kind, *PAYS, *WORKER, name)
             self.assertTrue(any(one.endswith(member) for one in result["excuses"]), result["text"])
 
+    def test_the_age_of_a_request_may_grow_while_the_program_retries(self):
+        options = "--reads", "http://localhost:81/", *CHARGES, "--faults", "lasting-error"
+        result = self.app(NO_FAILURE, *options, "--runs", 1, *WORKER, "ages")
+        self.assertEqual((result["runs"], result["inconclusive_runs"]), (1, 0))
+
     def test_a_guess_after_an_error_is_a_wrong_value(self):
         options = ("--reads", "in", "--writes", "out", *PAYS, "--faults", "error-response")
         failure = self.app(1, *options, *WORKER, "guesses")["failure"]

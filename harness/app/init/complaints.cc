@@ -67,6 +67,7 @@ void add_member(JsonValue& record, const std::string& path) {
   const bool was_there = record.contains(path);
   JsonValue& member = member_at(record, path);
   if (member.is_null()) member = "{{id}}-" + path.substr(path.rfind('.') + 1);
+  if (path.find('.') != std::string::npos) return;
   for (JsonValue& inner : record) {
     if (inner.is_object() && (was_there || inner.size() <= 1)) add_member(inner, path);
   }

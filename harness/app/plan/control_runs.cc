@@ -1,5 +1,6 @@
 #include "harness/app/plan/control_runs.h"
 
+#include <algorithm>
 #include "harness/app/plan/input_runs.h"
 
 namespace faultline::harness {
@@ -52,6 +53,19 @@ std::vector<std::pair<Excuse, PlannedRun>> control_runs(const FaultSetting& sett
     const std::vector<FaultForm> errors = forms_of(FaultCategory::error_response, moment, setting);
     if (!moment.is_after && !errors.empty())
       add(Excuse::redelivery, FaultCategory::error_response, moment, errors.front().front());
+  }
+
+  // A request waits in no queue, so only the program's own retries make it late. Those may begin
+  // only when its client has given up.
+  const std::optional<Moment> write = moment_at(Purpose::write, setting.baseline);
+  if (accepts_redelivery && write &&
+      std::ranges::any_of(setting.baseline.input, &FedRecord::is_request)) {
+    std::vector<FaultForm> errors = forms_of(FaultCategory::lasting_error, *write, setting);
+    for (const Duration length : {short_fault_time, outage_time}) {
+      if (errors.empty() || write->times_in(setting.baseline) == nullptr) break;
+      errors.front().front().lasts = {{length, length}};
+      add(Excuse::redelivery, FaultCategory::lasting_error, *write, errors.front().front());
+    }
   }
 
   if (accepts_redelivery && has_changeable_input(setting))

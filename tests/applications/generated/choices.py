@@ -144,6 +144,8 @@ class Choices:
             # Only at-least-once lets a redelivery show, and a parked order has lost its age.
             self.extra != "none" and self.guarantee == "last-value",
             self.extra == "attempt" and self.guarantee != "at-least-once",
+            # A request ages only between the attempts of its write, so that is an attempt number.
+            self.extra == "age" and self.input == "http" and self.guarantee != "at-least-once",
             self.extra == "age" and self.errors in ("retry-topic", "sweeper"),
             # Before its first commit, a program computes all lost ranks again.
             self.extra == "rank-rewritten"

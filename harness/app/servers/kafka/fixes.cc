@@ -127,7 +127,7 @@ std::vector<ClientSetting> kafka_settings() {
        R"(offset reset|from beginning|offsets\.initial|(start|reset|last) offset|offset (newest|end)|seek to end)",
        "latest|largest|newest|last offset|(at|to|offset) end|false"},
       {"acks-not-all", "the producer's acks", R"((\b|_|set|required )acks|leader ack)",
-       R"(^(\w*required|set)? acks\w*[^\w-]+([01]\b|.*(local|one|leader|no response))|leader ack)"},
+       R"(^(required |set)?acks\w*[^\w-]+([01]\b|.*(local|one|leader|no response))|leader ack)"},
       {"commit-before-processing no-flush auto-commit commit-on-close commit-on-revoke "
        "commit-past-unfinished-work offsets-outside-transaction",
        "automatic commits (enable.auto.commit)", "enable auto (commit|offset store)", "true",

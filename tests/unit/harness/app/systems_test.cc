@@ -56,7 +56,7 @@ TEST_CASE("history: each kind of request has to be served") {
   trace.requests.push_back(
       {.text = "POST /orders/2", .outcome = RequestOutcome::refused, .http_status = 429});
   CHECK(trace.unserved_since(0) == std::set<std::string>{"POST /orders/*"});
-  trace.requests.back().status = "status 409";
+  trace.requests.back().http_status = 409;
   CHECK(trace.unserved_since(0).empty());
 
   CHECK(with_request_ids("{{open}}", trace));  // A client may still print its ids.
