@@ -87,14 +87,19 @@ std::optional<std::array<ThreadDump, 2>> dumps_at(const TracedRequest& request, 
 
 /// A program opens its scripts and its configuration. What is compiled or packed into it is known
 /// only by its place, and a module of Go may have several programs.
-bool is_part_of_program(const std::filesystem::path& file, const CodeLeads& leads,
-                        const SourceFinder& sources) {
-  if (has_opened(leads.opened_files, file))
-    return !file.native().ends_with(".ts") || sources.is_in_module(file);
-  const std::string path = sources.shown(file);
-  if (is_script(path) || is_test_file(path) || !sources.is_in_module(file)) return false;
-  return is_source_file(file) || path == "faultline.toml" ||
-         RE2::PartialMatch(path, R"(src/main/resources/\w+\.\w+$)");
+bool is_part_of_program(const FileOfProject& file, const CodeLeads& leads) {
+  if (has_opened(leads.opened_files, file.absolute))
+    return !file.shown.ends_with(".ts") || file.is_in_module;
+  if (is_script(file.shown) || file.is_test || !file.is_in_module) return false;
+  return file.is_source || file.shown == "faultline.toml" ||
+         RE2::PartialMatch(file.shown, R"(src/main/resources/\w+\.\w+$)");
+}
+
+/// Returns the folder of a file of Go's package main, or an empty string.
+std::string main_package_of(const FileOfProject& file) {
+  const bool is_main =
+      file.shown.ends_with(".go") && RE2::PartialMatch(file.text, R"((?m)^package main\b)");
+  return is_main ? file.absolute.substr(0, file.absolute.rfind('/')) : "";
 }
 
 // The command and the variables can have a setting too, and have no line to show.
@@ -106,26 +111,21 @@ std::vector<ProjectText> texts_of(const Program& program, const CodeLeads& leads
   for (const auto& [name, value] : program.passed_values) given += "\n" + value;
   std::vector<ProjectText> texts{{"", given, false}};
 
-  std::set<std::filesystem::path> files(sources.files().begin(), sources.files().end());
-  files.insert(leads.opened_files.begin(), leads.opened_files.end());
-  std::set<std::filesystem::path> main_packages;
-  const auto is_main = [](const ProjectText& one) {
-    return one.path.ends_with(".go") && RE2::PartialMatch(one.text, R"((?m)^package main\b)");
-  };
-  for (const std::filesystem::path& file : files) {
-    if (!is_source_file(file) && !is_configuration_file(file)) continue;
-    const bool is_used = is_part_of_program(file, leads, sources);
-    if (!is_used && is_test_file(sources.shown(file))) continue;
-    texts.push_back({sources.shown(file), read_if_there(file).value_or(""), is_used});
-    if (is_used && is_main(texts.back())) main_packages.insert(file.parent_path());
+  const std::vector<FileOfProject> files = sources.read_all(leads.opened_files);
+  std::set<std::string> main_packages;
+  for (const FileOfProject& file : files) {
+    if (is_part_of_program(file, leads)) main_packages.insert(main_package_of(file));
   }
+  main_packages.erase("");
 
-  const std::filesystem::path name = std::filesystem::path(program.command.front()).filename();
-  for (ProjectText& text : texts) {
-    const bool is_other = main_packages.size() > 1 && is_main(text) &&
-                          std::filesystem::path(text.path).parent_path().filename() != name;
-    if (is_other || text.text.find("\n//# sourceMappingURL=") != std::string::npos)
-      text.is_used = false;
+  const std::string& executable = program.command.front();
+  const std::string name = "/" + executable.substr(executable.rfind('/') + 1);
+  for (const FileOfProject& file : files) {
+    const std::string package = main_package_of(file);
+    const bool is_other = main_packages.size() > 1 && !package.empty() && !package.ends_with(name);
+    const bool is_compiled = file.text.find("\n//# sourceMappingURL=") != std::string::npos;
+    const bool is_used = is_part_of_program(file, leads) && !is_other && !is_compiled;
+    if (is_used || !file.is_test) texts.push_back({file.shown, file.text, is_used});
   }
   return texts;
 }

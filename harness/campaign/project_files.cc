@@ -134,6 +134,18 @@ SourceFinder::SourceFinder(const std::string& directory, const std::vector<std::
   }
 }
 
+std::vector<FileOfProject> SourceFinder::read_all(const std::set<std::string>& further) const {
+  std::set<fs::path> files(files_.begin(), files_.end());
+  files.insert(further.begin(), further.end());
+  std::vector<FileOfProject> all;
+  for (const fs::path& file : files) {
+    if (is_source_file(file) || is_configuration_file(file))
+      all.push_back({file, shown(file), read_if_there(file).value_or(""), is_source_file(file),
+                     is_test_file(shown(file)), is_in_module(file)});
+  }
+  return all;
+}
+
 bool SourceFinder::is_in_module(const fs::path& file) const {
   return lies_in(file, module_) || file.parent_path() == directory_;
 }

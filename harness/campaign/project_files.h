@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,6 +27,15 @@ bool is_source_file(const std::filesystem::path& file);
 bool is_configuration_file(const std::filesystem::path& file);
 bool is_test_file(const std::filesystem::path& relative);
 
+struct FileOfProject {
+  std::string absolute;
+  std::string shown;
+  std::string text;
+  bool is_source = false;
+  bool is_test = false;
+  bool is_in_module = false;  // Or directly in the working directory.
+};
+
 /// Finds the source lines of a program. A repository may have several programs. So the *module* of
 /// this one is the nearest folder with a build file above what its command names.
 class SourceFinder {
@@ -39,13 +49,13 @@ class SourceFinder {
   std::optional<std::pair<std::string, std::string>> find(const std::string& file,
                                                           std::uint32_t line) const;
 
-  /// Those below the directory, and those of the other modules of its Maven or Gradle build.
-  const std::vector<std::filesystem::path>& files() const { return files_; }
-  /// The files directly in the working directory count too.
-  bool is_in_module(const std::filesystem::path& file) const;
-  std::string shown(const std::filesystem::path& file) const;
+  /// Reads the sources and the configuration below the directory, in the other modules of its Maven
+  /// or Gradle build, and among `further` files.
+  std::vector<FileOfProject> read_all(const std::set<std::string>& further) const;
 
  private:
+  bool is_in_module(const std::filesystem::path& file) const;
+  std::string shown(const std::filesystem::path& file) const;
   std::filesystem::path in_some_module(const std::filesystem::path& file) const;
 
   std::filesystem::path directory_;

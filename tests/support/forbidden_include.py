@@ -61,6 +61,7 @@ MUST_NOT_SEE = {
     "reports/capture": ["runtime/asio", "quorum", *SERVICES, "harness", "cli", "tests"],
     "harness": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "cli", "tests"],
     "harness/app": ["runtime/asio", "cli", "tests"],
+    "harness/app/init": ["runtime/asio", "cli", "tests"],
     "harness/app/project": ["runtime/asio", "cli", "tests"],
     "harness/systems": ["runtime/asio", "cli", "tests"],
     "harness/systems/kafka": [

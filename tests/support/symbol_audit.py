@@ -29,6 +29,8 @@ EXEMPT = {
     "cli/common",
     # It reads the user's repository before a run begins.
     "harness/app/project",
+    # It does that between its runs, and limits their real time. No verdict comes from those.
+    "harness/app/init",
 }
 # These clients run as supervised processes, whose system calls the supervisor simulates.
 EXEMPT_OBJECTS = {

@@ -252,7 +252,7 @@ class ProgramWatcher {
       Result<Observation> seen = run(watched_records, "with input in " + input.channel);
       if (!seen && seen.error() == Errc::cancelled) return seen.error();
       // The input may be of no use to this run, as a task with other arguments is.
-      Attempt attempt{input, sample, seen ? *std::move(seen) : Observation()};
+      Attempt attempt{input, sample, seen ? *seen : Observation()};
       if (!seen) attempt.seen.reactions = attempt.seen.last_words = {seen.error().detail};
 
       std::vector<std::string> lines = attempt.seen.reactions;

@@ -39,7 +39,7 @@ struct Stage {
     for (const auto& [target, origin] : std::views::reverse(copies)) {
       const fs::path below = absolute(path).lexically_relative(target);
       if (below.string().starts_with("..")) continue;
-      const fs::path found = below == "." ? origin : (origin / below).lexically_normal();
+      fs::path found = below == "." ? origin : (origin / below).lexically_normal();
       if (std::error_code ignored; fs::exists(found, ignored)) return found;
       if (!last && (target != "/" || !below.has_parent_path())) last = found;
     }
