@@ -134,6 +134,8 @@ SourceFinder::SourceFinder(const std::string& directory, const std::vector<std::
   }
 }
 
+SourceFinder::~SourceFinder() = default;
+
 std::vector<FileOfProject> SourceFinder::read_all(const std::set<std::string>& further) const {
   std::set<fs::path> files(files_.begin(), files_.end());
   files.insert(further.begin(), further.end());

@@ -42,6 +42,7 @@ class SourceFinder {
  public:
   /// `directory` is the program's working directory. An empty one is that of this process.
   SourceFinder(const std::string& directory, const std::vector<std::string>& command);
+  ~SourceFinder();  // It is not inline, because the symbol audit allows its callers no path.
 
   /// `file` is absolute, or relative to the directory or to any folder of the project. Returns: its
   /// path for display, and the text of the line. Returns nothing unless there is just one such
