@@ -101,8 +101,17 @@ SampleSearch::SampleSearch(std::span<const ProjectText> files) {
       if (!literal.empty()) rest = re2::StringPiece(file.text).substr(at + literal.size());
     }
   }
-  for (const auto& [file, record, uses] : typed_records(files))
-    add(file, json_template(record), uses);
+  // A real record has values that pass a validation, so a type only adds its evidence to it.
+  for (const auto& [file, record, uses] : typed_records(files)) {
+    std::set<std::string> members;
+    add_member_names(record, members);
+    const auto real = std::ranges::find(found_, members, &Found::members);
+    if (real == found_.end()) {
+      add(file, json_template(record), uses);
+    } else {
+      real->before += uses;
+    }
+  }
 }
 
 void SampleSearch::add(const std::string& file, std::string record, std::string before) {

@@ -50,6 +50,9 @@ TEST_CASE("init: a type that the program decodes gives a record") {
   const std::string type =
       "type Order struct {\n Counts []int `json:\"counts\"`\n Sku string `json:\"sku\"`\n}\n";
   CHECK(best_sample({{"a.go", type}}).empty());
+  CHECK(best_sample({{"a.go", type + "// orders\nvar o Order\njson.Unmarshal(b, &o)"},
+                     {"a.json", R"({"counts": [7], "sku": "a"})"}}) ==
+        R"({"counts":[7],"sku":"{{id}}"})");
   CHECK(best_sample({{"a.go", type}, {"b.go", "var o Order\njson.Unmarshal(b, &o)"}}) ==
         R"({"counts":[1],"sku":"{{id}}-sku"})");
   CHECK(best_sample({{"O.java", "package a; record O(@Min(1) long userId) {}"},
