@@ -151,7 +151,7 @@ Result<WatchedDraft> draft_and_watch(const InitOptions& options) {
   if (options.no_watch) return outcome;
   const auto is_missing = [](const harness::DraftService& one) { return !one.name.is_active; };
   if (options.command.empty() && std::ranges::any_of(outcome.draft.services, is_missing)) {
-    outcome.watched = {Lack::baseline, "A service cannot be started."};
+    outcome.watched = {Lack::installation, "A service cannot be started."};
     return outcome;
   }
 

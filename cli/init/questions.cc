@@ -45,6 +45,7 @@ std::vector<Question> questions_about(harness::WatchResult::Lack lack, InitOptio
     case record: return {sample, setup, writes};
     case output: return {writes, sample, invariant};
     case check: return {invariant};
+    case baseline: return {writes, sample};
     default: return {};
   }
 }
@@ -79,7 +80,7 @@ bool ask_for(harness::WatchResult::Lack lack, InitOptions& options) {
 
   std::FILE* out = options.print ? stderr : stdout;
   fmt::print(out, "{}\n",
-             questions.empty() ? "Edit the file as the text above says."
+             questions.empty() ? "Then run `init --force` again, or edit the file."
                                : "Edit the file, or run `init --force` again with one of these:");
   for (const Question& question : questions)
     fmt::print(out, "  {:<10}{}\n", question.option, question.text);

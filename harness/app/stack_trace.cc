@@ -24,7 +24,7 @@ namespace {
 /// Returns whether the replay has sent the same request at that occurrence. The code that dumps the
 /// threads takes some time to load, so the replay may have gone another way.
 bool has_sent(const AppTrace& trace, const TracedRequest& request) {
-  return std::ranges::any_of(requests_in(trace), [&](const LoggedRequest& one) {
+  return std::ranges::any_of(traceable_requests_in(trace), [&](const LoggedRequest& one) {
     return one.kind != nullptr && one.kind->before.name == request.probe &&
            one.occurrence == request.occurrence && one.name == request.text;
   });
@@ -109,7 +109,7 @@ std::vector<ProjectText> texts_of(const Program& program, const CodeLeads& leads
                                   fmt::join(program.pass_environment, "\n"));
   for (const auto& [name, value] : program.environment) given += "\n" + name + "=" + value.text;
   for (const auto& [name, value] : program.passed_values) given += "\n" + value;
-  std::vector<ProjectText> texts{{"", given, false}};
+  std::vector<ProjectText> texts{{"", given + inherited_variables(), false}};
 
   const std::vector<FileOfProject> files = sources.read_all(leads.opened_files);
   std::set<std::string> main_packages;
@@ -146,6 +146,9 @@ void find_code(const CodeLeads& leads, const Scenario& sampled, std::uint64_t se
                       "There is none, because the program did not repeat {} in the extra replay.",
                       request.text)};
       is_awaited = !explanation.stack->frames.empty();
+      if (is_awaited && kind_with_probe(request.probe) == &request_kinds::subscribe)
+        explanation.stack->heading =
+            fmt::format("The program subscribes here, with {}.", request.text);
       if (is_awaited) break;
     } else if (dumps) {
       if (const auto stack = handling_stack(dumps->front(), dumps->back(), request))

@@ -1,5 +1,7 @@
 #include "harness/campaign/project_files.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstring>
 #include <deque>
@@ -87,6 +89,12 @@ std::vector<fs::path> repository_files(const fs::path& root) {
     }
   }
   return files;
+}
+
+std::string inherited_variables() {
+  std::string lines;
+  for (char** entry = environ; *entry != nullptr; ++entry) lines.append("\n").append(*entry);
+  return lines;
 }
 
 bool is_source_file(const fs::path& file) {

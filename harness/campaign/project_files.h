@@ -22,6 +22,9 @@ std::vector<std::filesystem::path> entries_of(const std::filesystem::path& folde
 /// dependencies and the results of builds. A very large folder is listed only in part.
 std::vector<std::filesystem::path> repository_files(const std::filesystem::path& root = ".");
 
+/// Returns a line NAME=VALUE for each variable of this process, which the program inherits.
+std::string inherited_variables();
+
 // These go by the conventions of build tools.
 bool is_source_file(const std::filesystem::path& file);
 bool is_configuration_file(const std::filesystem::path& file);

@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import pty
+import shutil
 import signal
 import subprocess
 import sys
@@ -110,6 +111,25 @@ class Slow(WithInit):
     def test_a_cache_beside_the_output_is_no_result(self):
         self.assertEqual(self.watch(0, "caches")[1]["writes"], ["invoices"])
         self.assertIn('# "redis:keys seen:*"', (self.folder / "faultline.toml").read_text())
+
+    def test_an_env_file_that_the_program_does_not_load(self):
+        self.write("local.env", "MODE=relay")
+        _, test = self.init(0, "--", "sh", "-uc", f"exec {PYTHON} {WORKER} $MODE")
+        self.assertEqual(test["env_file"], ["local.env"])
+
+    def test_the_migrations_of_a_tool_create_a_missing_table(self):
+        words = "--with", "postgres", "--", "psql", "-c", "select paid from orders"
+        self.write("manage.py", """import os; os.system("psql -c 'create table orders ()'")""")
+        self.assertRegex(self.init(6, *words)[1]["setup"][0], "manage.py migrate$")
+        self.write("migrations/1_a/migration.sql", "create table orders ();")
+        self.write("migrations/2_b/migration.sql", "alter table orders add paid int;")
+        self.assertIn("(0 rows)", self.init(6, *words)[0])
+
+    @unittest.skipIf(shutil.which("mongod"), "needs a server that is not installed")
+    def test_a_server_that_is_not_installed_is_what_is_missing(self):
+        script = "import socket; socket.create_connection(('localhost', 27017))"
+        text, _ = self.init(6, "--", PYTHON, "-c", script)
+        self.assertIn("not complete. The program tries localhost:27017", text)
 
     def test_a_large_record(self):
         self.write("order.json", json.dumps(json.loads(PAID) | {"prices": [1.5] * 5000}))

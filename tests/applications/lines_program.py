@@ -3,10 +3,11 @@ usage: lines_program.py FAULTLINE [CLASS]"""
 
 import base64
 import json
+import os
 import shutil
 import subprocess
 import sys
-import unittest
+import unittest.mock
 
 import unprivileged
 from app_program import PROGRAM, PYTHON
@@ -59,6 +60,35 @@ class Quick(WithFailure):
 class Slow(WithFailure):
     def test_the_default_of_the_library(self):
         self.assertIn("the default", self.of_consumer("kill")["setting"]["heading"])
+
+    def test_a_variable_of_the_shell_is_no_default(self):
+        with unittest.mock.patch.dict(os.environ, KAFKA_ENABLE_AUTO_COMMIT="true"):
+            self.assertNotIn("setting", self.of_consumer("kill"))
+
+    def test_a_stall_shows_where_its_record_was_handled(self):
+        self.write("app.py", CONSUMER.replace("MORE", "").replace("pass", "time.sleep(1e6)"))
+        failure = self.failure_of("error-response", "--reads", "orders", "--", PYTHON, "app.py")
+        self.assertIn("urlopen", failure["stack"]["frames"][0])
+
+    def test_a_stall_shows_the_subscription_that_was_not_renewed(self):
+        self.write(
+            "app.py",
+            """
+            import contextlib, time, urllib.request, pika
+            def handle(channel, method, _, body):
+                urllib.request.urlopen("http://bank/", body)
+                channel.basic_ack(method.delivery_tag)
+            channel = pika.BlockingConnection().channel()
+            channel.basic_consume("orders", handle)
+            with contextlib.suppress(pika.exceptions.AMQPError):
+                channel.start_consuming()
+            time.sleep(1e6)
+            """,
+        )
+        options = "--with", "rabbitmq", "--reads", "rabbitmq:orders", "--", PYTHON, "app.py"
+        stack = self.failure_of("lost-response", *options)["stack"]
+        self.assertIn("subscribes here", stack["heading"])
+        self.assertIn("basic_consume", stack["frames"][0])
 
     @unittest.skipUnless(shutil.which("node"), "needs Node")
     def test_a_source_map_and_a_timer_of_node(self):

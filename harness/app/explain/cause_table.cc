@@ -31,7 +31,7 @@ std::span<const CauseRow> cause_table() {
       {loss, "publish-not-sent", "failed+last+publish+one_way committed", unconfirmed,
        "it published {it} without asking for a confirm, and the message never reached {s0}"},
       {loss, "no-offset", "skipped+final", starts_at_end,
-       "it had no committed offset, started at the end of its input, and never processed {it}"},
+       "it had no committed offset, started at the end of its input, and skipped {it}"},
       {loss, "commit-outside", "committed+final+offset-transactional* / written+transactional",
        ack_outside_transaction,
        "it {0} outside of a transaction, and no transaction with {it} was committed"},
@@ -215,7 +215,7 @@ std::span<const CauseRow> cause_table() {
        "its restarted process {0}, where its messages still wait"},
       {stall, "not-subscribed", "unsubscribed =ended", no_reconnect,
        "it {1}. Its next process kept running, and never subscribed at {s0}"},
-      {stall, "unsubscribed", "unsubscribed", no_reconnect,
+      {stall, "unsubscribed", "unsubscribed*", no_reconnect,
        "its subscription at {s0} ended ({0}). The process kept running, and never subscribed "
        "again"},
       {stall, "redelivered", "received-holding received-holding received-holding", none,

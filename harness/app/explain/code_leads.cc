@@ -10,7 +10,7 @@ namespace faultline::harness {
 namespace {
 
 std::optional<TracedRequest> traced(TracedRequest::Role role, RequestId id, const AppTrace& trace) {
-  const std::vector<LoggedRequest> all = requests_in(trace);
+  const std::vector<LoggedRequest> all = traceable_requests_in(trace);
   const auto found = std::ranges::find(all, id, &LoggedRequest::id);
   if (found == all.end() || found->kind == nullptr) return std::nullopt;
   return TracedRequest{role, found->operation.lane, std::string(found->kind->before.name),

@@ -163,7 +163,17 @@ class VerdictReporter {
     if (const auto missing =
             static_cast<std::size_t>(std::ranges::count_if(difference_.mismatches, is_missing)))
       impact += ", and has not written " + share_of(missing);
-    report(program_rules::stalled, impact, explained(nullptr, explain_stall(seen_)));
+
+    Explanation cause = explain_stall(seen_);
+    // The code to look at is that which has handled the record at which the program stopped.
+    if (const auto first = std::ranges::find_if(difference_.mismatches, is_missing);
+        first != difference_.mismatches.end()) {
+      const Explanation of_record = follower().explain_loss(*first->expected);
+      cause.input = of_record.input;
+      cause.last_write = of_record.last_write;
+      cause.usual_write = of_record.usual_write;
+    }
+    report(program_rules::stalled, impact, explained(nullptr, cause));
   }
 
   void report_missing() {

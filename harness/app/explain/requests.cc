@@ -60,4 +60,12 @@ std::vector<LoggedRequest> requests_in(const AppTrace& seen) {
   return all;
 }
 
+std::vector<LoggedRequest> traceable_requests_in(const AppTrace& seen) {
+  std::vector<LoggedRequest> all = requests_in(seen);
+  for (const ServerCall& call : seen.calls) {
+    if (call.kind == &request_kinds::subscribe && call.is_idle) all.push_back(logged(seen, call));
+  }
+  return all;
+}
+
 }  // namespace faultline::harness

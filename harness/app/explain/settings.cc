@@ -111,9 +111,10 @@ std::optional<reports::StackTrace> find_setting(const ClientSetting& setting,
   if (is_mentioned || !has_sources ||
       std::ranges::none_of(list_items(setting.default_of, " "), has_library))
     return std::nullopt;
-  return {{fmt::format(
-      "No file of the project sets {}, so the default of the library or the framework applies.",
-      setting.name)}};
+  return {
+      {fmt::format("No file or variable of the project sets {}, so the default applies, unless a "
+                   "dependency changes it.",
+                   setting.name)}};
 }
 
 }  // namespace faultline::harness

@@ -58,7 +58,20 @@ bool NeedSupplier::supply(const Observation& seen) {
                 : supply_address(address))
       has_changed = true;
   }
-  return has_changed || (!seen.crash.empty() && supply_variable(seen.last_words));
+  return has_changed ||
+         (!seen.crash.empty() && (supply_variable(seen.last_words) || supply_env_file(seen)));
+}
+
+/// Many projects leave it to a Makefile or an editor to load their variables.
+bool NeedSupplier::supply_env_file(const Observation& seen) {
+  if (draft_.command.empty() || !draft_.active("env_file").empty()) return false;
+  for (const char* name : {".env", ".env.local", "local.env", ".env.example", ".env.sample"}) {
+    if (seen.opened_files.contains(std::filesystem::absolute(name))) return false;
+    const Result<Variables> variables = parse_env_file(name, read_if_there(name).value_or(""), {});
+    if (variables && !variables->empty())
+      return draft_.add("env_file", {name, "The program has crashed without these variables."});
+  }
+  return false;
 }
 
 /// A program that has crashed may name a variable which one of the servers would have set.
@@ -101,8 +114,8 @@ bool NeedSupplier::supply_address(const std::string& address) {
   if (!server) return false;
   const Result<std::string> installed = path_with(server->package);
   if (!installed) {
-    draft_.notes.push_back(
-        fmt::format("The program tries {}. {}.", address, installed.error().detail));
+    missing_server_ = fmt::format("The program tries {}. {}.", address, installed.error().detail);
+    draft_.notes.push_back(missing_server_);
     draft_.add(
         "with",
         {url, "The program tries this address. Install the server, and enable this line.", false});
@@ -130,14 +143,21 @@ bool NeedSupplier::supply_in_server(const std::string& error) {
         return supply_step(server + ":" + name);
     }
   }
-  if (!RE2::PartialMatch(error, R"re((?:relation "|Table ')([\w.]+)["'] does)re", &name))
-    return false;
+  return RE2::PartialMatch(error, R"re((?:relation "|Table ')([\w.]+)["'] does)re", &name) &&
+         supply_table(server, name);
+}
+
+bool NeedSupplier::supply_table(const std::string& server, const std::string& table) {
+  std::vector<std::string> steps;
+  for (const std::filesystem::path& file : files_that_create(table, files_))
+    steps.push_back(step_for_sql(server, file));
+  if (steps.empty()) steps = steps_of_migration_tool(files_, draft_);
 
   bool has_changed = false;
-  for (const std::filesystem::path& file : files_that_create(name, files_)) {
+  for (const std::string& step : steps) {
     const std::string comment =
-        has_changed ? "" : fmt::format("The program expects the table {}.", name);
-    has_changed = draft_.add("setup", {step_for_sql(server, file), comment}) || has_changed;
+        has_changed ? "" : fmt::format("The program expects the table {}.", table);
+    has_changed = draft_.add("setup", {step, comment}) || has_changed;
   }
   return has_changed;
 }

@@ -20,11 +20,15 @@ class NeedSupplier {
   bool supply(const Observation& seen);
   /// Comments out the servers that were only a guess, and that no run has used.
   void drop_unused();
+  /// Says which server the program has tried that is not installed, or is empty.
+  const std::string& missing_server() const { return missing_server_; }
 
  private:
   bool supply_variable(const std::vector<std::string>& lines);
+  bool supply_env_file(const Observation& seen);
   bool supply_address(const std::string& address);
   bool supply_in_server(const std::string& error);
+  bool supply_table(const std::string& server, const std::string& table);
   bool supply_step(const std::string& step);
   bool change_url(const std::string& server, const char* part, const std::string& replacement);
 
@@ -35,6 +39,7 @@ class NeedSupplier {
   std::set<std::string> tried_;                              // Addresses and steps.
   std::map<std::string, std::string> guessed_mock_servers_;  // The name for each URL.
   std::set<std::string> used_servers_;
+  std::string missing_server_;
 };
 
 }  // namespace faultline::harness

@@ -17,6 +17,9 @@ struct ObservedResponse {
   std::string request;  // "POST /orders"
   unsigned status = 0;  // 0 if there was none.
   std::string body;
+
+  bool is_success() const { return status / 100 == 2 || status == 302 || status == 303; }
+  bool is_refusal() const { return status != 0 && !is_success(); }
 };
 
 struct Observation : ChannelUse {

@@ -2,12 +2,8 @@
 //
 // The first runs supply what the program lacks (needs.h). Then each possible input gets records in
 // each form that the project suggests, and in those that the program's complaints ask for. A draft
-// is *proven* only after `app` has made its baselines from it, and one of these was seen:
-//
-// - the ids of the input in an output,
-// - an aggregate that has changed with the input,
-// - the records of a producer, which has no input,
-// - a check that has run after a successful request.
+// is *proven* only after `app` has made its baselines from it, and a run has given evidence
+// (evidence.h).
 #pragma once
 
 #include "harness/app/init/draft_runner.h"
@@ -18,6 +14,7 @@ namespace faultline::harness {
 struct WatchResult {
   enum class Lack : std::uint8_t {
     nothing,
+    installation,
     start,
     input,
     record,

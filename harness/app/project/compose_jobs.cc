@@ -15,6 +15,10 @@
 namespace faultline::harness {
 namespace {
 
+std::string shell_in(const std::filesystem::path& folder) {
+  return folder == "." ? "sh:" : "sh:cd " + shell_quote(folder) + " && ";
+}
+
 BuiltCommand command_of_job(const ComposeService& job) {
   return built_command(job, read_if_there(job.dockerfile).value_or(""));
 }
@@ -51,8 +55,7 @@ std::vector<DraftLine> steps_of_job(const ComposeService& job, const Draft& draf
   }
 
   built.words.front() = tool_of_project(built.words.front(), built.directory, draft);
-  std::string line =
-      built.directory == "." ? "sh:" : "sh:cd " + shell_quote(built.directory) + " && ";
+  std::string line = shell_in(built.directory);
   for (const auto& [name, value] : built.environment) {
     if (!job.values.contains(name) && RE2::FullMatch(name, R"(\w+)"))
       line += name + "=" + shell_quote(value) + " ";
@@ -69,6 +72,28 @@ std::vector<DraftLine> steps_of_job(const ComposeService& job, const Draft& draf
   return {{line,
            can_run ? "" : "Build or install " + built.words.front() + ", and enable this line.",
            can_run}};
+}
+
+std::vector<std::string> steps_of_migration_tool(const std::vector<std::filesystem::path>& files,
+                                                 const Draft& draft) {
+  struct Tool {
+    const char* configuration;
+    const char* name;
+    const char* arguments;
+  };
+  static constexpr Tool tools[] = {{"alembic.ini", "alembic", "upgrade head"},
+                                   {"manage.py", "python", "manage.py migrate"},
+                                   {"knexfile.js", "knex", "migrate:latest"}};
+  for (const std::filesystem::path& file : files) {
+    for (const Tool& tool : tools) {
+      if (file.filename() != tool.configuration) continue;
+      const std::filesystem::path folder = file.has_parent_path() ? file.parent_path() : ".";
+      const std::string path = tool_of_project(tool.name, folder, draft);
+      if (sim::process::find_executable({{path}, {}, folder}))
+        return {fmt::format("{}{} {}", shell_in(folder), shell_quote(path), tool.arguments)};
+    }
+  }
+  return {};
 }
 
 // The files of goose, sql-migrate and dbmate also have the statements that undo them.

@@ -12,6 +12,10 @@ bool is_migration_job(const ComposeService& service, const ComposeProject& proje
 /// Returns nothing if the job is neither built from the project nor has its SQL mounted.
 std::vector<DraftLine> steps_of_job(const ComposeService& job, const Draft& draft);
 
+/// Returns the command of the tool whose configuration is among the files, if it is installed.
+std::vector<std::string> steps_of_migration_tool(const std::vector<std::filesystem::path>& files,
+                                                 const Draft& draft);
+
 /// Returns the item of `setup` that runs a file of SQL. `server` may be empty.
 std::string step_for_sql(const std::string& server, const std::filesystem::path& file);
 

@@ -2,6 +2,8 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
+
 namespace faultline::harness {
 
 namespace fs = std::filesystem;
@@ -27,6 +29,13 @@ std::vector<fs::path> files_that_create(const std::string& table,
     if (sql_files_at(file).empty() ||
         !RE2::PartialMatch(read_if_there(file).value_or(""), creation))
       continue;
+    // Prisma has a folder for each migration.
+    if (file.filename() == "migration.sql" && file.parent_path().has_parent_path()) {
+      std::vector<fs::path> all;
+      for (const fs::path& folder : entries_of(file.parent_path().parent_path()))
+        std::ranges::move(sql_files_at(folder / file.filename()), std::back_inserter(all));
+      return all;
+    }
     const bool is_migration = RE2::PartialMatch(file.filename().string(), R"(^V?\d)");
     return is_migration ? sql_files_at(file.has_parent_path() ? file.parent_path() : ".")
                         : std::vector{file};

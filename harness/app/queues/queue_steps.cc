@@ -153,6 +153,20 @@ const ServerCall* final_refusal_in(const QueueLog& log, const AppTrace& trace, T
   return last->sent - since < trace.ended - last->sent ? &*last : nullptr;
 }
 
+const ServerCall* subscription_before(const QueueMove& end, const std::string& server,
+                                      const AppTrace& trace) {
+  const ServerCall* last = nullptr;
+  for (const ServerCall& call : trace.calls) {
+    if (call.kind != &request_kinds::subscribe || call.server != server ||
+        call.start != end.start || call.sent > end.at)
+      continue;
+    // Of subscriptions to several queues, the run does not show the one that was missed.
+    if (last != nullptr && last->text != call.text) return nullptr;
+    last = &call;
+  }
+  return last;
+}
+
 }  // namespace
 
 void QueueLog::add_steps(const AppTrace& trace, const FollowedRecord&, const FedRecord* source,
@@ -198,6 +212,7 @@ void QueueLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) 
                      .at = cancellation->at,
                      .start = cancellation->start,
                      .text = cancellation->event.verb,
+                     .request = subscription_before(*cancellation, server, trace),
                      .kind = &kind,
                      .server = server});
   if (first == messages.end()) return;

@@ -1,0 +1,97 @@
+#include "harness/app/init/evidence.h"
+
+#include <algorithm>
+
+#include "harness/app/init/outputs.h"
+
+namespace faultline::harness {
+namespace {
+
+using Outputs = std::set<std::string>;
+
+Result<Observation> run_with_outputs(WatchedRuns& runs, const Outputs& outputs,
+                                     std::int64_t records) {
+  return runs.run(records, "reading what it writes", [&](Draft& draft) {
+    for (const std::string& output : outputs) draft.add("writes", {output});
+  });
+}
+
+}  // namespace
+
+bool InputAttempt::is_accepted() const {
+  return !has_complaint && !seen.keeps_one_input && seen.crash.empty() &&
+         std::ranges::none_of(seen.responses, &ObservedResponse::is_refusal) &&
+         std::ranges::none_of(seen.outputs, is_named_like_dead_letters);
+}
+
+Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Stated& stated,
+                       WatchedRuns& runs) {
+  const Observation& seen = attempt.seen;
+  // A record that the program refuses may be stored or passed on all the same.
+  if (!attempt.is_accepted() &&
+      (stated.samples.empty() || seen.keeps_one_input || !seen.crash.empty()))
+    return {};
+  const bool has_stated_outputs = !stated.outputs.empty();
+  std::ranges::copy_if(
+      has_stated_outputs ? seen.stored_outputs : seen.outputs,
+      std::inserter(attempt.proven, attempt.proven.end()),
+      [&](const std::string& one) { return has_stated_outputs || may_be_result(one); });
+  // Beside another output, a key for each input is a cache, a lock or a mark against duplicates.
+  const auto is_key = [](const std::string& one) {
+    return IoChannel(one).text.starts_with("keys ");
+  };
+  if (!has_stated_outputs && !std::ranges::all_of(attempt.proven, is_key))
+    std::erase_if(attempt.proven, is_key);
+  if (!attempt.proven.empty()) attempt.evidence = "The ids of its input reached the output.";
+  // A health check or a page for logging in accepts any request.
+  const bool has_effect = !stated.inputs.empty() || !seen.outputs.empty() ||
+                          !std::ranges::includes(idle.other_outputs, seen.other_outputs);
+  if (seen.has_checked && has_effect && attempt.is_accepted())
+    attempt.evidence = "The checks ran after a successful request.";
+  // A request may fail, so the last values after requests are not known.
+  if (!attempt.evidence.empty() || !attempt.is_accepted() || !seen.responses.empty()) return {};
+
+  Outputs changed(stated.outputs.begin(), stated.outputs.end());
+  if (!has_stated_outputs) changed = seen.other_outputs;
+  std::erase_if(changed, std::not_fn(may_be_result));
+  // A program may count the records that it skips.
+  const bool is_guessed = stated.samples.empty() && !has_stated_outputs &&
+                          std::ranges::count(plain_records, attempt.sample.input_template) > 0;
+  if (changed.empty() || is_guessed) return {};
+
+  // An aggregate has values after a part of the input that the rest replaces. So has a counter of
+  // seconds, but that also changes in a run without input.
+  Result<Observation> part = run_with_outputs(runs, changed, watched_records / 2);
+  Result<Observation> whole = part ? run_with_outputs(runs, changed, watched_records) : part;
+  if (!whole) return unless_interrupted(whole.error());
+  for (const std::string& output : changed) {
+    if (!std::ranges::includes(whole->states[output], part->states[output]) &&
+        (has_stated_outputs || !idle.other_outputs.contains(output)))
+      attempt.proven.insert(output);
+  }
+  attempt.is_aggregate = !attempt.proven.empty();
+  if (attempt.is_aggregate) attempt.evidence = "An aggregate changed with its input.";
+  return {};
+}
+
+/// A service registers itself and migrates its tables at its start. So unless the user has named
+/// the output, only messages count, and only those of a program that waits for nothing.
+Result<std::optional<InputAttempt>> look_for_producer(const Observation& idle, const Stated& stated,
+                                                      WatchedRuns& runs) {
+  Outputs outputs(stated.outputs.begin(), stated.outputs.end());
+  if (outputs.empty() && idle.origins.empty() && idle.script_keys.empty() && !idle.is_out_of_time) {
+    std::ranges::copy_if(idle.other_outputs, std::inserter(outputs, outputs.end()),
+                         [](const std::string& one) {
+                           return one.find(' ') == std::string::npos && may_be_result(one);
+                         });
+  }
+  if (outputs.empty() || !idle.crash.empty()) return std::optional<InputAttempt>();
+
+  Observation seen = TRY(run_with_outputs(runs, outputs, 0));
+  std::erase_if(outputs, [&](const std::string& one) { return seen.record_counts[one] < 2; });
+  if (outputs.empty()) return std::optional<InputAttempt>();
+  return std::optional(
+      InputAttempt{{}, {}, std::move(seen), outputs, "It is a producer, and wrote its records."});
+}
+
+}  // namespace faultline::harness
