@@ -31,8 +31,10 @@ std::vector<Question> questions_about(harness::WatchResult::Lack lack, InitOptio
   const Question reads{"--reads",
                        "its input: a topic, rabbitmq:QUEUE, or http://localhost:PORT/PATH",
                        [&](const std::string& answer) { options.reads = answer; }};
-  const Question sample{"--sample", "a record that it accepts, on one line or in a file",
-                        [&](const std::string& answer) { options.sample = answer; }};
+  const Question sample{
+      "--sample",
+      R"(a record that it accepts, or its file; {"value": ..., "headers": {...}} gives it headers)",
+      [&](const std::string& answer) { options.sample = answer; }};
   const Question writes{
       "--writes", "its output: a topic, postgres:select * from TABLE, or - for what it prints",
       into(options.writes)};

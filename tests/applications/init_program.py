@@ -131,6 +131,32 @@ class Slow(WithInit):
         text, _ = self.init(6, "--", PYTHON, "-c", script)
         self.assertIn("not complete. The program tries localhost:27017", text)
 
+    def test_sql_elsewhere_in_the_repository_or_from_the_user(self):
+        self.write("db/init.sql", "create table invoices ();")
+        self.write("billing/README.md", "")
+        self.folder /= "billing"
+        script = 'psql -h localhost -U postgres -c "table $TABLE"; sleep 1000'
+        words = "--env", "TABLE=invoices", "--", "sh", "-c", script
+        self.assertRegex(self.init(6, *words)[0], '(?s)"invoices" does not exist.*--setup')
+        self.assertIn("(0 rows)", self.init(6, "--setup", "../db/init.sql", *words)[0])
+        self.write("../.git", "")
+        self.assertIn("(0 rows)", self.init(6, *words)[0])
+
+    def test_a_program_that_replies_to_the_sender(self):
+        self.write(
+            "worker.py",
+            """
+            import pika
+            channel = pika.BlockingConnection().channel()
+            channel.queue_declare("calls")
+            for _, own, body in channel.consume("calls", auto_ack=True):
+                if own.reply_to:
+                    channel.basic_publish("", own.reply_to, body)
+            """,
+        )
+        _, test = self.init(0, "--with", "rabbitmq", "--", PYTHON, "worker.py")
+        self.assertEqual(test["writes"], ["rabbitmq:replies"])
+
     def test_a_large_record(self):
         self.write("order.json", json.dumps(json.loads(PAID) | {"prices": [1.5] * 5000}))
         self.assertGreater(len(self.watch(0, "picky")[1]["input_template"]), 20_000)

@@ -61,6 +61,12 @@ class Slow(WithFailure):
     def test_the_default_of_the_library(self):
         self.assertIn("the default", self.of_consumer("kill")["setting"]["heading"])
 
+    def test_a_timer_commits_while_the_program_waits_for_its_server(self):
+        source = CONSUMER.replace("MORE", "").replace("time.sleep(1)", "").replace("10, 1", "1, 1")
+        self.write("app.py", source.replace("pass", "time.sleep(30); raise"))
+        failure = self.failure_of("server-down", "--reads", "orders", "--", PYTHON, "app.py")
+        self.assertEqual(failure["mistake"], "commit-before-processing")
+
     def test_a_variable_of_the_shell_is_no_default(self):
         with unittest.mock.patch.dict(os.environ, KAFKA_ENABLE_AUTO_COMMIT="true"):
             self.assertNotIn("setting", self.of_consumer("kill"))

@@ -9,6 +9,7 @@
 #include "harness/app/model/cluster.h"
 #include "harness/app/project/compose_jobs.h"
 #include "harness/app/project/repository.h"
+#include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
 
 namespace faultline::harness {
@@ -26,13 +27,19 @@ Draft NeedSupplier::for_watching(Draft draft) const {
   draft.add("broker_addresses", {to_string(cluster().usual_addresses().front())});
   for (const std::string& host : unknown_hosts_) draft.add("broker_addresses", {host + ":1"});
 
+  bool runs_sql = false;
   // A test sees the queues of a server that also has statements only if it names one.
   for (const std::string& word : draft_.active("with")) {
     const Result<Program> server = preset_for(word.substr(0, word.find(':')));
+    runs_sql = runs_sql || !server || !server->script.empty();
     if (server && kind_of(*server).has_statements)
       draft.add("writes", {server->name + ":faultline-init"});
   }
 
+  // The user's file of SQL waits until the program has shown its database.
+  if (!runs_sql)
+    std::erase_if(draft.lists["setup"],
+                  [](const DraftLine& step) { return RE2::FullMatch(step.value, R"(\S+\.sql)"); });
   return draft;
 }
 
@@ -148,10 +155,17 @@ bool NeedSupplier::supply_in_server(const std::string& error) {
 }
 
 bool NeedSupplier::supply_table(const std::string& server, const std::string& table) {
+  // The name may come from a variable, and the user needs it to understand the server's error.
+  keep_public(table);
   std::vector<std::string> steps;
-  for (const std::filesystem::path& file : files_that_create(table, files_))
-    steps.push_back(step_for_sql(server, file));
+  const auto add_sql = [&](const std::vector<std::filesystem::path>& files) {
+    for (const std::filesystem::path& file : files_that_create(table, files))
+      steps.push_back(step_for_sql(server, file));
+  };
+  add_sql(files_);
   if (steps.empty()) steps = steps_of_migration_tool(files_, draft_);
+  if (const auto above = folders_above(); steps.empty() && !above.empty())
+    add_sql(repository_files(above.back()));
 
   bool has_changed = false;
   for (const std::string& step : steps) {

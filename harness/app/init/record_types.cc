@@ -104,15 +104,17 @@ std::vector<TypedRecord> typed_records(std::span<const ProjectText> files) {
   }
 
   std::vector<TypedRecord> records;
-  for (const auto& [name, uses] : uses_of(types, files)) {
-    const ProjectText& file = *types.at(name).file;
+  std::map<std::string, std::string> all_uses = uses_of(types, files);
+  for (const auto& [name, type] : types) {
+    const ProjectText& file = *type.file;
+    const std::string& uses = all_uses[name];
     std::size_t members_left = typed_members_max;
     JsonValue record = value_of_type(name, "", types, 0, members_left);
     // The converters of Spring take the class of a message from this header.
     if (std::string package; uses.find("Listener(") != std::string::npos &&
                              RE2::PartialMatch(file.text, R"(package ([\w.]+);)", &package))
       record = JsonValue{{"value", record}, {"headers", {{"__TypeId__", package + "." + name}}}};
-    records.push_back({file.path, std::move(record), uses});
+    records.push_back({file.path, name, std::move(record), uses});
   }
   return records;
 }

@@ -13,11 +13,11 @@ namespace faultline::harness {
 
 struct TypedRecord {
   std::string file;
+  std::string name;
   JsonValue record;
   std::string uses{};  // The code around the places that decode or receive this type.
 };
 
-/// Returns only the types that have such a place.
 std::vector<TypedRecord> typed_records(std::span<const ProjectText> files);
 
 }  // namespace faultline::harness

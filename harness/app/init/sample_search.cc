@@ -96,25 +96,28 @@ SampleSearch::SampleSearch(std::span<const ProjectText> files) {
          count < records_per_file_max && RE2::FindAndConsume(&rest, beginning, &brace); ++count) {
       const auto at = static_cast<std::size_t>(brace.data() - file.text.data());
       const std::string_view literal = object_at(std::string_view(file.text).substr(at));
+      // In JavaScript, the left side of an assignment looks like an object too.
+      if (file.text.compare(at + literal.size(), 3, " = ") == 0) continue;
       add(file.path, as_json(std::string(literal)),
           file.text.substr(at - std::min(at, lead_in_bytes), std::min(at, lead_in_bytes)));
       if (!literal.empty()) rest = re2::StringPiece(file.text).substr(at + literal.size());
     }
   }
   // A real record has values that pass a validation, so a type only adds its evidence to it.
-  for (const auto& [file, record, uses] : typed_records(files)) {
+  for (const auto& [file, name, record, uses] : typed_records(files)) {
     std::set<std::string> members;
     add_member_names(record, members);
     const auto real = std::ranges::find(found_, members, &Found::members);
     if (real == found_.end()) {
-      add(file, json_template(record), uses);
+      add(file, json_template(record), uses, uses.empty() ? plain_word(name) : "");
     } else {
       real->before += uses;
     }
   }
 }
 
-void SampleSearch::add(const std::string& file, std::string record, std::string before) {
+void SampleSearch::add(const std::string& file, std::string record, std::string before,
+                       std::string type) {
   if (found_.size() == records_found_max) return;
   // The file may be one with credentials, and faultline.toml gets committed.
   static const RE2 secret(
@@ -122,7 +125,7 @@ void SampleSearch::add(const std::string& file, std::string record, std::string 
       RE2::Latin1);
   RE2::GlobalReplace(&record, secret, R"(\1"Example-0123456789")");
   RE2::GlobalReplace(&record, R"(://[^/"@]*@)", "://");
-  Found found{samples_in(file, record), std::move(before), {}};
+  Found found{samples_in(file, record), std::move(before), {}, std::move(type)};
   if (found.forms.empty()) return;
   const JsonValue whole = parse_template(found.forms.back().input_template);
   add_member_names(whole.contains("headers") ? member_or_null(whole, "value") : whole,
@@ -138,7 +141,8 @@ std::vector<Sample> SampleSearch::samples_for(const std::string& input) const {
 
   std::multimap<std::size_t, const Found*, std::greater<>> by_score;
   for (const Found& one : found_) {
-    const std::string stem = in_lower_case(one.forms.front().file.stem().string());
+    const std::string stem =
+        !one.type.empty() ? one.type : in_lower_case(one.forms.front().file.stem().string());
     const auto is_in_stem = [&](std::string_view word) {
       if (word.ends_with('s')) word.remove_suffix(1);
       return word.size() > 2 && stem.find(in_lower_case(word)) != std::string::npos;
@@ -146,14 +150,15 @@ std::vector<Sample> SampleSearch::samples_for(const std::string& input) const {
     const bool is_named =
         (one.before.empty() && std::ranges::any_of(list_items(name, "._-/:"), is_in_stem)) ||
         (name.size() > 2 && one.before.find(name) != std::string::npos);
+    if (!one.type.empty() && !is_named) continue;
     const auto known = static_cast<std::size_t>(std::ranges::count_if(
         one.members,
         [this](const std::string& member) { return words_of_code_.contains(member); }));
     const bool is_known = 3 * known >= 2 * one.members.size();
     if (is_named || is_known || one.forms.front().needs_registry)
-      by_score.emplace(
-          (is_named ? weight_of_name : 0) + (is_known ? std::min(known, members_counted_max) : 0),
-          &one);
+      by_score.emplace((is_named && one.type.empty() ? weight_of_name : 0) +
+                           (is_known ? std::min(known, members_counted_max) : 0),
+                       &one);
   }
 
   std::vector<Sample> samples;

@@ -27,9 +27,11 @@ class SampleSearch {
     std::vector<Sample> forms;
     std::string before;  // The text that leads up to it.
     std::set<std::string> members;
+    std::string
+        type{};  // Of a type that is not seen to be decoded. It must be named like the input.
   };
 
-  void add(const std::string& file, std::string record, std::string before);
+  void add(const std::string& file, std::string record, std::string before, std::string type = {});
 
   std::set<std::string> words_of_code_;
   std::vector<Found> found_;

@@ -51,6 +51,12 @@ bool mark_id(JsonValue& record, bool takes_any_text) {
                              [&](JsonValue& inner) { return mark_id(inner, takes_any_text); });
 }
 
+/// A record without a text or an id can only differ in a number.
+bool mark_number(JsonValue& value) {
+  if (value.is_number_integer()) value = number_mark;
+  return value == number_mark || (value.is_structured() && std::ranges::any_of(value, mark_number));
+}
+
 /// Source: JSON Schema, draft 7.
 class JsonSchemaSampler {
  public:
@@ -260,9 +266,17 @@ std::optional<std::string> with_id_in_each_text(const std::string& input_templat
   return record == before ? std::nullopt : std::optional(json_template(record));
 }
 
+std::optional<std::string> with_reply_address(const std::string& input_template) {
+  const JsonValue record = parse_template(input_template);
+  if (!record.is_object() || record.contains("headers") || record.contains("value_base64"))
+    return std::nullopt;
+  return json_template({{"value", record.value("value", record)},
+                        {"headers", {{"reply-to", "replies"}, {"correlation-id", "{{id}}"}}}});
+}
+
 bool add_placeholder(JsonValue& record) {
   return RE2::PartialMatch(plain_text_of(record), R"(\{\{(id|uuid|number)\}\})") ||
-         mark_id(record, false) || mark_id(record, true);
+         mark_id(record, false) || mark_id(record, true) || mark_number(record);
 }
 
 std::vector<Sample> samples_in(const std::filesystem::path& file, std::string_view text) {

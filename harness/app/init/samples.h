@@ -42,6 +42,8 @@ bool add_placeholder(JsonValue& record);
 /// For a program that identifies a record by another member than the one with the placeholder.
 /// Returns nothing if no further member looks like an id.
 std::optional<std::string> with_id_in_each_text(const std::string& input_template);
+/// For a program that responds to the sender of a message. Returns nothing if it has headers.
+std::optional<std::string> with_reply_address(const std::string& input_template);
 /// In a template, {{number}} has no quotes. In a value it is a text.
 std::string json_template(const JsonValue& record);
 JsonValue parse_template(std::string text);

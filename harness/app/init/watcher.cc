@@ -163,6 +163,8 @@ class ProgramWatcher {
       TRY(find_evidence(attempt, idle_, stated_, runs_));
       if (!corrected && attempt.seen.keeps_one_input)
         corrected = with_id_in_each_text(sample.input_template);
+      if (!corrected && attempt.evidence.empty() && may_reply_to(input))
+        corrected = with_reply_address(sample.input_template);
 
       const bool improves_best = best_ && left < corrections_max &&
                                  best_->input.channel == input.channel &&
@@ -174,6 +176,14 @@ class ProgramWatcher {
       sample.input_template = *corrected;
     }
     return {};
+  }
+
+  bool may_reply_to(const InputCandidate& input) const {
+    return IoChannel(input.channel).kind == IoChannel::Kind::server && input.enqueue.empty() &&
+           std::ranges::any_of(texts_, [](const ProjectText& file) {
+             return file.is_used && is_source_file(file.path) &&
+                    RE2::PartialMatch(file.text, "(?i)reply_?to");
+           });
   }
 
   void use_input(const InputCandidate& input, const Sample& sample) {
@@ -282,6 +292,10 @@ class ProgramWatcher {
               fmt::format("No output had the ids of the input in {}.", best_->input.channel),
               words_in(seen)};
     }
+    if (!idle_.server_error.empty() && idle_.origins.empty())
+      return {Lack::start,
+              "The program took no input, and a server has refused one of its requests.",
+              words_in(idle_)};
     const std::string ports = idle_.origins.empty() ? "listens on no port"
                                                     : fmt::format("no route of {} is known",
                                                                   fmt::join(idle_.origins, " or "));

@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "harness/app/project/images.h"
+#include "harness/app/project/repository.h"
 #include "harness/app/records/json.h"
 #include "harness/campaign/project_files.h"
 
@@ -46,13 +47,8 @@ std::vector<std::string> files_of_dev_container() {
 
 /// A service of a larger repository shares the file of a folder above it.
 std::vector<std::string> files_above() {
-  std::error_code ignored;
   std::vector<std::string> nearest;
-  fs::path folder = ".";
-  for (fs::path own = fs::current_path(ignored); !fs::exists(folder / ".git", ignored);
-       own = own.parent_path()) {
-    if (!own.has_relative_path()) return {};
-    folder = (folder / "..").lexically_normal();
+  for (const fs::path& folder : folders_above()) {
     if (nearest.empty()) nearest = compose_files_in(folder, read_if_there);
   }
   return nearest;

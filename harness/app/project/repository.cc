@@ -20,6 +20,18 @@ std::vector<fs::path> sql_files_at(const fs::path& path) {
   return files;
 }
 
+std::vector<fs::path> folders_above() {
+  std::error_code ignored;
+  std::vector<fs::path> folders;
+  fs::path folder = ".";
+  for (fs::path own = fs::current_path(ignored); !fs::exists(folder / ".git", ignored);
+       own = own.parent_path()) {
+    if (!own.has_relative_path()) return {};
+    folders.push_back(folder = (folder / "..").lexically_normal());
+  }
+  return folders;
+}
+
 std::vector<fs::path> files_that_create(const std::string& table,
                                         const std::vector<fs::path>& files) {
   const RE2 creation(R"((?i)create\s+table\s+(if\s+not\s+exists\s+)?([\w"`]+\.)?["`]?)" +

@@ -9,6 +9,10 @@ namespace faultline::harness {
 /// migrations that undo others. Returns a file itself if it is SQL.
 std::vector<std::filesystem::path> sql_files_at(const std::filesystem::path& path);
 
+/// Returns the folders above the working directory up to the root of its repository, with the
+/// nearest first. Outside of a repository there are none.
+std::vector<std::filesystem::path> folders_above();
+
 /// Returns the files to run so that the table exists: its own, or all migrations of its folder.
 std::vector<std::filesystem::path> files_that_create(
     const std::string& table, const std::vector<std::filesystem::path>& files);

@@ -32,7 +32,8 @@ std::vector<Fix> kafka_fixes() {
       {ack_of_failure, input, "failed-write-skipped",
        "A request that has failed must keep the program from committing past it: retry it, send "
        "the record to a dead-letter topic, or end the program.[java: The default error handler of "
-       "Spring Kafka skips a record after ten attempts.]"},
+       "Spring Kafka skips a record after ten attempts.][librdkafka: Automatic commits also go on "
+       "while it retries, unless you turn off enable.auto.offset.store.]"},
       {weak_confirm, output, "acks-not-all",
        "Set acks=all on the producer. With acks=1 or 0, a record can be lost when its leader "
        "fails."},

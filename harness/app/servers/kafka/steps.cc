@@ -41,7 +41,7 @@ bool writes_before_commits(const AppTrace& trace) {
         return true;
     }
   }
-  return false;
+  return examined == 0;  // Its output goes elsewhere, and the history shows the order.
 }
 
 Step step_of(Action action, const Exchange& exchange, std::string text, Traits traits = {}) {

@@ -39,6 +39,8 @@ TEST_CASE("init: a complaint changes the record") {
 
 TEST_CASE("init: a sample needs evidence, and keeps no credential") {
   const ProjectText code{"app.py", "order_id, paid, token"};
+  CHECK(best_sample({{"a.js", "const { v4: uuid } = require('uuid')", false}}).empty());
+  CHECK(best_sample({code, {"a.json", R"({"paid": [2, 3]})"}}) == R"({"paid":[{{number}},3]})");
   CHECK(best_sample({code, {"colours.json", R"({"id": "a", "red": 1})"}}).empty());
   CHECK(best_sample({code, {"test_app.py", "send({'order_id': str(n), 'paid': True,})"}}) ==
         R"({"order_id":"{{id}}-order_id","paid":true})");
@@ -49,7 +51,8 @@ TEST_CASE("init: a sample needs evidence, and keeps no credential") {
 TEST_CASE("init: a type that the program decodes gives a record") {
   const std::string type =
       "type Order struct {\n Counts []int `json:\"counts\"`\n Sku string `json:\"sku\"`\n}\n";
-  CHECK(best_sample({{"a.go", type}}).empty());
+  CHECK_FALSE(best_sample({{"a.go", type}}).empty());
+  CHECK(best_sample({{"a.ts", "interface Colour {\n name: string;\n}"}}).empty());
   CHECK(best_sample({{"a.go", type + "// orders\nvar o Order\njson.Unmarshal(b, &o)"},
                      {"a.json", R"({"counts": [7], "sku": "a"})"}}) ==
         R"({"counts":[7],"sku":"{{id}}"})");
