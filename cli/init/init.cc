@@ -203,6 +203,13 @@ void print_summary(const InitOptions& options, const WatchedDraft& outcome) {
       if (const std::vector<std::string> values = draft.active(key); !values.empty())
         fmt::print(out, "  {:<12} {}\n", key, fmt::join(values, "\n               "));
     }
+    for (const harness::DraftLine& output : draft.lists.contains("writes")
+                                                ? draft.lists.at("writes")
+                                                : std::vector<harness::DraftLine>()) {
+      if (!output.is_active && output.value != "-")
+        fmt::print(out, "  {:<12} {} (enable it in the file if it is a result)\n", "not checked",
+                   output.value);
+    }
   }
 
   if (!watched) {

@@ -33,7 +33,7 @@ std::vector<Question> questions_about(harness::WatchResult::Lack lack, InitOptio
                        [&](const std::string& answer) { options.reads = answer; }};
   const Question sample{
       "--sample",
-      R"(a record that it accepts, or its file; {"value": ..., "headers": {...}} gives it headers)",
+      R"x(a record that it accepts, or its file (with headers: {"value": ..., "headers": {...}}))x",
       [&](const std::string& answer) { options.sample = answer; }};
   const Question writes{
       "--writes", "its output: a topic, postgres:select * from TABLE, or - for what it prints",
@@ -43,11 +43,11 @@ std::vector<Question> questions_about(harness::WatchResult::Lack lack, InitOptio
                            into(options.checks)};
   switch (lack) {
     case start: return {variable, server, setup};
-    case input: return {reads, writes, variable};
+    case input: return {reads, writes, variable, setup};
     case record: return {sample, setup, writes};
     case output: return {writes, sample, invariant};
     case check: return {invariant};
-    case baseline: return {writes, sample};
+    case baseline: return {writes, sample, reads};
     default: return {};
   }
 }
@@ -82,7 +82,7 @@ bool ask_for(harness::WatchResult::Lack lack, InitOptions& options) {
 
   std::FILE* out = options.print ? stderr : stdout;
   fmt::print(out, "{}\n",
-             questions.empty() ? "Then run `init --force` again, or edit the file."
+             questions.empty() ? "Install or build what is missing, and run `init --force` again."
                                : "Edit the file, or run `init --force` again with one of these:");
   for (const Question& question : questions)
     fmt::print(out, "  {:<10}{}\n", question.option, question.text);

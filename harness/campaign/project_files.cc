@@ -36,6 +36,13 @@ bool lies_in(const fs::path& file, const fs::path& folder) {
   return (file / "").string().starts_with((folder / "").string());
 }
 
+// A larger file is data, and no configuration.
+bool is_small(const fs::path& file) {
+  constexpr std::uintmax_t bytes_max = 64 << 10;
+  std::error_code ignored;
+  return fs::file_size(file, ignored) <= bytes_max;
+}
+
 // A package of Java may have any name.
 bool is_foreign_folder(const fs::path& folder) {
   std::error_code ignored;
@@ -102,14 +109,11 @@ bool is_source_file(const fs::path& file) {
                    ".py .js .mjs .cjs .ts .go .java .kt .scala .cs .rs .rb .php .c .cc .cpp");
 }
 
-// A file of JSON may as well be a large amount of data.
 bool is_configuration_file(const fs::path& file) {
-  constexpr std::uintmax_t bytes_max = 64 << 10;
-  std::error_code ignored;
   return (file.filename().string().starts_with(".env") ||
           is_one_of(file.extension(),
                     ".properties .yml .yaml .toml .ini .conf .cfg .env .json .xml")) &&
-         fs::file_size(file, ignored) <= bytes_max;
+         is_small(file);
 }
 
 bool is_test_file(const fs::path& relative) {
@@ -149,7 +153,9 @@ std::vector<FileOfProject> SourceFinder::read_all(const std::set<std::string>& f
   files.insert(further.begin(), further.end());
   std::vector<FileOfProject> all;
   for (const fs::path& file : files) {
-    if (is_source_file(file) || is_configuration_file(file))
+    const bool is_read = further.contains(file) && lies_in(file, root_) && is_small(file) &&
+                         !is_one_of(file.extension(), ".log .class .jar .map .md .so");
+    if (is_source_file(file) || is_configuration_file(file) || is_read)
       all.push_back({file, shown(file), read_if_there(file).value_or(""), is_source_file(file),
                      is_test_file(shown(file)), is_in_module(file)});
   }

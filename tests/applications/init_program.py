@@ -75,7 +75,7 @@ class Quick(WithInit):
 
 class Slow(WithInit):
     def test_a_route_of_the_readme_is_confirmed_by_a_request(self):
-        self.write("README.md", "POST /v1/orders is gone. Use POST /v2/orders now.")
+        self.write("README.md", "POST /v1/orders is gone, POST /v2/calls fails. POST /v2/orders")
         self.assertEqual(self.watch(0, "api")[1]["reads"], ["http://localhost:8080/v2/orders"])
 
     def test_an_aggregate_and_a_producer(self):
@@ -109,17 +109,33 @@ class Slow(WithInit):
         self.assertEqual(self.watch(0, "one-partition")[1]["partitions"], 1)
 
     def test_a_cache_beside_the_output_is_no_result(self):
-        self.assertEqual(self.watch(0, "caches")[1]["writes"], ["invoices"])
-        self.assertIn('# "redis:keys seen:*"', (self.folder / "faultline.toml").read_text())
+        text, test = self.watch(0, "caches")
+        self.assertEqual(test["writes"], ["invoices"])
+        self.assertIn("not checked  redis:keys seen:*", text)
+        self.assertEqual(self.watch(0, "marks")[1]["writes"], ["redis:hgetall totals"])
+
+    def test_an_output_that_is_overwritten_is_no_result(self):
+        self.assertEqual(self.watch(0, "status")[1]["writes"], ["invoices"])
+
+    def test_the_configuration_stays_out_of_the_file(self):
+        url = "http://localhost:7000/hooks/xkqhunterwmz8h3jd7rtq1o"
+        self.write("orders.json", json.dumps({"id": "a", "pin": "hunter", "url": url}))
+        self.watch(0, "webhook")
+        self.assertNotIn("hunter", (self.folder / "faultline.toml").read_text())
 
     def test_an_env_file_that_the_program_does_not_load(self):
         self.write("local.env", "MODE=relay")
         _, test = self.init(0, "--", "sh", "-uc", f"exec {PYTHON} {WORKER} $MODE")
         self.assertEqual(test["env_file"], ["local.env"])
+        self.assertNotIn("env_file", self.watch(0, "strict")[1])
+        self.assertNotIn("env_file", self.init(6, "--", "false")[1])
 
     def test_the_migrations_of_a_tool_create_a_missing_table(self):
         words = "--with", "postgres", "--", "psql", "-c", "select paid from orders"
-        self.write("manage.py", """import os; os.system("psql -c 'create table orders ()'")""")
+        script = """import os; os.system("psql -c 'create table orders ()'")"""
+        self.write("manage.py", script)
+        self.assertNotIn("setup", self.init(6, *words)[1])
+        self.write("manage.py", script + "  # In place of django.")
         self.assertRegex(self.init(6, *words)[1]["setup"][0], "manage.py migrate$")
         self.write("migrations/1_a/migration.sql", "create table orders ();")
         self.write("migrations/2_b/migration.sql", "alter table orders add paid int;")
@@ -138,7 +154,8 @@ class Slow(WithInit):
         script = 'psql -h localhost -U postgres -c "table $TABLE"; sleep 1000'
         words = "--env", "TABLE=invoices", "--", "sh", "-c", script
         self.assertRegex(self.init(6, *words)[0], '(?s)"invoices" does not exist.*--setup')
-        self.assertIn("(0 rows)", self.init(6, "--setup", "../db/init.sql", *words)[0])
+        given = "--with", "http://bank:80", "--setup", "../db/init.sql"
+        self.assertIn("(0 rows)", self.init(6, *given, *words)[0])
         self.write("../.git", "")
         self.assertIn("(0 rows)", self.init(6, *words)[0])
 

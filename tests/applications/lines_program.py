@@ -67,14 +67,43 @@ class Slow(WithFailure):
         failure = self.failure_of("server-down", "--reads", "orders", "--", PYTHON, "app.py")
         self.assertEqual(failure["mistake"], "commit-before-processing")
 
+    def test_a_setting_in_any_file_that_the_program_reads(self):
+        self.write("client.config", "enable.auto.commit=true")
+        failure = self.of_consumer("kill", '**dict([open("client.config").read().split("=")])')
+        self.assertIn("client.config:1", failure["setting"]["frames"][0])
+
     def test_a_variable_of_the_shell_is_no_default(self):
         with unittest.mock.patch.dict(os.environ, KAFKA_ENABLE_AUTO_COMMIT="true"):
             self.assertNotIn("setting", self.of_consumer("kill"))
 
     def test_a_stall_shows_where_its_record_was_handled(self):
-        self.write("app.py", CONSUMER.replace("MORE", "").replace("pass", "time.sleep(1e6)"))
+        source = CONSUMER.replace("MORE", '"enable.auto.commit": False')
+        hangs = "time.sleep(1e6)\n            consumer.commit(record)"
+        self.write("app.py", source.replace("pass", hangs))
         failure = self.failure_of("error-response", "--reads", "orders", "--", PYTHON, "app.py")
         self.assertIn("urlopen", failure["stack"]["frames"][0])
+
+    def test_a_crash_loop_shows_the_write_that_is_refused(self):
+        self.write(
+            "app.py",
+            """
+            import confluent_kafka, psycopg2
+            settings = {"bootstrap.servers": "kafka", "auto.offset.reset": "earliest"}
+            consumer = confluent_kafka.Consumer(settings | {"group.id": 1, "enable.auto.commit": 0})
+            consumer.subscribe(["orders"])
+            cursor = psycopg2.connect("").cursor()
+            while True:
+                for record in consumer.consume(1, 1):
+                    cursor.execute("insert into paid values (%s)", [record.value().decode()])
+                    cursor.connection.commit()
+                    consumer.commit(record)
+            """,
+        )
+        table = "--with", "postgres", "--setup", "postgres:create table paid (id text unique)"
+        options = "--reads", "orders", "--writes", "postgres:select * from paid", "--faults", "kill"
+        failure = self.app(1, *table, *options, "--", PYTHON, "app.py")["failure"]
+        self.assertIn("already exists", failure["cause"])
+        self.assertIn("insert into", failure["stack"]["frames"][0])
 
     def test_a_stall_shows_the_subscription_that_was_not_renewed(self):
         self.write(

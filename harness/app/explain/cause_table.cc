@@ -9,6 +9,10 @@ std::span<const CauseRow> cause_table() {
   using enum Mistake;
   using enum Symptom;
   static constexpr CauseRow rows[] = {
+      // Its input was never acknowledged, so no mistake in its write would have lost it.
+      {loss, "transient-queue", "declared+of_input restarted+of_input dropped+final",
+       transient_input, "it {0}, and {it} was gone after {1}"},
+
       // A record was written, and is missing all the same.
       {loss, "transient-output", "declared-of_input written+publish restarted-of_input",
        transient_output, "it {0}, and {it} was gone after {2}"},
@@ -67,7 +71,7 @@ std::span<const CauseRow> cause_table() {
        "it {0} while that input waited in its memory, and {1} before {missing}"},
       {loss, "timer-in-outage",
        "outage committed+final* =ended-cut_short / written+call committed+on_timer", early_ack,
-       "it {1} on a timer while {s0} was out of reach, and {2} before {missing}"},
+       "it {1} while {s0} was out of reach, and {2} before {missing}"},
       {loss, "commit-on-timer", "committed+final* =ended / committed+on_timer", ack_on_timer,
        "it {0}, and {1} before {missing}"},
       {loss, "commit-before-send", "committed+final* =ended / committed written+buffered",
@@ -107,8 +111,6 @@ std::span<const CauseRow> cause_table() {
       {loss, "committed", "committed+final*", none, "it {0}, and {fate}"},
 
       // Its queue has given it up.
-      {loss, "transient-queue", "declared+of_input restarted+of_input dropped+final",
-       transient_input, "it {0}, and {it} was gone after {1}"},
       {loss, "exclusive-queue", "declared+of_input+exclusive disconnected dropped+final",
        transient_input, "it {0}, and {it} was gone after its connection had closed"},
       {loss, "transient-message", "restarted+of_input dropped+final+transient", transient_input,
@@ -255,7 +257,7 @@ std::span<const Fix> general_fixes() {
        "by one."},
       {early_mark, either, "marked-before-processing",
        "If the program skips records that it has seen, mark a record as processed in the same "
-       "transaction as its work, or after the work."},
+       "transaction as its work. Or mark it afterwards, and make the work safe to repeat."},
       {early_position, either, "position-stored-early",
        "If the program keeps its position in a local file or database, store it only after the "
        "record's output is written, or in the same transaction."},

@@ -165,15 +165,21 @@ class VerdictReporter {
       impact += ", and has not written " + share_of(missing);
 
     Explanation cause = explain_stall(seen_);
-    // The code to look at is that which has handled the record at which the program stopped.
-    if (const auto first = std::ranges::find_if(difference_.mismatches, is_missing);
-        first != difference_.mismatches.end()) {
-      const Explanation of_record = follower().explain_loss(*first->expected);
+    if (cause.decisive == nullptr) add_unfinished_write(cause);
+    report(program_rules::stalled, impact, explained(nullptr, cause));
+  }
+
+  /// A client fetches ahead, so only a write shows that the user's code has had a missing record.
+  void add_unfinished_write(Explanation& cause) {
+    constexpr std::size_t records_followed_max = 20;
+    std::size_t followed = 0;
+    for (const Mismatch& one : difference_.mismatches) {
+      if (one.kind != Kind::absent || one.excuse != Excuse::late) continue;
+      if (cause.last_write || ++followed > records_followed_max) return;
+      const Explanation of_record = follower().explain_loss(*one.expected);
       cause.input = of_record.input;
       cause.last_write = of_record.last_write;
-      cause.usual_write = of_record.usual_write;
     }
-    report(program_rules::stalled, impact, explained(nullptr, cause));
   }
 
   void report_missing() {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include "base/text.h"
 #include "harness/app/explain/file_causes.h"
 #include "harness/app/records/text.h"
 
@@ -337,15 +338,26 @@ Explanation explain_stall(const AppTrace& seen, bool is_blocked) {
   const ProgramStart& last = seen.starts.back();
   const bool restarts =
       std::ranges::count(steps, Action::started, &Step::action) > 2 && !last.ended;
-  return find_cause(is_blocked ? Symptom::blocked : Symptom::stall, steps, {},
-                    {.last_line = last_line_of(restarts ? seen.starts.end()[-2] : last)})
-      .explanation;
+  const std::size_t shown = seen.starts.size() - (restarts ? 2 : 1);
+  Explanation found = find_cause(is_blocked ? Symptom::blocked : Symptom::stall, steps, {},
+                                 {.last_line = last_line_of(seen.starts[shown])})
+                          .explanation;
+  if (found.decisive != nullptr || !seen.starts[shown].has_crashed()) return found;
+  // A program in a crash loop may get the same error for the same record each time.
+  for (const ServerCall& call : seen.calls) {
+    if (call.start == shown && !call.inputs.empty())
+      found.decisive = call.error.empty() ? nullptr : &call;
+  }
+  return found;
 }
 
 std::string last_line_of(const ProgramStart& start) {
-  return start.last_lines.empty()
+  const auto last =
+      std::find_if(start.last_lines.rbegin(), start.last_lines.rend(),
+                   [](const std::string& line) { return !without_blanks(line).empty(); });
+  return last == start.last_lines.rend()
              ? ""
-             : "; its last line is " + quoted_bytes(start.last_lines.back(), line_bytes_quoted);
+             : "; its last line is " + quoted_bytes(*last, line_bytes_quoted);
 }
 
 }  // namespace faultline::harness

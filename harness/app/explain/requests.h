@@ -9,7 +9,7 @@ LoggedRequest logged(const AppTrace& seen, const ServerCall& call);
 
 /// Returns the requests of each broker's log, and then the calls that are not idle.
 std::vector<LoggedRequest> requests_in(const AppTrace& seen);
-/// Also has the subscriptions, which move no record.
+/// Returns those requests and the subscriptions, which move no record.
 std::vector<LoggedRequest> traceable_requests_in(const AppTrace& seen);
 
 }  // namespace faultline::harness

@@ -1,6 +1,7 @@
 #include "harness/app/init/draft_runner.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <chrono>
@@ -26,7 +27,7 @@ constexpr std::size_t reaction_bytes_max = 2'000;
 constexpr int baselines_max = 4;
 
 /// The path of a webhook is a credential. So it ends before its first part that comes from a secret
-/// variable, or that has one in it.
+/// variable, that has one in it, or that is too long for a word.
 std::string without_secret_path(const std::string& call, const std::vector<std::string>& secrets) {
   for (std::size_t slash = call.find(" /") + 1; slash != 0 && slash < call.size();) {
     const std::size_t end = std::min(call.find('/', slash + 1), call.size());
@@ -36,7 +37,8 @@ std::string without_secret_path(const std::string& call, const std::vector<std::
           part.find(secret) != part.npos || percent_decoded(part).find(secret) != part.npos;
       return secret.find(part) != secret.npos || (is_in_part && secret.size() >= secret_length_min);
     };
-    if (std::ranges::any_of(secrets, overlaps)) return call.substr(0, slash + 1);
+    if (std::ranges::any_of(secrets, overlaps) || RE2::PartialMatch(part, "[A-Za-z0-9]{20}"))
+      return call.substr(0, slash + 1);
     slash = end;
   }
   return call;

@@ -21,6 +21,8 @@ Result<Observation> run_with_outputs(WatchedRuns& runs, const Outputs& outputs,
 bool InputAttempt::is_accepted() const {
   return !has_complaint && !seen.keeps_one_input && seen.crash.empty() &&
          std::ranges::none_of(seen.responses, &ObservedResponse::is_refusal) &&
+         (seen.responses.empty() ||
+          std::ranges::any_of(seen.responses, &ObservedResponse::is_success)) &&
          std::ranges::none_of(seen.outputs, is_named_like_dead_letters);
 }
 
@@ -40,8 +42,8 @@ Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Sta
   const auto is_key = [](const std::string& one) {
     return IoChannel(one).text.starts_with("keys ");
   };
-  if (!has_stated_outputs && !std::ranges::all_of(attempt.proven, is_key))
-    std::erase_if(attempt.proven, is_key);
+  const bool has_only_keys = !has_stated_outputs && std::ranges::all_of(attempt.proven, is_key);
+  if (!has_stated_outputs && !has_only_keys) std::erase_if(attempt.proven, is_key);
   if (!attempt.proven.empty()) attempt.evidence = "The ids of its input reached the output.";
   // A health check or a page for logging in accepts any request.
   const bool has_effect = !stated.inputs.empty() || !seen.outputs.empty() ||
@@ -49,7 +51,8 @@ Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Sta
   if (seen.has_checked && has_effect && attempt.is_accepted())
     attempt.evidence = "The checks ran after a successful request.";
   // A request may fail, so the last values after requests are not known.
-  if (!attempt.evidence.empty() || !attempt.is_accepted() || !seen.responses.empty()) return {};
+  if (!attempt.is_accepted() || !seen.responses.empty()) return {};
+  if (!attempt.evidence.empty() && (!has_only_keys || seen.has_checked)) return {};
 
   Outputs changed(stated.outputs.begin(), stated.outputs.end());
   if (!has_stated_outputs) changed = seen.other_outputs;
@@ -57,20 +60,23 @@ Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Sta
   // A program may count the records that it skips.
   const bool is_guessed = stated.samples.empty() && !has_stated_outputs &&
                           std::ranges::count(plain_records, attempt.sample.input_template) > 0;
-  if (changed.empty() || is_guessed) return {};
+  if (changed.empty() || (is_guessed && attempt.proven.empty())) return {};
 
   // An aggregate has values after a part of the input that the rest replaces. So has a counter of
   // seconds, but that also changes in a run without input.
   Result<Observation> part = run_with_outputs(runs, changed, watched_records / 2);
   Result<Observation> whole = part ? run_with_outputs(runs, changed, watched_records) : part;
   if (!whole) return unless_interrupted(whole.error());
+  Outputs aggregates;
   for (const std::string& output : changed) {
     if (!std::ranges::includes(whole->states[output], part->states[output]) &&
         (has_stated_outputs || !idle.other_outputs.contains(output)))
-      attempt.proven.insert(output);
+      aggregates.insert(output);
   }
-  attempt.is_aggregate = !attempt.proven.empty();
-  if (attempt.is_aggregate) attempt.evidence = "An aggregate changed with its input.";
+  if (aggregates.empty()) return {};
+  attempt.proven = std::move(aggregates);
+  attempt.is_aggregate = true;
+  attempt.evidence = "An aggregate changed with its input.";
   return {};
 }
 

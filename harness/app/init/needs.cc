@@ -31,7 +31,7 @@ Draft NeedSupplier::for_watching(Draft draft) const {
   // A test sees the queues of a server that also has statements only if it names one.
   for (const std::string& word : draft_.active("with")) {
     const Result<Program> server = preset_for(word.substr(0, word.find(':')));
-    runs_sql = runs_sql || !server || !server->script.empty();
+    runs_sql = runs_sql || word.ends_with(".toml") || (server && !server->script.empty());
     if (server && kind_of(*server).has_statements)
       draft.add("writes", {server->name + ":faultline-init"});
   }
@@ -43,7 +43,7 @@ Draft NeedSupplier::for_watching(Draft draft) const {
   return draft;
 }
 
-bool NeedSupplier::supply(const Observation& seen) {
+bool NeedSupplier::supply(const Observation& seen, bool has_input) {
   used_servers_.insert(seen.used_servers.begin(), seen.used_servers.end());
   bool has_changed = supply_in_server(seen.server_error);
   for (const std::string& step : seen.missing_steps) has_changed = supply_step(step) || has_changed;
@@ -65,18 +65,23 @@ bool NeedSupplier::supply(const Observation& seen) {
                 : supply_address(address))
       has_changed = true;
   }
-  return has_changed ||
-         (!seen.crash.empty() && (supply_variable(seen.last_words) || supply_env_file(seen)));
+  return has_changed || (!seen.crash.empty() && (supply_variable(seen.last_words) ||
+                                                 (!has_input && supply_env_file(seen))));
 }
 
 /// Many projects leave it to a Makefile or an editor to load their variables.
 bool NeedSupplier::supply_env_file(const Observation& seen) {
-  if (draft_.command.empty() || !draft_.active("env_file").empty()) return false;
+  std::vector<DraftLine>& files = draft_.lists["env_file"];
+  if (words_without_env_file_ == seen.last_words)
+    files.back() = {files.back().value, "The program crashes with these variables too.", false};
+  if (draft_.command.empty() || !files.empty()) return false;
+
   for (const char* name : {".env", ".env.local", "local.env", ".env.example", ".env.sample"}) {
     if (seen.opened_files.contains(std::filesystem::absolute(name))) return false;
     const Result<Variables> variables = parse_env_file(name, read_if_there(name).value_or(""), {});
-    if (variables && !variables->empty())
-      return draft_.add("env_file", {name, "The program has crashed without these variables."});
+    if (!variables || variables->empty()) continue;
+    words_without_env_file_ = seen.last_words;
+    return draft_.add("env_file", {name, "The program has crashed without these variables."});
   }
   return false;
 }
@@ -156,7 +161,7 @@ bool NeedSupplier::supply_in_server(const std::string& error) {
 
 bool NeedSupplier::supply_table(const std::string& server, const std::string& table) {
   // The name may come from a variable, and the user needs it to understand the server's error.
-  keep_public(table);
+  keep_public(table.substr(table.rfind('.') + 1));
   std::vector<std::string> steps;
   const auto add_sql = [&](const std::vector<std::filesystem::path>& files) {
     for (const std::filesystem::path& file : files_that_create(table, files))

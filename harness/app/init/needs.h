@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 
 #include "harness/app/init/observation.h"
 #include "harness/app/project/draft.h"
@@ -17,7 +18,7 @@ class NeedSupplier {
   /// Returns a draft with additions that let a run show more, and that the file does not get.
   Draft for_watching(Draft draft) const;
   /// Returns whether the next run has something that this one lacked.
-  bool supply(const Observation& seen);
+  bool supply(const Observation& seen, bool has_input);
   /// Comments out the servers that were only a guess, and that no run has used.
   void drop_unused();
   /// Says which server the program has tried that is not installed, or is empty.
@@ -40,6 +41,7 @@ class NeedSupplier {
   std::map<std::string, std::string> guessed_mock_servers_;  // The name for each URL.
   std::set<std::string> used_servers_;
   std::string missing_server_;
+  std::optional<std::vector<std::string>> words_without_env_file_;
 };
 
 }  // namespace faultline::harness

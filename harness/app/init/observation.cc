@@ -22,7 +22,11 @@ std::string query_for_call(const ServerCall& call, const InputIds& ids) {
   return call.server_kind->query_for(call, std::string(words[0]), std::string(words[1]), ids);
 }
 
-void add_calls(const AppTrace& trace, Observation& seen) {
+using InputsByOutput = std::map<std::string, std::set<std::size_t>>;
+
+/// Returns the inputs that were sent to each output.
+InputsByOutput add_calls(const AppTrace& trace, Observation& seen) {
+  InputsByOutput sent;
   std::set<std::size_t> written;
   for (const ServerCall& call : trace.calls) {
     if (call.kind == nullptr) continue;
@@ -32,14 +36,18 @@ void add_calls(const AppTrace& trace, Observation& seen) {
         !call.inputs.empty() || trace.input.empty() || call.sent >= trace.input.front().written;
     if (!call.is_write() || !is_at_work || !call.responded || !call.error.empty()) continue;
     written.insert(call.inputs.begin(), call.inputs.end());
-    if (const std::string query = query_for_call(call, trace.identity.input_ids()); !query.empty())
-      (call.inputs.empty() ? seen.other_outputs : seen.outputs)
-          .insert(server_on_node(call.server) + ":" + query);
+    const std::string query = query_for_call(call, trace.identity.input_ids());
+    if (query.empty()) continue;
+    const std::string output = server_on_node(call.server) + ":" + query;
+    (call.inputs.empty() ? seen.other_outputs : seen.outputs).insert(output);
+    sent[output].insert(call.inputs.begin(), call.inputs.end());
   }
   seen.keeps_one_input = seen.keeps_one_input || (written.size() == 1 && trace.input.size() > 1);
+  return sent;
 }
 
-void add_states(const AppTrace& trace, Observation& seen) {
+void add_states(const AppTrace& trace, InputsByOutput sent, Observation& seen) {
+  InputsByOutput stored;
   std::map<std::pair<std::string, std::string>, std::string> last;
   std::map<std::string, std::set<std::string>> values;
   for (WrittenRecord record : trace.written) {
@@ -47,9 +55,14 @@ void add_states(const AppTrace& trace, Observation& seen) {
     const std::string value = without_times(record.value, std::nullopt);
     if (record.is_row || !record.key.empty())
       last[{record.output, record.is_row ? value : record.key}] = value;
-    if (!trace.identity.input_ids().distinct_in(record.key + " " + record.value).empty())
-      seen.stored_outputs.insert(record.output);
+    for (const std::size_t input :
+         trace.identity.input_ids().distinct_in(record.key + " " + record.value))
+      stored[record.output].insert(input);
     values[record.output].insert(value);
+  }
+  for (const auto& [output, inputs] : stored) {
+    seen.stored_outputs.insert(output);
+    if (inputs.size() < sent[output].size()) seen.overwritten_outputs.insert(output);
   }
   for (const auto& [place, value] : last)
     seen.states[place.first].insert(place.second + " " + value);
@@ -94,8 +107,7 @@ Observation observe(std::span<const TracedApp> applications) {
     if (trace.client.first_delivery && !trace.client.unread_queues.empty() &&
         trace.starts.size() == 1)
       seen.skips_partitions = true;
-    add_calls(trace, seen);
-    add_states(trace, seen);
+    add_states(trace, add_calls(trace, seen), seen);
     add_last_words(is_alone ? "The program" : name, trace, seen);
   }
   std::erase_if(seen.other_outputs,
@@ -116,7 +128,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, inputs, outputs, other_outputs, 
                                    opened_files, missing_addresses, used_servers, default_responses,
                                    server_error, responses, reactions, prints_ids, keeps_one_input,
                                    skips_partitions, states, record_counts, stored_outputs,
-                                   has_checked, is_out_of_time, crash, last_words)
+                                   overwritten_outputs, has_checked, is_out_of_time, crash,
+                                   last_words)
 
 std::string encode(const Observation& seen) {
   return nlohmann::json(seen).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <map>
 
 #include "harness/app/init/complaints.h"
@@ -116,6 +117,8 @@ std::vector<TypedRecord> typed_records(std::span<const ProjectText> files) {
       record = JsonValue{{"value", record}, {"headers", {{"__TypeId__", package + "." + name}}}};
     records.push_back({file.path, name, std::move(record), uses});
   }
+  std::ranges::sort(records, {},
+                    [](const TypedRecord& one) { return std::pair(one.uses.empty(), one.name); });
   return records;
 }
 

@@ -18,6 +18,7 @@ struct TypedRecord {
   std::string uses{};  // The code around the places that decode or receive this type.
 };
 
+/// The types that have such a place come first.
 std::vector<TypedRecord> typed_records(std::span<const ProjectText> files);
 
 }  // namespace faultline::harness

@@ -121,7 +121,7 @@ void SampleSearch::add(const std::string& file, std::string record, std::string 
   if (found_.size() == records_found_max) return;
   // The file may be one with credentials, and faultline.toml gets committed.
   static const RE2 secret(
-      R"re((?i)("[\w-]*(?:secret|passw|token|credential|(?:private|api|access).?key)[\w-]*"\s*:\s*)"(?:\\.|[^"\\])*")re",
+      R"re((?i)("[\w-]*(?:secret|pass(?:w|\b)|pwd|authorization|token|credential|(?:private|api|access|signing).?key)[\w-]*"\s*:\s*)"(?:\\.|[^"\\])*")re",
       RE2::Latin1);
   RE2::GlobalReplace(&record, secret, R"(\1"Example-0123456789")");
   RE2::GlobalReplace(&record, R"(://[^/"@]*@)", "://");

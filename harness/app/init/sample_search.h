@@ -27,8 +27,8 @@ class SampleSearch {
     std::vector<Sample> forms;
     std::string before;  // The text that leads up to it.
     std::set<std::string> members;
-    std::string
-        type{};  // Of a type that is not seen to be decoded. It must be named like the input.
+    /// This names a type that no code is seen to decode. It counts only for an input of that name.
+    std::string type{};
   };
 
   void add(const std::string& file, std::string record, std::string before, std::string type = {});

@@ -270,7 +270,7 @@ std::optional<std::string> with_reply_address(const std::string& input_template)
   const JsonValue record = parse_template(input_template);
   if (!record.is_object() || record.contains("headers") || record.contains("value_base64"))
     return std::nullopt;
-  return json_template({{"value", record.value("value", record)},
+  return json_template({{"value", record.size() == 1 ? record.value("value", record) : record},
                         {"headers", {{"reply-to", "replies"}, {"correlation-id", "{{id}}"}}}});
 }
 

@@ -12,7 +12,7 @@ Result<Observation> WatchedRuns::run(std::int64_t records, const std::string& wh
     Observation seen = TRY(runner_.watch(needs_.for_watching(watched), records, what));
     std::erase_if(seen.outputs, is_state_of_framework);
     std::erase_if(seen.other_outputs, is_state_of_framework);
-    if (!needs_.supply(seen) || !has_runs_left()) return seen;
+    if (!needs_.supply(seen, records > 0) || !has_runs_left()) return seen;
   }
 }
 

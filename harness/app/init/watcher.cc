@@ -35,8 +35,13 @@ std::vector<ProjectText> texts_of(const std::vector<std::filesystem::path>& file
     std::error_code ignored;
     if (bytes > bytes_max || !may_describe_input(file) || file_size(file, ignored) > file_bytes_max)
       continue;
-    texts.push_back({file, read_if_there(file).value_or(""),
-                     !is_script(file) || has_opened(opened, std::filesystem::absolute(file))});
+    const bool is_opened = has_opened(opened, std::filesystem::absolute(file));
+    std::string text = read_if_there(file).value_or("");
+    // What the program reads at its start is its configuration, with its credentials, or a schema.
+    if (is_opened && !is_source_file(file) &&
+        !RE2::PartialMatch(text, R"re(\b(properties|fields|openapi|swagger|asyncapi)"? *:)re"))
+      continue;
+    texts.push_back({file, std::move(text), !is_script(file) || is_opened});
     bytes += texts.back().text.size();
   }
   return texts;
@@ -141,6 +146,7 @@ class ProgramWatcher {
   }
 
   Result<> try_record(const InputCandidate& input, Sample sample) {
+    bool is_guess = false;  // Unlike a correction, it has to lead further.
     for (int left = corrections_max; left > 0 && !is_done(); --left) {
       if (!tried_.insert(input.channel + input.enqueue + sample.input_template).second) break;
       use_input(input, sample);
@@ -163,15 +169,16 @@ class ProgramWatcher {
       TRY(find_evidence(attempt, idle_, stated_, runs_));
       if (!corrected && attempt.seen.keeps_one_input)
         corrected = with_id_in_each_text(sample.input_template);
-      if (!corrected && attempt.evidence.empty() && may_reply_to(input))
-        corrected = with_reply_address(sample.input_template);
+      const bool may_reply = !corrected && attempt.evidence.empty() && may_reply_to(input);
 
-      const bool improves_best = best_ && left < corrections_max &&
+      const bool improves_best = best_ && !is_guess && left < corrections_max &&
                                  best_->input.channel == input.channel &&
                                  best_->sample.file == sample.file;
       if (!best_ || attempt.rank() > best_->rank() ||
           (improves_best && attempt.rank() == best_->rank()))
         best_ = std::move(attempt);
+      is_guess = may_reply;
+      if (may_reply) corrected = with_reply_address(sample.input_template);
       if (!corrected) break;
       sample.input_template = *corrected;
     }
@@ -276,11 +283,25 @@ class ProgramWatcher {
       return {Lack::output,
               "The program sends the ids of its input, but `writes` does not have them in the end.",
               words_in(**seen)};
-    return {Lack::nothing, best_->evidence};
+    if (!*seen || !needs_ids || !stated_.outputs.empty() || !drop_overwritten(**seen))
+      return {Lack::nothing, best_->evidence};
+    if (!draft_.active("writes").empty()) return prove();
+    return {Lack::output, "Later input overwrites what the program has written for earlier input."};
+  }
+
+  /// What stays in such an output depends on the order of the input, which a fault may change.
+  bool drop_overwritten(const Observation& seen) {
+    bool has_changed = false;
+    for (DraftLine& line : draft_.lists["writes"]) {
+      if (!line.is_active || !seen.overwritten_outputs.contains(line.value)) continue;
+      line = {line.value, "It keeps only a part of the ids that are sent here.", false};
+      has_changed = true;
+    }
+    return has_changed;
   }
 
   WatchResult lack() const {
-    if (!needs_.missing_server().empty())
+    if (!needs_.missing_server().empty() && (!best_ || !idle_.crash.empty()))
       return {Lack::installation, needs_.missing_server(), words_in(idle_)};
     if (!idle_.crash.empty() && !(best_ && best_->seen.crash.empty()))
       return {Lack::start, "The program does not start.", words_in(idle_)};
@@ -292,10 +313,6 @@ class ProgramWatcher {
               fmt::format("No output had the ids of the input in {}.", best_->input.channel),
               words_in(seen)};
     }
-    if (!idle_.server_error.empty() && idle_.origins.empty())
-      return {Lack::start,
-              "The program took no input, and a server has refused one of its requests.",
-              words_in(idle_)};
     const std::string ports = idle_.origins.empty() ? "listens on no port"
                                                     : fmt::format("no route of {} is known",
                                                                   fmt::join(idle_.origins, " or "));

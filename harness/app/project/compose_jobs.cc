@@ -78,15 +78,19 @@ std::vector<std::string> steps_of_migration_tool(const std::vector<std::filesyst
                                                  const Draft& draft) {
   struct Tool {
     const char* configuration;
+    const char* mark;  // The file has this text.
+
     const char* name;
     const char* arguments;
   };
-  static constexpr Tool tools[] = {{"alembic.ini", "alembic", "upgrade head"},
-                                   {"manage.py", "python", "manage.py migrate"},
-                                   {"knexfile.js", "knex", "migrate:latest"}};
+  static constexpr Tool tools[] = {{"alembic.ini", "[alembic]", "alembic", "upgrade head"},
+                                   {"manage.py", "django", "python", "manage.py migrate"},
+                                   {"knexfile.js", "", "knex", "migrate:latest"}};
   for (const std::filesystem::path& file : files) {
     for (const Tool& tool : tools) {
-      if (file.filename() != tool.configuration) continue;
+      if (file.filename() != tool.configuration ||
+          read_if_there(file).value_or("").find(tool.mark) == std::string::npos)
+        continue;
       const std::filesystem::path folder = file.has_parent_path() ? file.parent_path() : ".";
       const std::string path = tool_of_project(tool.name, folder, draft);
       if (sim::process::find_executable({{path}, {}, folder}))

@@ -16,7 +16,7 @@ class VariableDrafter {
   /// The paths in the values begin at `directory`.
   DraftVariables variables_of(const ComposeService& service,
                               const std::filesystem::path& directory);
-  /// Adds those to which the command refers.
+  /// Adds the variables to which the command refers.
   void add_references(const BuiltCommand& built, DraftVariables& variables);
   /// Returns the first of these variables that the service has, as the draft may state it.
   std::string reference_to(const ComposeService& service, std::string_view names);

@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import pathlib
 import socket
 import sys
 import time
@@ -19,11 +20,19 @@ DOCUMENT = {
     },
 }
 producer = Producer(BROKERS)
+configuration = json.loads(pathlib.Path("orders.json").read_text()) if MODE == "webhook" else {}
 
 
 def send(topic, value, key=None):
     producer.produce(topic, str(value), key)
     producer.flush()
+
+
+def tell_redis(*words):
+    command = f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)
+    with socket.create_connection(("localhost", 6379)) as server:
+        server.sendall(command.encode())
+        server.recv(100)
 
 
 class Api(http.server.BaseHTTPRequestHandler):
@@ -39,6 +48,8 @@ class Api(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         order = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.path == "/v2/calls":
+            return send("calls", json.dumps(order))
         if self.path != "/v2/orders":
             return self.respond(404)
         if "sku" not in order:
@@ -72,12 +83,16 @@ def consume():
         if MODE == "once" and order.get("ticket") not in seen:
             seen.add(order.get("ticket"))
             urllib.request.urlopen("http://localhost:7000/tickets", record.value())
-        if MODE == "caches":
-            with socket.create_connection(("localhost", 6379)) as cache:
-                key = f"seen:{order.get('id')}"
-                cache.sendall(f"*2\r\n$4\r\nINCR\r\n${len(key)}\r\n{key}\r\n".encode())
-                cache.recv(100)
+        if MODE in ("caches", "marks"):
+            tell_redis("INCR", f"seen:{order.get('id')}")
+        if MODE == "marks":
+            tell_redis("HINCRBY", "totals", "all", "1")
+        if MODE == "status":
+            tell_redis("HSET", "status", "last", str(order.get("id")))
+        if MODE in ("caches", "status"):
             send("invoices", order)
+        if MODE == "webhook":
+            urllib.request.urlopen(configuration["url"], record.value())
         if MODE == "traces":
             urllib.request.urlopen("http://localhost:9411/api/v2/spans", record.value())
             print(order)

@@ -125,8 +125,8 @@ std::vector<Fix> kafka_fixes() {
 std::vector<ClientSetting> kafka_settings() {
   return {
       {"reset-to-latest", "where a new group begins (auto.offset.reset)",
-       R"(offset reset|from beginning|offsets\.initial|(start|reset|last) offset|offset (newest|end)|seek to end)",
-       "latest|largest|newest|last offset|(at|to|offset) end|false"},
+       R"(offset reset|from beginning|offsets\.initial|(start|reset) offset|kafka\.(lastoffset|offset end)|offset newest|seek to end)",
+       "latest|largest|newest|lastoffset|(at|to|offset) end|false"},
       {"acks-not-all", "the producer's acks", R"((\b|_|set|required )acks|leader ack)",
        R"(^(required |set)?acks\w*[^\w-]+([01]\b|.*(local|one|leader|no response))|leader ack)"},
       {"commit-before-processing no-flush auto-commit commit-on-close commit-on-revoke "

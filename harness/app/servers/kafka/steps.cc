@@ -26,7 +26,7 @@ bool ends_client(ErrorCode code) {
   return std::ranges::count(ending, code) > 0;
 }
 
-/// Returns whether the program has sent any record before it committed that record's input.
+/// Returns false if the program sends records, but each only after it has committed its input.
 bool writes_before_commits(const AppTrace& trace) {
   std::map<std::string, std::int64_t> committed;
   std::size_t examined = 0;
@@ -41,7 +41,7 @@ bool writes_before_commits(const AppTrace& trace) {
         return true;
     }
   }
-  return examined == 0;  // Its output goes elsewhere, and the history shows the order.
+  return examined == 0;
 }
 
 Step step_of(Action action, const Exchange& exchange, std::string text, Traits traits = {}) {

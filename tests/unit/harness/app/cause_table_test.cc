@@ -234,6 +234,12 @@ TEST_CASE("table of causes: a row is passed over if no server of the history has
   CHECK(cause_in(Symptom::loss, "received committed+offset ended", {}).row->name == "committed");
 }
 
+TEST_CASE("table of causes: a lost queue comes before a publish without a confirm") {
+  CHECK(cause_in(Symptom::loss,
+                 "declared+of_input received written+publish+one_way restarted+of_input dropped")
+            .row->name == "transient-queue");
+}
+
 TEST_CASE("fixes: a library is named only if the program has it") {
   const Fix fix{{}, {}, "", "Wait[java|go: with flush()][python: with poll()]."};
   CHECK(text_of(fix, {}) == "Wait.");

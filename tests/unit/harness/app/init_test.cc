@@ -63,6 +63,19 @@ TEST_CASE("init: a type that the program decodes gives a record") {
         R"({"value":{"userId":{{number}}},"headers":{"__TypeId__":"a.O"}})");
 }
 
+TEST_CASE("init: a type that is not decoded does not hide an equal one") {
+  const std::string members = " {\n sku: string;\n}\n";
+  CHECK_FALSE(best_sample({{"a.ts", "interface Entity" + members + "interface Event" + members},
+                           {"b.ts", "const event: Event = JSON.parse(text)"}})
+                  .empty());
+}
+
+TEST_CASE("init: a reply address keeps the whole record") {
+  CHECK(with_reply_address(R"({"id":"a","value":5})")
+            .value_or("")
+            .starts_with(R"({"value":{"id":"a","value":5},"headers")"));
+}
+
 TEST_CASE("init: the documents of an API give routes and messages") {
   const std::string schema = "\nA: {properties: {id: {type: string, format: uuid}}}";
   for (const std::string channels :
@@ -87,6 +100,8 @@ TEST_CASE("settings: only a harmful value in a file of the program is blamed") {
                     {{"a.py", "# auto_offset_reset='latest'\nauto_offset_reset='latest'"}}) == 2);
   CHECK(blamed_line("reset-to-latest", {{"a.py", ""}}) == 0);
   CHECK(blamed_line("reset-to-latest", {}) == -1);
+  CHECK(blamed_line("reset-to-latest", {{"a.py", "lag = last_offset - offset_end"}}) == 0);
+  CHECK(blamed_line("reset-to-latest", {{"a.go", "reader.SetOffset(kafka.LastOffset)"}}) == 1);
   CHECK(blamed_line("reset-to-latest",
                     {{"a.py", ""}, {"b.py", "auto_offset_reset='latest'", false}}) == -1);
   CHECK(blamed_line("acks-not-all", {{"a.py", "pending_acks = 0\nacks = -1\nconf['acks'] = 1"}}) ==
