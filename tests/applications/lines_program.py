@@ -14,6 +14,7 @@ from app_program import PROGRAM, PYTHON
 from project_program import InProject
 
 MOCK = "--with", "http://bank:80", "--writes", "bank:POST /", "--records", 24, "--settle", "1m"
+STALLED = 3
 CONSUMER = """
     import signal, time, urllib.request, confluent_kafka
     signal.signal(signal.SIGQUIT, signal.SIG_IGN)
@@ -31,8 +32,8 @@ CONSUMER = """
 
 
 class WithFailure(InProject):
-    def failure_of(self, faults, *arguments):
-        return self.app(1, *MOCK, "--faults", faults, *arguments)["failure"]
+    def failure_of(self, faults, *arguments, status=1):
+        return self.app(status, *MOCK, "--faults", faults, *arguments)["failure"]
 
     def of_consumer(self, faults, more=""):
         self.write("app.py", CONSUMER.replace("MORE", more))
@@ -80,7 +81,8 @@ class Slow(WithFailure):
         source = CONSUMER.replace("MORE", '"enable.auto.commit": False')
         hangs = "time.sleep(1e6)\n            consumer.commit(record)"
         self.write("app.py", source.replace("pass", hangs))
-        failure = self.failure_of("error-response", "--reads", "orders", "--", PYTHON, "app.py")
+        options = "--reads", "orders", "--", PYTHON, "app.py"
+        failure = self.failure_of("error-response", *options, status=STALLED)
         self.assertIn("urlopen", failure["stack"]["frames"][0])
 
     def test_a_crash_loop_shows_the_write_that_is_refused(self):
@@ -101,7 +103,7 @@ class Slow(WithFailure):
         )
         table = "--with", "postgres", "--setup", "postgres:create table paid (id text unique)"
         options = "--reads", "orders", "--writes", "postgres:select * from paid", "--faults", "kill"
-        failure = self.app(1, *table, *options, "--", PYTHON, "app.py")["failure"]
+        failure = self.app(STALLED, *table, *options, "--", PYTHON, "app.py")["failure"]
         self.assertIn("already exists", failure["cause"])
         self.assertIn("insert into", failure["stack"]["frames"][0])
 
@@ -121,7 +123,7 @@ class Slow(WithFailure):
             """,
         )
         options = "--with", "rabbitmq", "--reads", "rabbitmq:orders", "--", PYTHON, "app.py"
-        stack = self.failure_of("lost-response", *options)["stack"]
+        stack = self.failure_of("lost-response", *options, status=STALLED)["stack"]
         self.assertIn("subscribes here", stack["heading"])
         self.assertIn("basic_consume", stack["frames"][0])
 

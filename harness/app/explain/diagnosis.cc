@@ -163,23 +163,7 @@ class VerdictReporter {
     if (const auto missing =
             static_cast<std::size_t>(std::ranges::count_if(difference_.mismatches, is_missing)))
       impact += ", and has not written " + share_of(missing);
-
-    Explanation cause = explain_stall(seen_);
-    if (cause.decisive == nullptr) add_unfinished_write(cause);
-    report(program_rules::stalled, impact, explained(nullptr, cause));
-  }
-
-  /// A client fetches ahead, so only a write shows that the user's code has had a missing record.
-  void add_unfinished_write(Explanation& cause) {
-    constexpr std::size_t records_followed_max = 20;
-    std::size_t followed = 0;
-    for (const Mismatch& one : difference_.mismatches) {
-      if (one.kind != Kind::absent || one.excuse != Excuse::late) continue;
-      if (cause.last_write || ++followed > records_followed_max) return;
-      const Explanation of_record = follower().explain_loss(*one.expected);
-      cause.input = of_record.input;
-      cause.last_write = of_record.last_write;
-    }
+    report(program_rules::stalled, impact, explained(nullptr, explain_stall(seen_)));
   }
 
   void report_missing() {

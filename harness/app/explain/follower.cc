@@ -342,11 +342,19 @@ Explanation explain_stall(const AppTrace& seen, bool is_blocked) {
   Explanation found = find_cause(is_blocked ? Symptom::blocked : Symptom::stall, steps, {},
                                  {.last_line = last_line_of(seen.starts[shown])})
                           .explanation;
-  if (found.decisive != nullptr || !seen.starts[shown].has_crashed()) return found;
-  // A program in a crash loop may get the same error for the same record each time.
-  for (const ServerCall& call : seen.calls) {
-    if (call.start == shown && !call.inputs.empty())
-      found.decisive = call.error.empty() ? nullptr : &call;
+
+  // If the last thing that a process did for any record was a write that failed, it stopped there.
+  const auto call =
+      std::find_if(seen.calls.rbegin(), seen.calls.rend(), [&](const ServerCall& one) {
+        return one.start == shown && !one.inputs.empty() && one.kind != nullptr &&
+               one.kind != &request_kinds::delivery;
+      });
+  if (found.decisive == nullptr && call != seen.calls.rend() && call->is_write() &&
+      (!call->responded || !call->error.empty())) {
+    found.input = call->inputs.front();
+    found.last_write = Step{.action = Action::failed,
+                            .traits = Traits().add(Trait::one_way, call->is_one_way),
+                            .request = &*call};
   }
   return found;
 }

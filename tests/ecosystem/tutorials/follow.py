@@ -15,7 +15,7 @@ from ecosystem.tutorials.steps import steps_of
 from ecosystem.tutorials.terminal import ROOT, Terminal
 
 SIMULATION = re.compile(r"(\./dev|faultline) (app|run) ")
-FAILING_VERDICT = re.compile(r" is broken: |^safety violated: |: invalid$")
+FAILING_VERDICT = re.compile(r" is broken: |^a check failed: |^safety violated: |: invalid$")
 BACKGROUND_SECONDS = 30
 
 
@@ -37,13 +37,13 @@ def entry_for(step, table, default=None):
 def complaint_about(step, page, terminal):
     """Runs the step. Returns how its result contradicts the page, or None."""
     status = terminal.run(entry_for(step, page.typed_as, "{}").replace("{}", step.command))
-    fails = any(map(FAILING_VERDICT.search, step.shown[:1])) or any(map(step.mentions, page.fail))
+    fails = any(map(FAILING_VERDICT.search, step.verdict())) or any(map(step.mentions, page.fail))
     if status != int(fails):
         return f"`{step.command}` ended with {status}, and not with {int(fails)}"
 
     required, varying = step.shown, page.varying
     if SIMULATION.match(step.command):
-        required, varying = step.shown[:1], (r"\d+",)
+        required, varying = step.verdict(), (r"\d+",)
 
     deadline = time.monotonic() + BACKGROUND_SECONDS
     while missing := missing_lines(required, terminal.output(), varying):

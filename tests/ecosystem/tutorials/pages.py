@@ -21,13 +21,20 @@ def in_service(name):
 
 
 COMPILES = "it compiles"
+INSTALLED = "`./dev ecosystem` installs these packages"
 
 PAGES = {
     "readme": Page("README.md", skipped={"./dev test": COMPILES}),
+    "quick-start": Page("docs/applications/quick-start.md", skipped={"sudo apt": INSTALLED}),
+    "systems": Page(
+        "docs/applications/systems-tutorial.md",
+        typed_as={"go build": 'cd "$CLONE"/examples/systems/tickets && {}'},
+        downloads=True,
+    ),
     "applications": Page("docs/applications/tutorial.md", downloads=True),
     "services": Page(
         "docs/applications/services.md",
-        skipped={"sudo apt install": "`./dev ecosystem` installs these packages"},
+        skipped={"sudo apt install": INSTALLED},
         typed_as={
             "mvn -q package": in_service("spring-postgres"),
             "shop.py": in_service("outbox"),

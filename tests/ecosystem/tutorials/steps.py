@@ -19,6 +19,10 @@ class Step:
     command: str
     shown: list = field(default_factory=list)
 
+    def verdict(self):
+        """Returns the first line of a result, if the page shows one."""
+        return [line for line in self.shown if not line.startswith("Using ")][:1]
+
     def mentions(self, text):
         return any(text in line for line in (self.command, *self.shown))
 
