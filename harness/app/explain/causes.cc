@@ -173,7 +173,10 @@ std::string sentence_of(const CauseRow& row, const Matcher& matcher, const Steps
     const auto end = std::ranges::find_if(run, [&](const Step& one) {
       return one.action == Action::ended && one.start == step->start;
     });
-    words["fate"] = end != run.end() ? end->text + " before " + given.missing
+    // After a write to another place, the sentence has to say which write is missing.
+    const std::string missing =
+        step->action == Action::stored ? "it had written it to " + given.output : given.missing;
+    words["fate"] = end != run.end() ? end->text + " before " + missing
                                      : fmt::format("never wrote {} to {}", given.it, given.output);
   }
   return replaced(std::string(row.text), words);

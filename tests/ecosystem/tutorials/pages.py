@@ -22,9 +22,13 @@ def in_service(name):
 
 COMPILES = "it compiles"
 INSTALLED = "`./dev ecosystem` installs these packages"
+OWN_SERVICE = "it needs the reader's own service"
 
 PAGES = {
-    "readme": Page("README.md", skipped={"./dev test": COMPILES}),
+    "readme": Page(
+        "README.md",
+        skipped={"./dev test": COMPILES, "billing.jar": OWN_SERVICE, "faultline app": OWN_SERVICE},
+    ),
     "quick-start": Page("docs/applications/quick-start.md", skipped={"sudo apt": INSTALLED}),
     "systems": Page(
         "docs/applications/systems-tutorial.md",

@@ -240,6 +240,11 @@ TEST_CASE("table of causes: a lost queue comes before a publish without a confir
             .row->name == "transient-queue");
 }
 
+TEST_CASE("table of causes: a dual write names the output that lacks the record") {
+  CHECK_THAT(cause_in(Symptom::loss, "received+request stored ended").explanation.text,
+             Catch::Matchers::ContainsSubstring("before it had written it to "));
+}
+
 TEST_CASE("fixes: a library is named only if the program has it") {
   const Fix fix{{}, {}, "", "Wait[java|go: with flush()][python: with poll()]."};
   CHECK(text_of(fix, {}) == "Wait.");
