@@ -55,8 +55,9 @@ slow_test(servers_program applications/servers_program.py)
 program_test(failover_sample applications/failover_program.py -k in_its_wait -k has_no_effect)
 slow_test(failover_program applications/failover_program.py)
 
+program_test(app_readme applications/app_program.py -k of_the_readme)
 program_test(app_sample applications/app_program.py
-  -k of_the_readme -k seeds_repeat -k a_limit -k must_deliver -k gets_its_fix -k late_duplicate
+  -k seeds_repeat -k a_limit -k must_deliver -k gets_its_fix -k late_duplicate
   -k not_checked -k leave_the_run -k arrive_twice)
 slow_test(app_program applications/app_program.py App)
 slow_test(app_mistakes applications/app_program.py Mistakes)
@@ -78,8 +79,9 @@ slow_test(app_matrix applications/matrix_program.py)
 slow_test(app_shortcuts applications/shortcuts_program.py)
 program_test(timing_sample applications/timing_program.py Quick)
 slow_test(app_timing applications/timing_program.py Slow)
-program_test(generated_sample applications/generated_program.py kafka:4 nats:2)
-set_tests_properties(generated_sample PROPERTIES SKIP_RETURN_CODE 77)
+program_test(generated_sample applications/generated_program.py nats:2)
+program_test(generated_kafka applications/generated_program.py kafka:4)
+set_tests_properties(generated_sample generated_kafka PROPERTIES SKIP_RETURN_CODE 77)
 
 program_test(services_sample applications/services_program.py
   -k doubles_a_write -k dead_letter -k assertions -k half_close)
@@ -128,3 +130,8 @@ endforeach()
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
 set_tests_properties(demo fidelity known_bugs operations check_corpus
   PROPERTIES LABELS program PROCESSORS 2)
+
+# Each of these takes about a minute or more. CI runs them, with `./dev test --ci`.
+set_tests_properties(app_sample generated_kafka matrix_sample project_program services_sample
+  shortcuts_sample verdicts_program why_program wrappers_program
+  PROPERTIES LABELS "program;ci" COST 150)
