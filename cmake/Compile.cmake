@@ -9,7 +9,7 @@
 # With clang each kind has a precompiled header in cmake/precompiled/; g++ accepts one only if every
 # flag is the same. Only outside headers belong there: one of ours would be visible across the
 # arrows that Component.cmake keeps. A source still includes what it uses: `./dev lint --includes`
-# compiles each one without the precompiled headers.
+# compiles each one without these headers.
 set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
 set(FAULTLINE_cold_OPTIONS -O0)
 set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)

@@ -1,14 +1,23 @@
 """Compiles each of our own sources separately, without generating code, to check that it includes
 what it uses. A build with FAULTLINE_UNITY would not notice a missing include, because another
-source may provide it. This also gives the warnings that such a build leaves out."""
+source may provide it. This also gives the warnings that such a build leaves out.
+
+Most of the time goes into headers, so similar sources share a precompiled header. It has only what
+each of them includes anyway, and so hides no missing include."""
 
 import argparse
 import dataclasses
+import functools
 import pathlib
+import re
 import subprocess
 import sys
+import tempfile
+import threading
 
 import source_check
+
+SHARERS_MIN = 3
 
 
 def alone(unit):
@@ -24,9 +33,81 @@ def alone(unit):
     ]
 
 
-def check(unit):
+def includes_of(file):
+    """Returns those above the first condition, each with its quotes or brackets."""
+    return re.findall(r"^#include (\S+)", file.read_text().split("\n#if")[0], re.M)
+
+
+def with_inner(includes):
+    return frozenset(includes).union(*map(inner_includes, includes))
+
+
+@functools.cache
+def inner_includes(include):
+    """Returns all that a header of ours includes, also through others."""
+    files = [source_check.ROOT / root / include.strip('"') for root in (".", "lib")]
+    return with_inner([one for file in files if file.exists() for one in includes_of(file)])
+
+
+def shareable(source):
+    """A source also tests its own header, which must not see what only the source includes."""
+    includes = includes_of(source)
+    if includes and source.with_suffix(".h").exists():
+        return inner_includes(includes[0])
+    return with_inner(includes)
+
+
+def groups_of(sources):
+    """Yields sources with the headers that they share, first those for which it saves most."""
+    left = {source: shareable(source) for source in sources}
+    while True:
+        groups = []
+        for header in sorted(frozenset().union(*left.values())):
+            users = [source for source, headers in left.items() if header in headers]
+            if len(users) >= SHARERS_MIN:
+                groups.append((users, frozenset.intersection(*map(left.get, users))))
+        if not groups:
+            return
+        users, shared = max(groups, key=lambda one: (len(one[0]) - 1) * len(one[1]) ** 2)
+        yield users, shared
+        left = {source: headers for source, headers in left.items() if source not in users}
+
+
+class SharedHeader:
+    """It is compiled for its first user, and removed with the last reference to it."""
+
+    def __init__(self, includes):
+        self.includes = sorted(includes)
+        self.lock = threading.Lock()
+        self.folder = None
+        self.options = []
+
+    def options_for(self, command):
+        with self.lock:
+            if not self.folder:
+                self.folder = tempfile.TemporaryDirectory()
+                header = pathlib.Path(self.folder.name) / "shared.hpp"
+                header.write_text("".join(f"#include {one}\n" for one in self.includes))
+                words = [*command, "-fpch-instantiate-templates", header, "-o", f"{header}.pch"]
+                # After an error each source goes without it, and shows the error itself.
+                if subprocess.run(words, capture_output=True, check=False).returncode == 0:
+                    self.options = ["-include-pch", f"{header}.pch"]
+        return self.options
+
+
+def shared_headers(units):
+    headers = {}
+    for unit in units:
+        for sources, includes in groups_of(unit.sources):
+            headers |= dict.fromkeys(sources, SharedHeader(includes))
+    return headers
+
+
+def check(headers, unit):
+    header = headers.pop(unit.file, None)
+    options = header.options_for(unit.command) if header else []
     run = subprocess.run(
-        [*unit.command, "-Werror", "-fsyntax-only", str(unit.file)],
+        [*unit.command, *options, "-Werror", "-fsyntax-only", str(unit.file)],
         cwd=unit.directory,
         capture_output=True,
         text=True,
@@ -42,15 +123,15 @@ def main():
     )
     parser.add_argument("--jobs", type=int, default=2)
     options = parser.parse_args()
-    units = [
-        single for unit in source_check.units(options.build.resolve()) for single in alone(unit)
-    ]
+    together = list(source_check.units(options.build.resolve()))
+    units = [single for unit in together for single in alone(unit)]
     version = (
         subprocess.run([units[0].command[0], "--version"], check=True, capture_output=True).stdout
         if units
         else b""
     )
-    return 0 if source_check.check_all("alone", units, version, check, options.jobs) else 1
+    check_one = functools.partial(check, shared_headers(together))
+    return 0 if source_check.check_all("alone", units, version, check_one, options.jobs) else 1
 
 
 if __name__ == "__main__":
