@@ -13,6 +13,7 @@
 #include "harness/app/explain/settings.h"
 #include "harness/app/explain/thread_dump.h"
 #include "harness/app/model/applications.h"
+#include "harness/app/plan/planned_run.h"
 #include "harness/app/prepare.h"
 #include "harness/app/records/text.h"
 #include "harness/campaign/project_files.h"

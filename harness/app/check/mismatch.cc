@@ -174,14 +174,13 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
   const bool confirms = !program.confirms.empty();
   const std::vector<OutputRecord> confirmed =
       confirms ? confirmed_records(trace, expectation) : std::vector<OutputRecord>();
-  const std::vector<OutputRecord>& required = confirms ? confirmed : expectation.records;
+  const std::vector<OutputRecord>& owed = confirms ? confirmed : expectation.records;
   checkers::OutputDifference records =
-      confirms
-          ? compare_confirmed(trace, expectation, required)
-          : compare_output({program.guarantee, program.ordered, required, required}, trace.output);
+      confirms ? compare_confirmed(trace, expectation, owed)
+               : compare_output({program.guarantee, program.ordered, owed, owed}, trace.output);
 
   std::vector<Mismatch> all;
-  for (const std::size_t index : records.lost) all.push_back({Kind::absent, required[index]});
+  for (const std::size_t index : records.lost) all.push_back({Kind::absent, owed[index]});
   const std::set<const OutputRecord*> replacements =
       find_replacements(all, trace, records.unexpected);
 
@@ -193,12 +192,12 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
         as_expected[static_cast<std::size_t>(one.written - trace.output.data())] = *one.expected;
     }
     records.reordered =
-        compare_output({program.guarantee, true, required, required}, as_expected).reordered;
+        compare_output({program.guarantee, true, owed, owed}, as_expected).reordered;
   }
 
   std::map<std::pair<std::string_view, std::string_view>, const OutputRecord*> last_of_key;
-  for (std::size_t index = 0; index < required.size() && !records.wrong_last.empty(); ++index)
-    last_of_key[{required[index].topic, required[index].key}] = &required[index];
+  for (std::size_t index = 0; index < owed.size() && !records.wrong_last.empty(); ++index)
+    last_of_key[{owed[index].topic, owed[index].key}] = &owed[index];
   for (const std::size_t index : records.wrong_last) {
     const OutputRecord& written = trace.output[index];
     const OutputRecord& expected = *last_of_key.at({written.topic, written.key});

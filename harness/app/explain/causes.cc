@@ -1,5 +1,6 @@
 #include "harness/app/explain/causes.h"
 
+#include <fmt/format.h>
 #include <re2/re2.h>
 #include <algorithm>
 #include "base/check.h"

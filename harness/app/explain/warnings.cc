@@ -91,7 +91,7 @@ std::string standstill_text(Duration length) {
 }
 
 std::string doubt_text(const Doubt& doubt) {
-  const auto& [kind, subject] = doubt;
+  const auto& [kind, about] = doubt;
   switch (kind) {
     case Excuse::failed_input:
       return "an input failed or became a dead letter, so the right values of other records are "
@@ -100,21 +100,21 @@ std::string doubt_text(const Doubt& doubt) {
       return fmt::format(
           "inputs failed or became dead letters, and more records than that are missing from {}. "
           "To tell whose they are, let each input and its records contain an id such as order-17",
-          IoChannel(subject).in_words());
+          IoChannel(about).in_words());
     case Excuse::undeclared_dead_letter:
       return fmt::format(
           "records went to '{}', which stays empty in the baseline. If it holds dead letters, name "
           "it with --dead-letter. Otherwise leave it out of --writes",
-          subject);
+          about);
     case Excuse::unset_time:
       return fmt::format(
           "{} has a time where the baseline has null. If that does not matter, pass --ignore {}",
-          subject, shell_quote(subject));
+          about, shell_quote(about));
     case Excuse::aborted_input:
       return "the program reads aborted records, so extra output could not be told from theirs";
     default: break;
   }
-  return subject + ". No program can avoid that";
+  return about + ". No program can avoid that";
 }
 
 }  // namespace faultline::harness

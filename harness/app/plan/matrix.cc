@@ -302,14 +302,15 @@ std::vector<MatrixRow> matrix_of(const FaultSetting& setting,
 }
 
 std::vector<PlannedRun> require_cells(std::span<const MatrixRow> rows, const FaultSetting& setting,
-                                      std::vector<PlannedRun>& required) {
+                                      std::vector<PlannedRun>& required_runs) {
   if (setting.is_thorough) {
-    for (const MatrixRow& row : rows) std::ranges::copy(row.runs, std::back_inserter(required));
+    for (const MatrixRow& row : rows)
+      std::ranges::copy(row.runs, std::back_inserter(required_runs));
     return {};
   }
 
   std::set<Cell> covered;
-  for (const PlannedRun& run : required) {
+  for (const PlannedRun& run : required_runs) {
     if (const std::optional<Cell> cell = expected_cell(run, setting.baseline))
       covered.insert(*cell);
   }
@@ -325,7 +326,7 @@ std::vector<PlannedRun> require_cells(std::span<const MatrixRow> rows, const Fau
     for (const PlannedRun& run : row.runs) {
       if (covered.contains(*run.cell)) met.insert(*run.category);
     }
-    if (row.needs_last_request) add_last_requests(row, setting.baseline, required, covered);
+    if (row.needs_last_request) add_last_requests(row, setting.baseline, required_runs, covered);
     // The busiest fetch has brought input, so its faults have not met a program that waits.
     const bool is_wait = row.phase == RowPhase::wait && !row.is_of_cluster;
 
@@ -340,7 +341,7 @@ std::vector<PlannedRun> require_cells(std::span<const MatrixRow> rows, const Fau
       // The start cannot be part of a batch, and its other requests still get a broken connection.
       if (is_telling && is_outage(*run.category) && row.phase == RowPhase::start_up)
         left[*run.category] = 0;
-      (is_telling ? required : others).push_back(run);
+      (is_telling ? required_runs : others).push_back(run);
     }
   }
   return others;

@@ -38,9 +38,9 @@ std::vector<PlannedRun> cells_of(const std::string& name, const RequestRow& row,
 /// Returns the cell that the run tests if its first fault hits this row. Requires: it has a fault.
 Cell cell_of(const PlannedRun& run, std::string row);
 
-/// Adds the runs of the most telling cells that `required` lacks, or of all in a thorough search.
-/// Returns: the runs of the other such cells.
+/// Adds the runs of the most telling cells that `required_runs` lacks, or of all in a thorough
+/// search. Returns: the runs of the other such cells.
 std::vector<PlannedRun> require_cells(std::span<const MatrixRow> rows, const FaultSetting& setting,
-                                      std::vector<PlannedRun>& required);
+                                      std::vector<PlannedRun>& required_runs);
 
 }  // namespace faultline::harness

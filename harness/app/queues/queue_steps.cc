@@ -1,5 +1,7 @@
 // What a QueueLog says about a record, a stall and an empty baseline (trace/server_log.h).
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include "harness/app/queues/queue_log.h"
 #include "harness/faults/words.h"
@@ -272,8 +274,8 @@ void QueueLog::add_use(const AppTrace& trace, ChannelUse& use) const {
     if (event.style == QueueStyle::script) {
       use.script_keys.insert(prefix + name);
     } else if (rules.names_of != nullptr && event.style == QueueStyle::broker) {
-      for (const std::string& subject : rules.names_of(*this, event))
-        use.inputs.insert(prefix + subject);
+      for (const std::string& source : rules.names_of(*this, event))
+        use.inputs.insert(prefix + source);
     } else if (one_line(name, SIZE_MAX) == name) {
       use.inputs.insert(prefix + name);
     }

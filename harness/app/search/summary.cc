@@ -51,8 +51,8 @@ void KindResult::add(const KindResult& other) {
   for (const auto& [warning, count] : other.warnings) warnings[warning] += count;
 }
 
-SearchSummary::SearchSummary(const FaultPlan& plan, std::uint64_t required)
-    : plan_(plan), required_(required) {
+SearchSummary::SearchSummary(const FaultPlan& plan, std::uint64_t required_runs)
+    : plan_(plan), required_(required_runs) {
   search_.rare_left = plan.rare;
   for (const CategoryInfo& kind : fault_categories()) {
     const auto count_in = [&](std::span<const PlannedRun> runs) {
@@ -70,7 +70,7 @@ SearchSummary::SearchSummary(const FaultPlan& plan, std::uint64_t required)
                               is_planned,
                               count_in(std::span(plan_.runs).first(plan_.required))};
   }
-  rows_.at(FaultCategory::pairs).required += required - plan.required;
+  rows_.at(FaultCategory::pairs).required += required_runs - plan.required;
 }
 
 KindResult& SearchSummary::row_of(const PlannedRun& run) {

@@ -100,9 +100,9 @@ struct AppSearch {
 
 class SearchSummary {
  public:
-  /// The first `required` runs are those of the plan, and then pairs at provoked requests.
+  /// The first `required_runs` are those of the plan, and then pairs at provoked requests.
   /// Requires: `plan` outlives this object.
-  SearchSummary(const FaultPlan& plan, std::uint64_t required);
+  SearchSummary(const FaultPlan& plan, std::uint64_t required_runs);
 
   /// Adds a planned run, in the order of the numbers. `results` are its own and those of its
   /// sequels. `failure_of` is asked only for a failed run.

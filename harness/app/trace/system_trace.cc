@@ -46,15 +46,15 @@ bool SystemTrace::has_confirmed_request() const {
 
 std::set<std::string> SystemTrace::unserved_since(std::size_t first) const {
   std::set<std::string> served;
-  std::set<std::string> unserved;
+  std::set<std::string> shapes;
   for (const ClientRequest& one : requests | std::views::drop(first)) {
     if (one.outcome != ClientRequest::Outcome::open && one.http_status != 429)
       served.insert(shape_of(one.text, false));
   }
   for (const ClientRequest& one : requests | std::views::drop(first)) {
-    if (!served.contains(shape_of(one.text, false))) unserved.insert(shape_of(one.text, false));
+    if (!served.contains(shape_of(one.text, false))) shapes.insert(shape_of(one.text, false));
   }
-  return unserved;
+  return shapes;
 }
 
 bool SystemTrace::has_violation() const {

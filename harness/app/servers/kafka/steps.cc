@@ -1,5 +1,7 @@
 // The steps that a program's requests to the brokers show (trace/server_log.h).
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include "harness/app/servers/kafka/exchanges.h"
 #include "harness/app/servers/kafka/library_errors.h"

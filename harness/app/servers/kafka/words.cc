@@ -1,6 +1,10 @@
 // Puts a program's requests to the brokers into words, for reports, warnings and hints.
 
 #include "harness/faults/words.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "harness/app/check/verdict.h"
 #include "harness/app/servers/kafka/exchanges.h"
 #include "harness/app/servers/kafka/fixes.h"

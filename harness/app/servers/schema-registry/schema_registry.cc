@@ -42,14 +42,14 @@ bool SchemaRegistry::Schema::operator==(const Schema& other) const {
          normalized(text) == normalized(other.text);
 }
 
-std::size_t SchemaRegistry::add(const std::string& subject, const std::string& type,
+std::size_t SchemaRegistry::add(const std::string& subject_name, const std::string& type,
                                 const std::string& text, const std::string& references) {
   const Schema schema{type, text, references};
   const auto index =
       static_cast<std::size_t>(std::ranges::find(schemas_, schema) - schemas_.begin());
   if (index == schemas_.size()) schemas_.push_back(schema);
 
-  std::vector<std::size_t>& versions = subjects_[subject];
+  std::vector<std::size_t>& versions = subjects_[subject_name];
   if (std::ranges::count(versions, index) == 0) versions.push_back(index);
   return static_cast<std::size_t>(std::ranges::find(versions, index) - versions.begin()) + 1;
 }
@@ -71,10 +71,10 @@ HttpMessage SchemaRegistry::get(std::span<const std::string> path) const {
 
   if (path.size() == 3 && path[0] == "schemas" && path[1] == "ids") {
     const std::size_t index = integer_value<std::size_t>(path[2]).value_or(0) - 1;
-    for (const auto& [subject, versions] : subjects_) {
+    for (const auto& [subject_name, versions] : subjects_) {
       const auto found = std::ranges::find(versions, index);
       if (found != versions.end())
-        return version_of(subject, static_cast<std::size_t>(found - versions.begin()) + 1);
+        return version_of(subject_name, static_cast<std::size_t>(found - versions.begin()) + 1);
     }
     return registry_error(
         40403, "Schema " + path[2] +
@@ -85,7 +85,7 @@ HttpMessage SchemaRegistry::get(std::span<const std::string> path) const {
 
   JsonValue list = JsonValue::array();
   if (path.size() == 1) {
-    for (const auto& [subject, versions] : subjects_) list.push_back(subject);
+    for (const auto& [subject_name, versions] : subjects_) list.push_back(subject_name);
     return registry_response(list);
   }
 
@@ -99,7 +99,7 @@ HttpMessage SchemaRegistry::get(std::span<const std::string> path) const {
   return version_of(path[1], is_latest ? latest : integer_value<std::size_t>(path[3]).value_or(0));
 }
 
-HttpMessage SchemaRegistry::post(const std::string& subject, const std::string& body,
+HttpMessage SchemaRegistry::post(const std::string& subject_name, const std::string& body,
                                  bool registers) {
   JsonValue json = parse_json(body);
   if (!json.is_object() || !json["schema"].is_string())
@@ -109,23 +109,23 @@ HttpMessage SchemaRegistry::post(const std::string& subject, const std::string& 
                       plain_text_of(json["schema"]),
                       json["references"].is_array() ? plain_text_of(json["references"]) : "[]"};
   if (registers)
-    return version_of(subject, add(subject, schema.type, schema.text, schema.references));
-  if (!subjects_.contains(subject))
-    return registry_error(40401, "Subject '" + subject + "' not found.");
+    return version_of(subject_name, add(subject_name, schema.type, schema.text, schema.references));
+  if (!subjects_.contains(subject_name))
+    return registry_error(40401, "Subject '" + subject_name + "' not found.");
 
-  const std::vector<std::size_t>& versions = subjects_.at(subject);
+  const std::vector<std::size_t>& versions = subjects_.at(subject_name);
   for (std::size_t version = 1; version <= versions.size(); ++version) {
-    if (schemas_[versions[version - 1]] == schema) return version_of(subject, version);
+    if (schemas_[versions[version - 1]] == schema) return version_of(subject_name, version);
   }
   return registry_error(40403, "Schema not found");
 }
 
-HttpMessage SchemaRegistry::version_of(const std::string& subject, std::size_t version) const {
-  const std::vector<std::size_t>& versions = subjects_.at(subject);
+HttpMessage SchemaRegistry::version_of(const std::string& subject_name, std::size_t version) const {
+  const std::vector<std::size_t>& versions = subjects_.at(subject_name);
   if (version == 0 || version > versions.size()) return registry_error(40402, "Version not found.");
 
   const Schema& schema = schemas_[versions[version - 1]];
-  return registry_response({{"subject", subject},
+  return registry_response({{"subject", subject_name},
                             {"version", version},
                             {"id", versions[version - 1] + 1},
                             {"schemaType", schema.type},

@@ -21,7 +21,7 @@ class SchemaRegistry final : public BuiltInServer {
 
   /// `type` is AVRO, PROTOBUF or JSON. `references` is a JSON array. Returns: the schema's version
   /// in the subject.
-  std::size_t add(const std::string& subject, const std::string& type, const std::string& text,
+  std::size_t add(const std::string& subject_name, const std::string& type, const std::string& text,
                   const std::string& references = "[]");
 
  private:
@@ -34,8 +34,8 @@ class SchemaRegistry final : public BuiltInServer {
   };
 
   HttpMessage get(std::span<const std::string> path) const;
-  HttpMessage post(const std::string& subject, const std::string& body, bool registers);
-  HttpMessage version_of(const std::string& subject, std::size_t version) const;
+  HttpMessage post(const std::string& subject_name, const std::string& body, bool registers);
+  HttpMessage version_of(const std::string& subject_name, std::size_t version) const;
 
   std::vector<Schema> schemas_;  // The id is the index plus 1.
   /// For each subject, the schema index of each version.

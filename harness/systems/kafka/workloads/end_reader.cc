@@ -6,6 +6,7 @@
 
 #include "broker/client/cluster.h"
 #include "broker/client/consumer/fetched.h"
+#include "broker/client/offsets.h"
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/messages/list_offsets.h"
 #include "runtime/sync.h"
