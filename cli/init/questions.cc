@@ -15,6 +15,7 @@ struct Question {
   std::string_view option;
   std::string_view text;
   std::function<void(const std::string& answer)> take;
+  bool takes_several = false;
 };
 
 std::vector<Question> questions_about(harness::WatchResult::Lack lack, InitOptions& options) {
@@ -37,7 +38,7 @@ std::vector<Question> questions_about(harness::WatchResult::Lack lack, InitOptio
       [&](const std::string& answer) { options.sample = answer; }};
   const Question writes{
       "--writes", "its output: a topic, postgres:select * from TABLE, or - for what it prints",
-      into(options.writes)};
+      into(options.writes), true};
   const Question invariant{"--check",
                            "SERVER:QUERY or sh:COMMAND, whose rows or lines are violations",
                            into(options.checks)};
@@ -77,6 +78,11 @@ bool ask_for(harness::WatchResult::Lack lack, InitOptions& options) {
             : answer_to(fmt::format("Enter {}, or nothing to skip this:\n", question.text));
     if (answer.empty()) continue;
     question.take(answer);
+    while (question.takes_several) {
+      const std::string further = answer_to("Enter another one, or nothing if that is all:\n");
+      if (further.empty()) break;
+      question.take(further);
+    }
     return true;
   }
 

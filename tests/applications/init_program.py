@@ -90,15 +90,18 @@ class Slow(WithInit):
         text, _ = self.watch(6, "spins", "--sample", PAID, "--run-time", "5s")
         self.assertIn("--run-time", text)
 
-    def test_a_terminal_gets_a_question(self):
+    def answer(self, mode, lines):
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
-        os.write(keyboard, PAID.encode() + b"\n\n\n\n")
-        command = [PROGRAM, "init", "--", PYTHON, WORKER, "picky"]
+        os.write(keyboard, lines.encode() + b"\n\n\n\n")
+        command = [PROGRAM, "init", "--", PYTHON, WORKER, mode]
         streams = {"stdin": terminal, "stderr": terminal, "stdout": subprocess.DEVNULL}
         subprocess.run(command, cwd=self.folder, check=True, timeout=300, **streams)
-        self.assertIn("paid", self.written()["input_template"])
+        return self.written()
+
+    def test_a_terminal_gets_a_question(self):
+        self.assertIn("paid", self.answer("picky", PAID)["input_template"])
 
     def test_the_id_goes_into_the_member_by_which_the_program_deduplicates(self):
         _, test = self.watch(0, "once", "--sample", '{"ticket": "t-17", "user_id": "a"}')
@@ -114,8 +117,30 @@ class Slow(WithInit):
         self.assertIn("not checked  redis:keys seen:*", text)
         self.assertEqual(self.watch(0, "marks")[1]["writes"], ["redis:hgetall totals"])
 
+    def test_a_key_that_may_be_a_result_is_asked_for(self):
+        self.assertIn("'redis:keys order:*' is a result or a cache", self.watch(6, "stores")[0])
+        (self.folder / "faultline.toml").unlink()
+        both = ["invoices", "redis:keys order:*"]
+        self.assertEqual(self.answer("stores", "\n".join(both))["writes"], both)
+        for mode in ("expires", "looks-up"):
+            self.assertEqual(self.watch(0, mode)[1]["writes"], ["invoices"])
+
+    def test_an_option_names_a_server_that_is_yet_to_be_found(self):
+        self.watch(0, "stores", "--writes", "redis:keys order:*")
+        self.watch(0, "stores", "--check", "redis:keys wrong:*")
+        self.assertIn("no server 'reddis'", self.watch(6, "stores", "--writes", "reddis:keys *")[0])
+
     def test_an_output_that_is_overwritten_is_no_result(self):
         self.assertEqual(self.watch(0, "status")[1]["writes"], ["invoices"])
+
+    def test_a_record_without_the_key_gives_way_to_the_next(self):
+        self.write("orders.json", '{"user_id": "a"}')
+        self.assertIn("id", json.loads(self.watch(0, "by-id")[1]["input_template"]))
+
+    def test_a_check_decides_after_messages_that_have_an_effect(self):
+        options = "--reads", "orders", "--check", "sh:true"
+        self.watch(6, "picky", *options)
+        self.watch(0, "relay", *options)
 
     def test_the_configuration_stays_out_of_the_file(self):
         url = "http://localhost:7000/hooks/xkqhunterwmz8h3jd7rtq1o"

@@ -9,6 +9,10 @@ namespace {
 
 using Outputs = std::set<std::string>;
 
+bool is_key_per_input(const std::string& output) {
+  return IoChannel(output).text.starts_with("keys ");
+}
+
 Result<Observation> run_with_outputs(WatchedRuns& runs, const Outputs& outputs,
                                      std::int64_t records) {
   return runs.run(records, "reading what it writes", [&](Draft& draft) {
@@ -26,6 +30,15 @@ bool InputAttempt::is_accepted() const {
          std::ranges::none_of(seen.outputs, is_named_like_dead_letters);
 }
 
+std::set<std::string> InputAttempt::unclear_outputs() const {
+  Outputs unclear = seen.outputs;
+  std::erase_if(unclear, [this](const std::string& one) {
+    return !is_key_per_input(one) || !may_be_result(one) || proven.contains(one) ||
+           seen.auxiliary_outputs.contains(one);
+  });
+  return unclear;
+}
+
 Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Stated& stated,
                        WatchedRuns& runs) {
   const Observation& seen = attempt.seen;
@@ -38,15 +51,14 @@ Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Sta
       has_stated_outputs ? seen.stored_outputs : seen.outputs,
       std::inserter(attempt.proven, attempt.proven.end()),
       [&](const std::string& one) { return has_stated_outputs || may_be_result(one); });
-  // Beside another output, a key for each input is a cache, a lock or a mark against duplicates.
-  const auto is_key = [](const std::string& one) {
-    return IoChannel(one).text.starts_with("keys ");
-  };
-  const bool has_only_keys = !has_stated_outputs && std::ranges::all_of(attempt.proven, is_key);
-  if (!has_stated_outputs && !has_only_keys) std::erase_if(attempt.proven, is_key);
+  // Beside another output, a key for each input may be a cache: see unclear_outputs().
+  const bool has_only_keys =
+      !has_stated_outputs && std::ranges::all_of(attempt.proven, is_key_per_input);
+  if (!has_stated_outputs && !has_only_keys) std::erase_if(attempt.proven, is_key_per_input);
   if (!attempt.proven.empty()) attempt.evidence = "The ids of its input reached the output.";
   // A health check or a page for logging in accepts any request.
-  const bool has_effect = !stated.inputs.empty() || !seen.outputs.empty() ||
+  const bool has_effect = (!stated.inputs.empty() && !seen.responses.empty()) ||
+                          !seen.outputs.empty() ||
                           !std::ranges::includes(idle.other_outputs, seen.other_outputs);
   if (seen.has_checked && has_effect && attempt.is_accepted())
     attempt.evidence = "The checks ran after a successful request.";

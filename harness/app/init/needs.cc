@@ -19,6 +19,16 @@ bool is_host_name(const std::string& name) {
   return RE2::FullMatch(name, R"([A-Za-z][\w-]*(\.[\w-]+)*)");
 }
 
+/// Returns whether the output or the check is for a server that the draft does not have so far.
+bool lacks_server(const Draft& draft, const std::string& item) {
+  const IoChannel channel(item);
+  return channel.kind == IoChannel::Kind::server &&
+         std::ranges::none_of(draft.active("with"), [&](const std::string& word) {
+           const Result<Program> server = preset_for(word);
+           return !server || server->name == channel.prefix;  // A FILE.toml may have any name.
+         });
+}
+
 }  // namespace
 
 Draft NeedSupplier::for_watching(Draft draft) const {
@@ -26,6 +36,12 @@ Draft NeedSupplier::for_watching(Draft draft) const {
   // address has brokers, although it names no topic yet.
   draft.add("broker_addresses", {to_string(cluster().usual_addresses().front())});
   for (const std::string& host : unknown_hosts_) draft.add("broker_addresses", {host + ":1"});
+
+  // The user may name a server that an earlier `init` has found, and that this one has yet to find.
+  std::erase_if(draft.lists["writes"],
+                [this](const DraftLine& line) { return lacks_server(draft_, line.value); });
+  std::erase_if(draft.checks,
+                [this](const auto& check) { return lacks_server(draft_, check.second.value); });
 
   bool runs_sql = false;
   // A test sees the queues of a server that also has statements only if it names one.
@@ -210,6 +226,19 @@ bool NeedSupplier::supply_step(const std::string& step) {
     return true;
   }
   return draft_.add("setup", line);
+}
+
+void NeedSupplier::note_unknown_servers() {
+  std::vector<std::string> items = draft_.active("writes");
+  for (const auto& [name, query] : draft_.checks) {
+    if (query.is_active) items.push_back(query.value);
+  }
+  for (const std::string& item : items) {
+    if (lacks_server(draft_, item))
+      draft_.notes.push_back(fmt::format(
+          "The program has tried no server '{}'. Correct that name, or add the server with --with.",
+          IoChannel(item).prefix));
+  }
 }
 
 void NeedSupplier::drop_unused() {

@@ -21,6 +21,8 @@ class NeedSupplier {
   bool supply(const Observation& seen, bool has_input);
   /// Comments out the servers that were only a guess, and that no run has used.
   void drop_unused();
+  /// Adds a note for each output and check whose server no run has shown.
+  void note_unknown_servers();
   /// Says which server the program has tried that is not installed, or is empty.
   const std::string& missing_server() const { return missing_server_; }
 

@@ -71,13 +71,28 @@ class ProgramWatcher {
 
   WatchResult watch() {
     const Result<> searched = search();
-    write_best();
-    if (!searched) return failure(searched.error(), Lack::start);
-    needs_.drop_unused();
-    return best_ && !best_->evidence.empty() ? prove() : lack();
+    const Draft unproven = draft_;
+    WatchResult first = conclude(searched);
+    if (!are_all_outputs_overwritten_ || !stated_.samples.empty()) return first;
+
+    // The record may lack the member that the program uses as its key, so the next one gets a turn.
+    Draft first_draft = std::exchange(draft_, unproven);
+    const InputCandidate input = std::exchange(best_, {})->input;
+    WatchResult second = conclude(try_inputs({input}));
+    if (second.lack == Lack::nothing || second.lack == Lack::interrupted) return second;
+    draft_ = std::move(first_draft);
+    return first;
   }
 
  private:
+  WatchResult conclude(const Result<>& searched) {
+    write_best();
+    if (!searched) return failure(searched.error(), Lack::start);
+    needs_.drop_unused();
+    needs_.note_unknown_servers();
+    return best_ && !best_->evidence.empty() ? prove() : lack();
+  }
+
   static WatchResult failure(const Error& error, Lack lack) {
     if (error == Errc::cancelled) return {Lack::interrupted, "It was interrupted."};
     return {lack,
@@ -230,7 +245,9 @@ class ProgramWatcher {
   /// An output that gets only the records which the program cannot use takes its dead letters.
   Result<> look_for_dead_letters() {
     const Observation& usual = best_->seen;
-    if (best_->is_aggregate || !best_->input.enqueue.empty() || !usual.responses.empty()) return {};
+    if (best_->is_aggregate || !best_->input.enqueue.empty() || !usual.responses.empty() ||
+        !draft_.checks.empty())
+      return {};
     use_input(best_->input, best_->sample);
     const Result<Observation> seen = runs_.run(
         watched_records, "with records that it cannot use",
@@ -271,6 +288,11 @@ class ProgramWatcher {
   WatchResult prove() {
     if (draft_.active("writes").empty() && draft_.checks.empty())
       return {Lack::check, "The services start and take input, but a system needs a check."};
+    if (const auto unclear = best_->unclear_outputs();
+        !unclear.empty() && stated_.outputs.empty() && draft_.checks.empty())
+      return {Lack::output,
+              fmt::format("No run shows whether '{}' is a result or a cache. Name all results.",
+                          fmt::join(unclear, "' or '"))};
     const Result<std::optional<Observation>> seen = runner_.prove(draft_);
     if (!seen) return failure(seen.error(), Lack::baseline);
 
@@ -286,6 +308,7 @@ class ProgramWatcher {
     if (!*seen || !needs_ids || !stated_.outputs.empty() || !drop_overwritten(**seen))
       return {Lack::nothing, best_->evidence};
     if (!draft_.active("writes").empty()) return prove();
+    are_all_outputs_overwritten_ = true;
     return {Lack::output, "Later input overwrites what the program has written for earlier input."};
   }
 
@@ -336,6 +359,7 @@ class ProgramWatcher {
   std::set<std::string> tried_;
   std::set<std::string> other_inputs_;
   std::optional<InputAttempt> best_;
+  bool are_all_outputs_overwritten_ = false;
 };
 
 }  // namespace

@@ -89,7 +89,14 @@ def consume():
             tell_redis("HINCRBY", "totals", "all", "1")
         if MODE == "status":
             tell_redis("HSET", "status", "last", str(order.get("id")))
-        if MODE in ("caches", "status"):
+        if MODE == "by-id":
+            tell_redis("HSET", "orders", str(order.get("id")), json.dumps(order))
+        if MODE == "looks-up":
+            tell_redis("GET", f"order:{order.get('id')}")
+        if MODE in ("stores", "expires", "looks-up"):
+            expiry = ("EX", "9000") if MODE == "expires" else ()
+            tell_redis("SET", f"order:{order.get('id')}", "paid " * 200, *expiry)
+        if MODE in ("caches", "status", "stores", "expires", "looks-up"):
             send("invoices", order)
         if MODE == "webhook":
             urllib.request.urlopen(configuration["url"], record.value())
