@@ -174,13 +174,16 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
   const bool confirms = !program.confirms.empty();
   const std::vector<OutputRecord> confirmed =
       confirms ? confirmed_records(trace, expectation) : std::vector<OutputRecord>();
-  const std::vector<OutputRecord>& owed = confirms ? confirmed : expectation.records;
+  const std::vector<OutputRecord>& required_records = confirms ? confirmed : expectation.records;
   checkers::OutputDifference records =
-      confirms ? compare_confirmed(trace, expectation, owed)
-               : compare_output({program.guarantee, program.ordered, owed, owed}, trace.output);
+      confirms
+          ? compare_confirmed(trace, expectation, required_records)
+          : compare_output({program.guarantee, program.ordered, required_records, required_records},
+                           trace.output);
 
   std::vector<Mismatch> all;
-  for (const std::size_t index : records.lost) all.push_back({Kind::absent, owed[index]});
+  for (const std::size_t index : records.lost)
+    all.push_back({Kind::absent, required_records[index]});
   const std::set<const OutputRecord*> replacements =
       find_replacements(all, trace, records.unexpected);
 
@@ -192,12 +195,15 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
         as_expected[static_cast<std::size_t>(one.written - trace.output.data())] = *one.expected;
     }
     records.reordered =
-        compare_output({program.guarantee, true, owed, owed}, as_expected).reordered;
+        compare_output({program.guarantee, true, required_records, required_records}, as_expected)
+            .reordered;
   }
 
   std::map<std::pair<std::string_view, std::string_view>, const OutputRecord*> last_of_key;
-  for (std::size_t index = 0; index < owed.size() && !records.wrong_last.empty(); ++index)
-    last_of_key[{owed[index].topic, owed[index].key}] = &owed[index];
+  for (std::size_t index = 0; index < required_records.size() && !records.wrong_last.empty();
+       ++index)
+    last_of_key[{required_records[index].topic, required_records[index].key}] =
+        &required_records[index];
   for (const std::size_t index : records.wrong_last) {
     const OutputRecord& written = trace.output[index];
     const OutputRecord& expected = *last_of_key.at({written.topic, written.key});
