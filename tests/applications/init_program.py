@@ -133,7 +133,8 @@ class Slow(WithInit):
     def test_an_output_that_is_overwritten_is_no_result(self):
         self.assertEqual(self.watch(0, "status")[1]["writes"], ["invoices"])
 
-    def test_a_record_without_the_key_gives_way_to_the_next(self):
+    def test_records_without_the_key_of_the_program_are_passed_over(self):
+        self.write("old-orders.json", '{"shop_id": "a"}')
         self.write("orders.json", '{"user_id": "a"}')
         self.assertIn("id", json.loads(self.watch(0, "by-id")[1]["input_template"]))
 

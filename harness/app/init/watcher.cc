@@ -73,13 +73,15 @@ class ProgramWatcher {
     const Result<> searched = search();
     const Draft unproven = draft_;
     WatchResult first = conclude(searched);
-    if (!are_all_outputs_overwritten_ || !stated_.samples.empty()) return first;
+    Draft first_draft = draft_;
 
-    // The record may lack the member that the program uses as its key, so the next one gets a turn.
-    Draft first_draft = std::exchange(draft_, unproven);
-    const InputCandidate input = std::exchange(best_, {})->input;
-    WatchResult second = conclude(try_inputs({input}));
-    if (second.lack == Lack::nothing || second.lack == Lack::interrupted) return second;
+    // The record may lack the member that the program uses as its key. None is tried twice.
+    while (std::exchange(are_all_outputs_overwritten_, false) && stated_.samples.empty()) {
+      draft_ = unproven;
+      const InputCandidate input = std::exchange(best_, {})->input;
+      WatchResult next = conclude(try_inputs({input}));
+      if (next.lack == Lack::nothing || next.lack == Lack::interrupted) return next;
+    }
     draft_ = std::move(first_draft);
     return first;
   }
