@@ -466,7 +466,9 @@ class Production(InFolder):
         chosen, _ = plan("--idempotent", "--skip-faults", "outage,pause")
         self.assertEqual(set(chosen) ^ set(usual), {"repeat", "outage", "pause"})
         thorough, left = plan("--thorough")
-        self.assertEqual((sum(thorough.values()), left), (sum(usual.values()) + rare, 0))
+        self.assertEqual(left, 0)
+        # Beside the rare runs, it requires the other cells of the matrix.
+        self.assertGreater(sum(thorough.values()), sum(usual.values()) + rare)
         self.assertGreater(thorough["bad-record"], usual["bad-record"])
 
     def test_like_kafka_3_offers_the_versions_of_that_release(self):

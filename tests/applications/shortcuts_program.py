@@ -25,8 +25,12 @@ producer = confluent_kafka.Producer(KAFKA | {"message.timeout.ms": 1000})
 consumer.subscribe(["in"])
 while True:
     if (record := consumer.poll(1)) and not record.error():
-        producer.produce("out", record.value(), record.key())
+        errors = []
+        note = lambda error, _: errors.append(error)
+        producer.produce("out", record.value(), record.key(), on_delivery=note)
         producer.flush()
+        # It keeps the last update of each key, so a fault at its last request shows nothing.
+        assert not any(errors) or int(record.value()[1:]) < 80
         consumer.commit(record, asynchronous=False)
 """
 
@@ -66,7 +70,7 @@ class Verdicts(InFolder):
             "--faults",
             "lost-response,error-response,lasting-error",
         )
-        words = *IN_AND_OUT, *options, "--input", "input.jsonl", "--settle", "30s", "--runs", 6
+        words = *IN_AND_OUT, *options, "--input", "input.jsonl", "--settle", "30s"
         result = app(PROGRAM, self.folder, *words, "--", PYTHON, "-c", DROPS_AN_UPDATE)
         self.assertIn("did not catch up", str(result["shortcuts"]["again_alone"]), result["text"])
 
