@@ -459,16 +459,20 @@ class Production(InFolder):
             command = ("--runs", 1, "--", PYTHON, PRODUCTION, "fixed")
             result = self.app(6, *self.TO_TOPIC, *options, *command)
             required = {kind: row["required"] for kind, row in result["faults"].items()}
-            return required, result["rare_runs_left"]
+            cells = [cell["fault"] for row in result["matrix"]["rows"] for cell in row["cells"]]
+            return required, result["rare_runs_left"], cells
 
-        usual, rare = plan()
+        usual, rare, _ = plan()
         self.assertNotIn("repeat", usual)
-        chosen, _ = plan("--idempotent", "--skip-faults", "outage,pause")
+        chosen, _, _ = plan("--idempotent", "--skip-faults", "outage,pause")
         self.assertEqual(set(chosen) ^ set(usual), {"repeat", "outage", "pause"})
-        thorough, left = plan("--thorough")
+        thorough, left, cells = plan("--thorough")
         self.assertEqual(left, 0)
         # Beside the rare runs, it requires the other cells of the matrix.
         self.assertGreater(sum(thorough.values()), sum(usual.values()) + rare)
+        self.assertTrue(cells)
+        for kind, runs in thorough.items():
+            self.assertGreaterEqual(runs, max(usual.get(kind, 0), cells.count(kind)), kind)
         self.assertGreater(thorough["bad-record"], usual["bad-record"])
 
     def test_like_kafka_3_offers_the_versions_of_that_release(self):
