@@ -81,7 +81,7 @@ program_test(timing_sample applications/timing_program.py Quick)
 slow_test(app_timing applications/timing_program.py Slow)
 program_test(generated_sample applications/generated_program.py nats:2)
 program_test(generated_kafka applications/generated_program.py kafka:4)
-set_tests_properties(generated_sample generated_kafka PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(generated_sample generated_kafka PROPERTIES SKIP_RETURN_CODE 77 COST 100)
 
 program_test(services_sample applications/services_program.py
   -k doubles_a_write -k dead_letter -k assertions -k half_close)
@@ -113,7 +113,11 @@ add_test(NAME fidelity
 # Every known bug is found, and none prints a failed assertion on the way. Other tests run many
 # seeds without the bugs.
 add_test(NAME known_bugs COMMAND faultline known-bugs --clean 3)
-set_tests_properties(known_bugs PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE" COST 100)
+add_test(NAME known_bugs_sample COMMAND faultline known-bugs --clean 3
+  --only kip-101 --only fsync-trap --only raft-single-server-change --only late-marker
+  --only commit-of-old-generation --only tombstone-dropped-early --only zookeeper-1412
+  --only copy-joins-quorum)
+set_tests_properties(known_bugs known_bugs_sample PROPERTIES FAIL_REGULAR_EXPRESSION "ENSURE")
 
 # A short hunt with the simulated operator, for brokers and for ZooKeeper.
 add_test(NAME operations COMMAND faultline hunt --focus operations --runs 60 --seed 1 --no-reports
@@ -128,10 +132,11 @@ foreach(scenario IN LISTS procedures)
 endforeach()
 
 add_test(NAME check_corpus COMMAND faultline check ${corpus})
-set_tests_properties(demo fidelity known_bugs operations check_corpus
+set_tests_properties(demo fidelity known_bugs known_bugs_sample operations check_corpus
   PROPERTIES LABELS program PROCESSORS 2)
 
-# Each of these takes about a minute or more. CI runs them, with `./dev test --ci`.
-set_tests_properties(app_sample generated_kafka matrix_sample project_program services_sample
+# Each of these takes over half a minute. CI runs them, with `./dev test --ci`.
+set_tests_properties(app_sample fidelity generated_kafka known_bugs matrix_sample project_program
+  properties_program report_html server_contract servers_sample services_sample
   shortcuts_sample verdicts_program why_program wrappers_program
   PROPERTIES LABELS "program;ci" COST 150)
