@@ -26,7 +26,7 @@ function(faultline_portable)
   add_dependencies(faultline_portable faultline)
   get_target_property(libraries faultline LINK_LIBRARIES)
   get_target_property(options faultline LINK_OPTIONS)
-  target_link_libraries(faultline_portable PRIVATE ${libraries} ${own_archives})
+  target_link_libraries(faultline_portable PRIVATE ${libraries})
   target_link_options(faultline_portable
     PRIVATE ${options} -static-libstdc++ -static-libgcc LINKER:-z,noexecstack)
   # With the output name `faultline`, `ninja faultline` would build this target too.
@@ -34,7 +34,7 @@ function(faultline_portable)
     RUNTIME_OUTPUT_DIRECTORY ${output}
     SKIP_BUILD_RPATH ON
     LINKER_LANGUAGE CXX
-    LINK_DEPENDS ${here}/link.sh
+    LINK_DEPENDS "${here}/link.sh;${own_archives}"
     CXX_LINKER_LAUNCHER "${here}/link.sh;${output}/archives.txt")
 endfunction()
 

@@ -9,9 +9,10 @@ command=()
 : >"$list"
 for word in "$@"; do
   case ${word##*/} in
-    # Portable.cmake supplies fmt, ISA-L and nats.c. The program has compiled toml++ from its
-    # headers.
-    libfmt.so* | libisal.so* | libnats.so* | libtomlplusplus.so*) continue ;;
+    # Portable.cmake supplies fmt. The program has compiled toml++ from its headers.
+    libfmt.so* | libtomlplusplus.so*) continue ;;
+    # Portable.cmake builds these beside LIST. An archive must come after all that use it.
+    libisal.so | libnats.so) command+=("${list%/*}/$(basename "$word" .so).a"); continue ;;
     libbson-1.0.so*) archive=${word%/*}/libbson-static-1.0.a ;;
     libjemalloc.so*) archive=${word%.so*}_pic.a ;;
     lib*.so | lib*.so.*) archive=${word%.so*}.a ;;
