@@ -169,7 +169,8 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   result.hash = run.hash;
   result.starts = sim::process::take_start_counts();
   result.diverges_from_copy = sim::process::has_any_copy_failed();
-  for (const FaultSpec& fault : sampled.scenario.faults) {
+  for (const std::string& id : sampled.fault_ids) {
+    const FaultSpec& fault = *std::ranges::find(sampled.scenario.faults, id, &FaultSpec::id);
     const std::string row = injected.contains(fault.id) ? rows[fault.id] : "";
     result.hit_rows.push_back(row);
     if (!injected.contains(fault.id)) continue;

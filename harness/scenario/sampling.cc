@@ -46,6 +46,7 @@ class FaultSampler {
     std::erase_if(scenario_.faults, [&](const FaultSpec& fault) {
       return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value();
     });
+    for (const FaultSpec& fault : scenario_.faults) sampled_.fault_ids.push_back(fault.id);
     std::ranges::sort(scenario_.faults, {},
                       [](const FaultSpec& fault) { return std::tie(fault.at.low, fault.id); });
   }

@@ -23,6 +23,8 @@ struct SampledScenario {
   /// A human-readable list of what was switched off and what was sampled: "chaos.kill off", "knob x
   /// = 1".
   std::vector<std::string> mask{};
+  /// The ids of the faults in the order in which they were given. `scenario` has them by time.
+  std::vector<std::string> fault_ids{};
 
   /// Returns whether the feature `what` stays enabled for this seed. The probability is 1/2 if the
   /// scenario's `swarm` lists `group`, and 1 otherwise.

@@ -54,7 +54,7 @@ struct AppRunResult {
 
   // What the search learns from the run.
   std::vector<Behaviour> behaviours{};
-  /// For each of its faults, the row that it has hit. That is empty if it has hit none.
+  /// For each of its faults, in the planned order, the row that it has hit, or an empty text.
   std::vector<std::string> hit_rows{};
   std::vector<ProvokedRow> provoked{};
   bool has_kept_bad_input = false;             // See the function of that name.

@@ -33,12 +33,10 @@ PlannedRun provoking(const PlannedRun& parent, const PlannedRun& cell, Duration 
 /// Returns whether each fault that names a row has hit it. A run may fail before its second fault.
 bool has_hit_its_rows(const PlannedRun& planned, const AppRunResult& result) {
   if (result.hit_rows.size() != planned.faults.size()) return false;
-  // A scenario sorts its faults, so those of the same time may have changed places.
-  return std::ranges::all_of(planned.faults, [&](const FaultSpec& fault) {
-    return fault.request.empty() ||
-           std::ranges::count(result.hit_rows, fault.request) >=
-               std::ranges::count(planned.faults, fault.request, &FaultSpec::request);
-  });
+  return std::ranges::equal(planned.faults, result.hit_rows,
+                            [](const FaultSpec& fault, const std::string& row) {
+                              return fault.request.empty() || fault.request == row;
+                            });
 }
 
 }  // namespace

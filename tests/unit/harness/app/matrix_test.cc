@@ -118,6 +118,10 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets a kill on each si
     result = {.severity = RunResult::Outcome::safety, .hit_rows = {post, ""}};
   }
   SECTION("another request has taken the fault") { result.hit_rows.back() = post; }
+  SECTION("only the first fault has hit the request") {
+    run.faults.front().request.clear();
+    result.hit_rows = {undo.name, ""};
+  }
   SECTION("a damaged record may be lost") { run.faults.front().kind = FaultKind::bad_record; }
   coverage.add(run, result);
   CHECK(state_of_kill() < CellState::passed);
