@@ -111,11 +111,11 @@ class Slow(WithInit):
     def test_a_program_that_reads_one_partition(self):
         self.assertEqual(self.watch(0, "one-partition")[1]["partitions"], 1)
 
-    def test_a_cache_beside_the_output_is_no_result(self):
-        text, test = self.watch(0, "caches")
-        self.assertEqual(test["writes"], ["invoices"])
-        self.assertIn("not checked  redis:keys seen:*", text)
-        self.assertEqual(self.watch(0, "marks")[1]["writes"], ["redis:hgetall totals"])
+    def test_the_question_about_a_cache_names_its_answer(self):
+        self.assertIn("only 'invoices'", self.watch(6, "caches")[0])
+        self.assertIn("only 'redis:hgetall totals'", self.watch(6, "marks")[0])
+        _, test = self.watch(0, "marks", "--writes", "redis:hgetall totals")
+        self.assertEqual(test["guarantee"], "last-value")
 
     def test_a_key_that_may_be_a_result_is_asked_for(self):
         self.assertIn("'redis:keys order:*' is a result or a cache", self.watch(6, "stores")[0])
@@ -123,7 +123,7 @@ class Slow(WithInit):
         both = ["invoices", "redis:keys order:*"]
         self.assertEqual(self.answer("stores", "\n".join(both))["writes"], both)
         for mode in ("expires", "looks-up"):
-            self.assertEqual(self.watch(0, mode)[1]["writes"], ["invoices"])
+            self.assertIn("a result or a cache", self.watch(6, mode)[0])
 
     def test_an_option_names_a_server_that_is_yet_to_be_found(self):
         self.watch(0, "stores", "--writes", "redis:keys order:*")
@@ -137,10 +137,21 @@ class Slow(WithInit):
         self.write("old-orders.json", '{"shop_id": "a"}')
         self.write("orders.json", '{"user_id": "a"}')
         self.assertIn("id", json.loads(self.watch(0, "by-id")[1]["input_template"]))
+        self.assertIn("a result or a cache", self.watch(6, "by-id-cached")[0])
+        _, test = self.watch(0, "by-id-cached", "--writes", "redis:hgetall orders")
+        self.assertIn("id", json.loads(test["input_template"]))
+
+    def test_a_record_that_goes_elsewhere_does_not_replace_one_that_is_overwritten(self):
+        self.write("orders.json", '{"id": "a", "state": "paid"}')
+        self.assertIn("overwrites", self.watch(6, "unrouted")[0])
+        self.write("orders.json", '{"invoice_id": "a"}')
+        _, test = self.watch(0, "by-id", "--writes", "invoices", "--writes", "redis:hgetall orders")
+        self.assertIn("invoice_id", test["input_template"])
 
     def test_a_check_decides_after_messages_that_have_an_effect(self):
         options = "--reads", "orders", "--check", "sh:true"
-        self.watch(6, "picky", *options)
+        for mode in ("traces", "counts-skipped", "picky"):
+            self.assertIn("nothing to check", self.watch(6, mode, *options)[0])
         self.watch(0, "relay", *options)
 
     def test_the_configuration_stays_out_of_the_file(self):

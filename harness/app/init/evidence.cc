@@ -20,6 +20,24 @@ Result<Observation> run_with_outputs(WatchedRuns& runs, const Outputs& outputs,
   });
 }
 
+bool is_made_up(const Sample& sample, const Stated& stated) {
+  return stated.samples.empty() && std::ranges::count(plain_records, sample.input_template) > 0;
+}
+
+/// Returns whether the input has made the program work. A check also holds on empty tables.
+bool has_effect(const InputAttempt& attempt, const Observation& idle, const Stated& stated) {
+  const Observation& seen = attempt.seen;
+  const bool is_request = !seen.responses.empty();
+  // A health check or a page for logging in accepts any request, so the user has to name the route.
+  if (is_request && !stated.inputs.empty()) return true;
+  if (std::ranges::any_of(seen.outputs, may_be_result)) return true;
+  // A program may count the records that it skips.
+  if (!is_request && is_made_up(attempt.sample, stated)) return false;
+  return std::ranges::any_of(seen.other_outputs, [&](const std::string& one) {
+    return may_be_result(one) && !idle.other_outputs.contains(one);
+  });
+}
+
 }  // namespace
 
 bool InputAttempt::is_accepted() const {
@@ -33,8 +51,7 @@ bool InputAttempt::is_accepted() const {
 std::set<std::string> InputAttempt::unclear_outputs() const {
   Outputs unclear = seen.outputs;
   std::erase_if(unclear, [this](const std::string& one) {
-    return !is_key_per_input(one) || !may_be_result(one) || proven.contains(one) ||
-           seen.auxiliary_outputs.contains(one);
+    return !is_key_per_input(one) || !may_be_result(one) || proven.contains(one);
   });
   return unclear;
 }
@@ -56,11 +73,7 @@ Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Sta
       !has_stated_outputs && std::ranges::all_of(attempt.proven, is_key_per_input);
   if (!has_stated_outputs && !has_only_keys) std::erase_if(attempt.proven, is_key_per_input);
   if (!attempt.proven.empty()) attempt.evidence = "The ids of its input reached the output.";
-  // A health check or a page for logging in accepts any request.
-  const bool has_effect = (!stated.inputs.empty() && !seen.responses.empty()) ||
-                          !seen.outputs.empty() ||
-                          !std::ranges::includes(idle.other_outputs, seen.other_outputs);
-  if (seen.has_checked && has_effect && attempt.is_accepted())
+  if (seen.has_checked && has_effect(attempt, idle, stated) && attempt.is_accepted())
     attempt.evidence = "The checks ran after a successful request.";
   // A request may fail, so the last values after requests are not known.
   if (!attempt.is_accepted() || !seen.responses.empty()) return {};
@@ -70,8 +83,7 @@ Result<> find_evidence(InputAttempt& attempt, const Observation& idle, const Sta
   if (!has_stated_outputs) changed = seen.other_outputs;
   std::erase_if(changed, std::not_fn(may_be_result));
   // A program may count the records that it skips.
-  const bool is_guessed = stated.samples.empty() && !has_stated_outputs &&
-                          std::ranges::count(plain_records, attempt.sample.input_template) > 0;
+  const bool is_guessed = !has_stated_outputs && is_made_up(attempt.sample, stated);
   if (changed.empty() || (is_guessed && attempt.proven.empty())) return {};
 
   // An aggregate has values after a part of the input that the rest replaces. So has a counter of

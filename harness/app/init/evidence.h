@@ -32,8 +32,8 @@ struct InputAttempt {
   bool has_complaint = false;
 
   bool is_accepted() const;
-  /// Returns the keys that are left out of `proven`, although nothing shows that they are a cache.
-  /// To check them may give a false alarm, and to ignore them may hide a loss.
+  /// Returns the keys that are left out of `proven`. To check a cache may give a false alarm, and
+  /// to ignore a result may hide a loss. No run tells them apart: both may be read, or expire.
   std::set<std::string> unclear_outputs() const;
   auto rank() const { return std::tuple(!evidence.empty(), is_accepted(), seen.outputs.size()); }
 };

@@ -46,15 +46,6 @@ InputsByOutput add_calls(const AppTrace& trace, Observation& seen) {
   return sent;
 }
 
-void add_auxiliary_outputs(const AppTrace& trace, Observation& seen) {
-  for (const ServerCall& call : trace.calls) {
-    if (call.kind == nullptr || call.server_kind->is_auxiliary == nullptr) continue;
-    if (call.is_write() && !call.server_kind->is_auxiliary(call)) continue;
-    const std::string query = query_for_call(call, trace.identity.input_ids());
-    if (!query.empty()) seen.auxiliary_outputs.insert(server_on_node(call.server) + ":" + query);
-  }
-}
-
 void add_states(const AppTrace& trace, InputsByOutput sent, Observation& seen) {
   InputsByOutput stored;
   std::map<std::pair<std::string, std::string>, std::string> last;
@@ -117,7 +108,6 @@ Observation observe(std::span<const TracedApp> applications) {
         trace.starts.size() == 1)
       seen.skips_partitions = true;
     add_states(trace, add_calls(trace, seen), seen);
-    add_auxiliary_outputs(trace, seen);
     add_last_words(is_alone ? "The program" : name, trace, seen);
   }
   std::erase_if(seen.other_outputs,
@@ -142,8 +132,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, inputs, outputs, other_outputs, 
                                    opened_files, missing_addresses, used_servers, default_responses,
                                    server_error, responses, reactions, prints_ids, keeps_one_input,
                                    skips_partitions, states, record_counts, stored_outputs,
-                                   overwritten_outputs, auxiliary_outputs, has_checked,
-                                   is_out_of_time, crash, last_words)
+                                   overwritten_outputs, has_checked, is_out_of_time, crash,
+                                   last_words)
 
 std::string encode(const Observation& seen) {
   return nlohmann::json(seen).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -42,9 +42,7 @@ struct Observation : ChannelUse {
   std::map<std::string, std::size_t> record_counts;  // Likewise, of its different records.
   std::set<std::string> stored_outputs;  // The items of `writes` in which the harness has read ids.
   std::set<std::string> overwritten_outputs;  // Those of them that have lost some ids again.
-  /// The outputs that the program itself reads, or that ServerKind::is_auxiliary() is true of.
-  std::set<std::string> auxiliary_outputs;
-  bool has_checked = false;  // A check has run after a successful request.
+  bool has_checked = false;                   // A check has run after a successful request.
 
   bool is_out_of_time = false;          // The run was ended early.
   std::string crash;                    // Which program has first crashed, and how.

@@ -76,11 +76,18 @@ class ProgramWatcher {
     Draft first_draft = draft_;
 
     // The record may lack the member that the program uses as its key. None is tried twice.
-    while (std::exchange(are_all_outputs_overwritten_, false) && stated_.samples.empty()) {
+    const std::set<std::string> wanted = overwritten_;
+    const std::set<std::string> reached = intact_;
+    while (!std::exchange(overwritten_, {}).empty() && stated_.samples.empty()) {
       draft_ = unproven;
+      intact_.clear();
       const InputCandidate input = std::exchange(best_, {})->input;
       WatchResult next = conclude(try_inputs({input}));
-      if (next.lack == Lack::nothing || next.lack == Lack::interrupted) return next;
+      if (next.lack == Lack::interrupted) return next;
+      // A record that goes elsewhere may be one that the program cannot use.
+      if (std::ranges::includes(intact_, reached) &&
+          std::ranges::find_first_of(intact_, wanted) != intact_.end())
+        return next;
     }
     draft_ = std::move(first_draft);
     return first;
@@ -290,11 +297,6 @@ class ProgramWatcher {
   WatchResult prove() {
     if (draft_.active("writes").empty() && draft_.checks.empty())
       return {Lack::check, "The services start and take input, but a system needs a check."};
-    if (const auto unclear = best_->unclear_outputs();
-        !unclear.empty() && stated_.outputs.empty() && draft_.checks.empty())
-      return {Lack::output,
-              fmt::format("No run shows whether '{}' is a result or a cache. Name all results.",
-                          fmt::join(unclear, "' or '"))};
     const Result<std::optional<Observation>> seen = runner_.prove(draft_);
     if (!seen) return failure(seen.error(), Lack::baseline);
 
@@ -307,11 +309,26 @@ class ProgramWatcher {
       return {Lack::output,
               "The program sends the ids of its input, but `writes` does not have them in the end.",
               words_in(**seen)};
-    if (!*seen || !needs_ids || !stated_.outputs.empty() || !drop_overwritten(**seen))
-      return {Lack::nothing, best_->evidence};
+    if (!*seen || !needs_ids) return success_or_question();
+
+    const std::set<std::string>& overwritten = (*seen)->overwritten_outputs;
+    intact_ = (*seen)->stored_outputs;
+    std::erase_if(intact_, [&](const std::string& one) { return overwritten.contains(one); });
+    if (intact_.empty() || !stated_.outputs.empty()) overwritten_ = overwritten;
+    if (!stated_.outputs.empty() || !drop_overwritten(**seen)) return success_or_question();
     if (!draft_.active("writes").empty()) return prove();
-    are_all_outputs_overwritten_ = true;
     return {Lack::output, "Later input overwrites what the program has written for earlier input."};
+  }
+
+  WatchResult success_or_question() const {
+    const std::set<std::string> unclear = best_->unclear_outputs();
+    if (unclear.empty() || !stated_.outputs.empty() || !draft_.checks.empty())
+      return {Lack::nothing, best_->evidence};
+    return {
+        Lack::output,
+        fmt::format("No run shows whether '{}' is a result or a cache. Name all results: for a "
+                    "cache, a lock or a mark against duplicates, only '{}'.",
+                    fmt::join(unclear, "' or '"), fmt::join(draft_.active("writes"), "' and '"))};
   }
 
   /// What stays in such an output depends on the order of the input, which a fault may change.
@@ -334,6 +351,13 @@ class ProgramWatcher {
       const Observation& seen = best_->seen;
       const bool has_taken_it =
           best_->is_accepted() && (!stated_.samples.empty() || !seen.responses.empty());
+      if (best_->is_accepted() && seen.has_checked && seen.responses.empty())
+        return {Lack::record,
+                fmt::format("No write shows that the program has used the input in {}, so the "
+                            "checks may have had nothing to check. If you know that it has, the "
+                            "file is ready for `app`.",
+                            best_->input.channel),
+                words_in(seen)};
       return {has_taken_it ? Lack::output : Lack::record,
               fmt::format("No output had the ids of the input in {}.", best_->input.channel),
               words_in(seen)};
@@ -361,7 +385,9 @@ class ProgramWatcher {
   std::set<std::string> tried_;
   std::set<std::string> other_inputs_;
   std::optional<InputAttempt> best_;
-  bool are_all_outputs_overwritten_ = false;
+  // The last proof has shown these outputs to keep all ids, and these needed ones to lose some.
+  std::set<std::string> intact_;
+  std::set<std::string> overwritten_;
 };
 
 }  // namespace

@@ -104,8 +104,6 @@ struct ServerKind {
   /// `subject` are the first two words of the call.
   std::string (*query_for)(const ServerCall& call, const std::string& verb,
                            const std::string& subject, const InputIds& ids) = nullptr;
-  /// Returns whether the write treats its data as a cache, a lock or a mark against duplicates.
-  bool (*is_auxiliary)(const ServerCall& write) = nullptr;
 };
 
 /// servers/CMakeLists.txt has this list.

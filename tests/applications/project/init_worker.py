@@ -89,7 +89,17 @@ def consume():
             tell_redis("HINCRBY", "totals", "all", "1")
         if MODE == "status":
             tell_redis("HSET", "status", "last", str(order.get("id")))
-        if MODE == "by-id":
+        if MODE == "counts-skipped":
+            tell_redis("HINCRBY", "statistics", "skipped", "1")
+        if MODE == "unrouted" and "state" in order:
+            tell_redis("HSET", "latest", order["state"], json.dumps(order))
+        if MODE == "unrouted" and list(order) == ["id"]:
+            send("unrouted", order)
+        if MODE == "by-id-cached":
+            tell_redis("SET", f"order:{order.get('id')}", "paid")
+        if MODE == "by-id" and "invoice_id" in order:
+            send("invoices", order)
+        if MODE in ("by-id", "by-id-cached"):
             tell_redis("HSET", "orders", str(order.get("id")), json.dumps(order))
         if MODE == "looks-up":
             tell_redis("GET", f"order:{order.get('id')}")

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nettle/sha1.h>
-#include <re2/re2.h>
 #include "harness/app/queues/queue_log.h"
 #include "harness/app/servers/redis/redis.h"
 
@@ -44,14 +43,6 @@ std::string query_of_redis(const ServerCall&, const std::string& command, const 
   if (command == "SADD") return "smembers " + key;
   if (command == "ZADD" || command == "ZINCRBY") return "zrange " + key + " 0 -1 withscores";
   return {};
-}
-
-/// The key expires or is deleted, or the reply tells whether it has existed.
-bool is_auxiliary_in_redis(const ServerCall& write) {
-  static const RE2 commands(
-      R"((?is)(P?SETEX|H?SETNX|INCR|P?EXPIRE(AT)?|DEL|UNLINK) .*|SET .* (NX|[EP]X(AT)? \d+))",
-      RE2::Latin1);
-  return RE2::FullMatch(write.text, commands);
 }
 
 std::vector<Fix> redis_fixes() {
@@ -125,8 +116,7 @@ const ServerKind& redis_kind() {
       .libraries = {{"celery", "_kombu."}, {"bullmq", "bull:"}},
       .compose = {.images = {{"redis"}, {"valkey|keydb|dragonfly|redis-stack(-server)?", "Redis"}},
                   .password = "REDIS_PASSWORD,VALKEY_PASSWORD"},
-      .query_for = query_of_redis,
-      .is_auxiliary = is_auxiliary_in_redis};
+      .query_for = query_of_redis};
   return kind;
 }
 
