@@ -38,4 +38,5 @@ set_source_files_properties(protocols/http_reader.cc queues/queue_client.cc
 faultline_fuzzer(program_bytes ${PROJECT_SOURCE_DIR}/tests/fuzz/program_bytes.cc
   DEPS application app_servers
   SEEDS fuzz/protocol_requests)
-faultline_fuzzer(scenario_toml ${PROJECT_SOURCE_DIR}/tests/fuzz/scenario_toml.cc DEPS application)
+faultline_fuzzer(scenario_toml ${PROJECT_SOURCE_DIR}/tests/fuzz/scenario_toml.cc
+  DEPS application app_servers)

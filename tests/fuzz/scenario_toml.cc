@@ -6,7 +6,6 @@
 #include "base/check.h"
 #include "harness/app/system.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/spec/spec.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
