@@ -21,7 +21,7 @@ mapfile -t TEST_PACKAGES < <(library_packages tests)
 TEST_PACKAGES+=(libgtest-dev kcat python3 python3-confluent-kafka python3-kafka python3-kazoo
   python3-venv chromium parallel openssl prometheus postgresql python3-psycopg2 mariadb-server
   python3-pymysql redis-server python3-redis python3-pytest ca-certificates nats-server graphviz
-  python3-grpcio)
+  python3-grpcio strace)
 CLANG_PACKAGES=(clang-format-19 clang-tidy-19 libclang-rt-19-dev python3 python3-venv shellcheck)
 PROFILE_PACKAGES=(libclang-rt-19-dev llvm-19 kcat)
 SERVER_PACKAGES=(postgresql python3-psycopg2 redis-server python3-redis etcd-server rabbitmq-server

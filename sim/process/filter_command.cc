@@ -61,11 +61,13 @@ Result<Filtered> run_filter(const Command& command, std::string_view input, Dura
   const Descriptor given = file_with(input);
   Pipe output = Pipe::open();
   Pipe errors = Pipe::open();
-  const pid_t child = given && output.reading && errors.reading ? ::fork() : -1;
+  std::optional<GroupWatcher> watcher;
+  if (given && output.reading && errors.reading)
+    watcher.emplace([&] {
+      execute(command, output.writing.number(), errors.writing.number(), [] {}, given.number());
+    });
+  const pid_t child = watcher ? watcher->leader() : -1;
   if (child < 0) return Error(Errc::resource_exhausted, "no process could be started");
-  if (child == 0)
-    execute(command, output.writing.number(), errors.writing.number(), [] {}, given.number());
-  std::optional<GroupWatcher> watcher(std::in_place, child);
   output.writing = {};
   errors.writing = {};
 

@@ -7,7 +7,17 @@
 
 namespace faultline::sim::process {
 
-GroupWatcher::GroupWatcher(pid_t leader) : leader_(leader) {
+GroupWatcher::GroupWatcher(const std::function<void()>& execute) {
+  char byte = 0;
+  Pipe start = Pipe::open();
+  if (start.reading) leader_ = ::fork();
+  if (leader_ == 0) {
+    // The pipe ends without a byte if the parent dies before there is a watcher.
+    start.writing = {};
+    if (TEMP_FAILURE_RETRY(::read(start.reading.number(), &byte, 1)) == 1) execute();
+    ::_exit(ECHILD);
+  }
+
   Pipe pipe = Pipe::open();
   if (leader_ < 0 || !pipe.reading) return;
   lifeline_ = std::move(pipe.writing);
@@ -16,9 +26,9 @@ GroupWatcher::GroupWatcher(pid_t leader) : leader_(leader) {
 
   // The rest runs in the watcher process.
   ::setsid();
+  TEMP_FAILURE_RETRY(::write(start.writing.number(), &byte, 1));
   ::dup2(pipe.reading.number(), STDIN_FILENO);
   ::close_range(1, ~0u, 0);
-  char byte = 0;
   TEMP_FAILURE_RETRY(::read(STDIN_FILENO, &byte, 1));
   signal_all(SIGKILL);
   ::_exit(0);

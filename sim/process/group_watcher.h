@@ -6,24 +6,29 @@
 
 #include <sys/types.h>
 
+#include <functional>
+
 #include "sim/process/descriptor.h"
 
 namespace faultline::sim::process {
 
 class GroupWatcher {
  public:
-  /// Requires: `leader` is a child that is not reaped while this object exists, or is -1.
-  explicit GroupWatcher(pid_t leader);
+  /// Forks the leader, which calls `execute` only once it is watched. The caller reaps the leader
+  /// after this object is gone.
+  explicit GroupWatcher(const std::function<void()>& execute);
   /// Kills the group, and does not reap its leader.
   ~GroupWatcher();
   GroupWatcher(const GroupWatcher&) = delete;
   GroupWatcher& operator=(const GroupWatcher&) = delete;
 
   bool has_started() const { return watcher_ > 0; }
+  /// Returns -1 if it could not be forked.
+  pid_t leader() const { return leader_; }
   void signal_all(int signal) const;
 
  private:
-  const pid_t leader_;
+  pid_t leader_ = -1;
   pid_t watcher_ = -1;
   Descriptor lifeline_;  // The watcher waits for the end of this pipe.
 };

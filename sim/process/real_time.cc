@@ -44,10 +44,9 @@ bool is_taken_on_ipv6(std::uint16_t port) {
 class ProcessGroup {
  public:
   ProcessGroup(const Command& command, const Terminal& output, const Terminal& errors)
-      : leader_(::fork()) {
-    if (leader_ == 0) execute(command, output.slave.number(), errors.slave.number(), [] {});
-    watcher_.emplace(leader_);
-  }
+      : watcher_(std::in_place,
+                 [&] { execute(command, output.slave.number(), errors.slave.number(), [] {}); }),
+        leader_(watcher_->leader()) {}
   ~ProcessGroup() {
     watcher_.reset();
     if (leader_ > 0) wait_for_exit(leader_);
@@ -69,8 +68,8 @@ class ProcessGroup {
   }
 
  private:
-  const pid_t leader_;
   std::optional<GroupWatcher> watcher_;
+  const pid_t leader_;
 };
 
 void read_lines(const Terminal& terminal, LineBuffer& lines) {

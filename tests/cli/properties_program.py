@@ -94,15 +94,20 @@ class Commands(Case):
         self.run_text(1, text % "echo op 1 is wrong")
         self.run_text(6, text % "exit 3")
 
-    def test_the_children_of_a_command_do_not_outlive_faultline(self):
+    def check_end_with_faultline(self, script, *wrapper):
         os.mkfifo(self.folder / "alive")
-        (self.folder / "s.toml").write_text(
-            QUIET + '[[property]]\ncommand = "sleep 600 > alive | cat"\n'
-        )
-        with subprocess.Popen([PROGRAM, "run", "s.toml"], cwd=self.folder) as command:
+        (self.folder / "s.toml").write_text(QUIET + f'[[property]]\ncommand = "{script}"\n')
+        with subprocess.Popen([*wrapper, PROGRAM, "run", "s.toml"], cwd=self.folder) as command:
             with open(self.folder / "alive") as pipe:
                 command.kill()
-                self.assertTrue(select.select([pipe], [], [], 60)[0])
+                self.assertTrue(select.select([pipe], [], [], 30)[0])
+
+    def test_the_children_of_a_command_do_not_outlive_faultline(self):
+        self.check_end_with_faultline("sleep 50 > alive | cat")
+
+    def test_a_command_does_not_outlive_a_kill_right_after_its_fork(self):
+        slow_forks = "strace -D -f -o /dev/null -e inject=clone:delay_exit=1s"
+        self.check_end_with_faultline("exec sleep 50 > alive", *slow_forks.split())
 
     def test_a_command_need_not_read_its_input_and_may_exit_with_1(self):
         self.with_command(0, "true")
