@@ -385,8 +385,9 @@ class ProgramWatcher {
   std::set<std::string> tried_;
   std::set<std::string> other_inputs_;
   std::optional<InputAttempt> best_;
-  // The last proof has shown these outputs to keep all ids, and these needed ones to lose some.
+  // The outputs that have kept all ids in the last proof.
   std::set<std::string> intact_;
+  // Those that have lost some, if the user has named them or no other output is left.
   std::set<std::string> overwritten_;
 };
 
