@@ -14,14 +14,13 @@ set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
 set(FAULTLINE_cold_OPTIONS -O0)
 set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)
 
-# The light build inlines only tiny functions, and generates code as the compiler does for -O0:
-# docs/internals/decisions/0041-light-build.md. With a single dash, ccache would take
-# --optimize-regalloc for the option -o, and cache none of these units.
+# The light build inlines only tiny functions, and selects instructions as the compiler does for
+# -O0: docs/internals/decisions/0041-light-build.md.
 if(FAULTLINE_LIGHT)
   add_compile_options(-g0)
   set(FAULTLINE_hot_OPTIONS -O1 -fno-strict-aliasing "SHELL:-Xclang -disable-lifetime-markers"
     "SHELL:-mllvm -inline-threshold=15" "SHELL:-mllvm -inlinehint-threshold=15"
-    "SHELL:-mllvm -fast-isel" "SHELL:-mllvm --optimize-regalloc=false")
+    "SHELL:-mllvm -fast-isel")
 endif()
 
 if(FAULTLINE_COVERAGE)
