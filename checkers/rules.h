@@ -38,6 +38,10 @@ inline constexpr std::string_view history_discarded = "history-discarded";
 inline constexpr std::string_view history_hidden = "history-hidden";
 inline constexpr std::string_view history_false_alarm = "history-false-alarm";
 
+// The files on the servers' disks. The first rule holds even after an operator's mistakes.
+inline constexpr std::string_view erased_without_order = "erased-without-order";
+inline constexpr std::string_view space_not_freed = "space-not-freed";
+
 // The cluster's metadata.
 inline constexpr std::string_view metadata_differ = "metadata-differ";
 inline constexpr std::string_view metadata_at_odds = "metadata-at-odds";

@@ -198,6 +198,15 @@ DiskOptions& World::disk(NodeId node) { return state_->node(node).disk().options
 std::uint64_t World::disk_used_bytes(NodeId node) const {
   return state_->node(node).disk().used_bytes();
 }
+std::optional<Slice> World::peek(NodeId node, std::string_view path) const {
+  return state_->node(node).disk().peek(path);
+}
+std::vector<DirectoryEntry> World::peek_directory(NodeId node, std::string_view path) const {
+  return state_->node(node).disk().peek_directory(path);
+}
+void World::on_erasure(NodeId node, ErasureListener listener) {
+  state_->node(node).disk().on_erasure(std::move(listener));
+}
 void World::set_damage_filter(DamageFilter filter) { state_->may_damage = std::move(filter); }
 
 }  // namespace faultline::sim

@@ -16,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,7 @@
 #include "runtime/env.h"
 #include "sim/disk/choices.h"
 #include "sim/disk/disk_image.h"
+#include "sim/disk/erasure.h"
 #include "sim/faults.h"
 #include "sim/network/hold.h"
 #include "sim/network/tap.h"
@@ -165,6 +167,14 @@ class World {
   /// flip.
   bool rot(NodeId node, std::string_view path);
   std::uint64_t disk_used_bytes(NodeId node) const;
+  /// Returns a file as the node would read it now, or nothing if `path` is not a file. The bytes
+  /// are valid until the world runs again. This call and the next one are no events of the run.
+  std::optional<Slice> peek(NodeId node, std::string_view path) const;
+  /// Returns the entries of a directory ("" is the root), or none if `path` is not a directory.
+  std::vector<DirectoryEntry> peek_directory(NodeId node, std::string_view path) const;
+  /// `listener` gets each request of the node that can destroy bytes, when the request is made. It
+  /// must not change the world.
+  void on_erasure(NodeId node, ErasureListener listener);
   /// The filter is asked before a disk silently destroys data.
   void set_damage_filter(DamageFilter filter);
   /// As crash(), but what survives is decided by `choices`.

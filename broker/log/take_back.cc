@@ -42,6 +42,7 @@ std::vector<replication::ProducerId> PartitionLog::forget_from(std::int64_t end,
 void PartitionLog::take_back(std::int64_t end, const Error& cause) {
   context_.trace.emit(trace_log_no_space,
                       {{"log", directory_}, {"kept", end}, {"log_end", log_end_}});
+  emit_event(context_.trace, CutOrdered{directory_, end, CutOrdered::failed_write});
   batches_taken_back_ = producers_.numbered_from(end);
   // Only appends that are not durable are taken back here, so the earlier producer state is still
   // known.

@@ -44,6 +44,20 @@ struct LogStartRaised {
                                      EventField("log_start", &LogStartRaised::log_start)};
 };
 
+/// The records from an offset on are about to be discarded.
+struct CutOrdered {
+  enum Cause : std::uint8_t { leader, failed_write, repair };
+
+  std::string_view directory;
+  std::int64_t from = 0;  // The value 0 stands for the whole log.
+  std::uint8_t cause = leader;
+
+  static constexpr TracePoint point{"log.cut_ordered", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("log", &CutOrdered::directory),
+                                     EventField("from", &CutOrdered::from),
+                                     EventField("cause", &CutOrdered::cause)};
+};
+
 /// Compaction has omitted a record from the rewritten segment.
 struct RecordCompacted {
   std::string_view directory;

@@ -159,6 +159,8 @@ ErrorCode error_code_of(Errc code) {
     case Errc::already_exists: return ErrorCode::topic_already_exists;
     case Errc::no_space:
     case Errc::read_only:
+    case Errc::permission_denied:
+    case Errc::incomplete:
     case Errc::io_error:
     case Errc::locked:
     case Errc::not_a_directory:

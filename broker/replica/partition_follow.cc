@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/endian.h"
+#include "broker/log/trace_points.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/repair/durable_extents.h"
@@ -196,6 +197,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   if (leader_epoch() != epoch || leads()) return {};
 
   being_cut_ = true;
+  emit_event(host_.env.trace, CutOrdered{name_, start_over ? 0 : offset, CutOrdered::leader});
   const std::int64_t before = log_->log_end();
   const Result<> withdrawn = host_.extents == nullptr ? Result<>() : host_.extents->withdraw(id());
   Result<> done = withdrawn;

@@ -130,9 +130,9 @@ bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
 bool Run::is_waived(const checkers::Finding& finding) const {
   const bool is_of_command = finding.anomaly == checkers::anomaly::property_violated ||
                              finding.anomaly == checkers::anomaly::property_not_checked;
-  if (!is_beyond_fault_model() || is_of_command ||
-      checkers::rule_of(finding.anomaly).checker == checkers::history_checker)
-    return false;
+  const bool always_holds = finding.anomaly == checkers::anomaly::erased_without_order ||
+                            checkers::rule_of(finding.anomaly).checker == checkers::history_checker;
+  if (!is_beyond_fault_model() || is_of_command || always_holds) return false;
   return !finding.seen || finding.seen->at >= since_begin(beyond_since());
 }
 
@@ -296,7 +296,7 @@ RunResult Run::conclude() {
   if (is_beyond_fault_model())
     result.exemptions.push_back(
         {std::string(data_and_service),
-         "the faults went beyond the fault model, so only histories were checked"});
+         "the faults went beyond the fault model, so only histories and erasures were checked"});
 
   result.outcome = worst_of(result.findings);
   for (const auto& [set, count] : counted_)

@@ -115,7 +115,7 @@ class Run {
 
   /// Returns whether something happened that no fault model allows, such as a restore of old
   /// backups. From then on data may be lost and service may stop. So report() ignores later
-  /// findings, except those of the history checker.
+  /// findings, except those about histories and erasures.
   bool is_beyond_fault_model() const { return beyond_since() != no_deadline; }
   /// A deployment calls this when ordinary faults combine to exceed the fault model. Operator
   /// faults are detected automatically.

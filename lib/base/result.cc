@@ -41,6 +41,8 @@ std::string_view to_string(Errc code) noexcept {
     case Errc::invalid_argument: return "invalid_argument";
     case Errc::resource_exhausted: return "resource_exhausted";
     case Errc::internal: return "internal";
+    case Errc::permission_denied: return "permission_denied";
+    case Errc::incomplete: return "incomplete";
   }
   return "unknown";
 }

@@ -39,6 +39,8 @@ enum class Errc : std::uint8_t {
   invalid_argument,
   resource_exhausted,  // Descriptors, connections or a memory budget have run out.
   internal,
+  permission_denied,  // The process lacks a permission for a file or a directory.
+  incomplete,         // A file, or a part of it, is missing although it was durable.
 };
 
 /// Returns the lower-case name of `code`, as in the enum.

@@ -11,7 +11,8 @@
 // - A call that timed out may still take effect later. Its Slices stay alive until then.
 //
 // Paths are relative to the node's data directory, separated by '/', without "." or "..".
-// Destroying a File closes it, without a sync.
+// Destroying a File closes it, without a sync. On a real disk, any operation that names a path can
+// also fail with permission_denied.
 #pragma once
 
 #include <cstddef>
@@ -26,6 +27,14 @@
 #include "base/slice.h"
 #include "base/time.h"
 
+// Marks the operations that can destroy bytes. The build defines FAULTLINE_SERVER_CODE for the
+// servers, whose calls of these operations then do not compile.
+#ifdef FAULTLINE_SERVER_CODE
+#define FAULTLINE_ERASES __attribute__((unavailable("a server erases through runtime/erase.h")))
+#else
+#define FAULTLINE_ERASES
+#endif
+
 namespace faultline {
 
 enum class OpenMode : std::uint8_t {
@@ -37,7 +46,8 @@ enum class OpenMode : std::uint8_t {
 
 struct DirectoryEntry {
   std::string name;
-  bool is_directory = false;
+  bool is_directory = false;  // For a symbolic link, this describes the link's target.
+  bool is_link = false;       // Whether the entry is a symbolic link.
 
   auto operator<=>(const DirectoryEntry&) const = default;
 };
@@ -66,7 +76,7 @@ class File {
   virtual Result<> sync(Time deadline) = 0;
 
   /// Cuts or extends (with zeros) the file. Errors: as write_at.
-  virtual Result<> truncate(std::uint64_t size, Time deadline) = 0;
+  FAULTLINE_ERASES virtual Result<> truncate(std::uint64_t size, Time deadline) = 0;
 
   /// Extends the file with zeros to `size` bytes, if it is shorter, and reserves the space on the
   /// volume. In contrast, truncate() may leave a hole, which takes no space. The default
@@ -82,6 +92,11 @@ class File {
   /// suspend.
   /// Errors: io_error.
   virtual Result<> check_in_place() { return {}; }
+
+  /// Returns whether a file that this process has removed still has a name, as the target of a
+  /// symbolic link or as a hard link. The default implementation is for disks without links. Does
+  /// not suspend.
+  virtual bool has_other_name() { return false; }
 };
 
 /// The lock is released when this object is destroyed, or when the process ends for any reason.
@@ -99,7 +114,8 @@ class Disk {
                                              Time deadline) = 0;
   /// Replaces `to` if it exists. Errors: not_found, no_space, io_error, read_only, timed_out,
   /// cancelled.
-  virtual Result<> rename(std::string_view from, std::string_view to, Time deadline) = 0;
+  FAULTLINE_ERASES virtual Result<> rename(std::string_view from, std::string_view to,
+                                           Time deadline) = 0;
   /// Gives the file `from` a second name. Only supervised programs use hard links, so only the
   /// simulator has them.
   /// Errors: unsupported, already_exists, and those of rename.
@@ -108,12 +124,12 @@ class Disk {
   }
   /// Removes a file; open handles go on working. May take long for large files. Errors: not_found,
   /// io_error, read_only, timed_out, cancelled.
-  virtual Result<> remove(std::string_view path, Time deadline) = 0;
+  FAULTLINE_ERASES virtual Result<> remove(std::string_view path, Time deadline) = 0;
   /// Errors: not_found (the parent), already_exists, no_space, io_error, read_only, timed_out,
   /// cancelled.
   virtual Result<> create_directory(std::string_view path, Time deadline) = 0;
   /// Errors: not_found, directory_not_empty, io_error, read_only, timed_out, cancelled.
-  virtual Result<> remove_directory(std::string_view path, Time deadline) = 0;
+  FAULTLINE_ERASES virtual Result<> remove_directory(std::string_view path, Time deadline) = 0;
   /// The entries of a directory ("" is the root), sorted by name. Errors: not_found,
   /// not_a_directory, io_error, timed_out, cancelled.
   virtual Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) = 0;
@@ -132,8 +148,9 @@ class Disk {
 /// Errors: as create_directory, except already_exists.
 Result<> create_directories(Disk& disk, std::string_view path, Time deadline);
 
-/// Removes a directory and its contents. Errors: as remove.
-Result<> remove_tree(Disk& disk, std::string_view path, Time deadline);
+/// Removes a file, or a directory and its contents. Removes a symbolic link, and not its target.
+/// Errors: as remove.
+FAULTLINE_ERASES Result<> remove_tree(Disk& disk, std::string_view path, Time deadline);
 
 /// Reads the whole file. Errors: as open and read_at; too_large if the file has more than `limit`
 /// bytes.

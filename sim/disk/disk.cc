@@ -62,6 +62,10 @@ bool SimDisk::refused() const {
   return host_.severed || (fiber != nullptr && fiber->cancelled());
 }
 
+void SimDisk::announce(const Erasure& erasure) const {
+  if (erasure_listener_ && names_->find(erasure.path)) erasure_listener_(erasure);
+}
+
 std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uint64_t bytes) {
   if (free_slots_.empty()) {
     free_slots_.push_back(static_cast<std::uint32_t>(operations_.size()));
@@ -161,6 +165,7 @@ Result<> SimDisk::rename(std::string_view from, std::string_view to, Time deadli
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(from)) return invalid(from);
   if (!is_valid(to)) return invalid(to);
+  announce({.kind = Erasure::Kind::rename, .path = from, .target = to});
   return run({.kind = Kind::rename, .path = std::string(from), .other_path = std::string(to)},
              options_.metadata_time, deadline);
 }
@@ -175,6 +180,7 @@ Result<> SimDisk::link(std::string_view from, std::string_view to, Time deadline
 Result<> SimDisk::remove(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(path)) return invalid(path);
+  announce({.path = path});
   return run({.kind = Kind::remove, .path = std::string(path)}, options_.metadata_time, deadline);
 }
 
@@ -188,6 +194,7 @@ Result<> SimDisk::create_directory(std::string_view path, Time deadline) {
 Result<> SimDisk::remove_directory(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(path)) return invalid(path);
+  announce({.path = path});
   return run({.kind = Kind::remove_directory, .path = std::string(path)}, options_.metadata_time,
              deadline);
 }

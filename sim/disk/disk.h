@@ -9,12 +9,14 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "runtime/disk.h"
 #include "runtime/fiber.h"
 #include "sim/disk/disk_image.h"
+#include "sim/disk/erasure.h"
 #include "sim/disk/names.h"
 #include "sim/kernel.h"
 
@@ -82,6 +84,9 @@ class SimDisk final : public Disk {
   DiskImage image() const;
   /// Replaces all files by those of `image`, durably.
   void restore(const DiskImage& image);
+  std::optional<Slice> peek(std::string_view path) const;
+  std::vector<DirectoryEntry> peek_directory(std::string_view path) const;
+  void on_erasure(ErasureListener listener) { erasure_listener_ = std::move(listener); }
   std::uint64_t used_bytes() const { return *used_; }
   void on_done(std::uint32_t slot);
 
@@ -132,6 +137,7 @@ class SimDisk final : public Disk {
   };
 
   bool refused() const;
+  void announce(const Erasure& erasure) const;
   std::uint32_t submit(Operation&& operation, const Delay& time, std::uint64_t bytes);
   /// Waits for an operation and returns its error. The slot belongs to the caller until release().
   Result<> await(std::uint32_t slot, Time deadline);
@@ -170,6 +176,7 @@ class SimDisk final : public Disk {
   const Duration longest_fault_free_;  // The longest time that an operation takes without a fault.
   // These members change, and exist only in memory.
   DiskOptions options_;
+  ErasureListener erasure_listener_;
   Random random_;
   std::unique_ptr<std::uint64_t> used_ = std::make_unique<std::uint64_t>(0);
   std::unique_ptr<Names> names_;

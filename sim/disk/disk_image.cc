@@ -34,6 +34,21 @@ DiskImage SimDisk::image() const {
   return image;
 }
 
+std::optional<Slice> SimDisk::peek(std::string_view path) const {
+  const Result<std::shared_ptr<Inode>> found = names_->find(path);
+  if (!found || (*found)->is_directory) return std::nullopt;
+  return (*found)->cache.read(0, (*found)->cache.size());
+}
+
+std::vector<DirectoryEntry> SimDisk::peek_directory(std::string_view path) const {
+  std::vector<DirectoryEntry> entries;
+  if (const Result<std::shared_ptr<Inode>> found = names_->find(path)) {
+    for (const auto& [name, inode] : (*found)->entries)
+      entries.push_back({name, inode->is_directory});
+  }
+  return entries;
+}
+
 void SimDisk::restore(const DiskImage& image) {
   wipe();
   for (const DiskImage::Entry& entry : image.entries) {

@@ -45,6 +45,12 @@ Result<> SimFile::sync(Time deadline) {
 Result<> SimFile::truncate(std::uint64_t size, Time deadline) {
   if (disk_.refused()) return Error(Errc::cancelled);
   if (!writable_) return Error(Errc::invalid_argument, inode_->path + " is open for reading only");
+  if (size < inode_->cache.size()) {
+    // The path may belong to another file by now.
+    const Result<std::shared_ptr<Inode>> named = disk_.names_->find(inode_->path);
+    if (named && *named == inode_)
+      disk_.announce({.kind = Erasure::Kind::truncate, .path = inode_->path, .kept_bytes = size});
+  }
   return disk_.run({.kind = SimDisk::Kind::truncate, .inode = inode_, .offset = size},
                    disk_.options_.metadata_time, deadline);
 }

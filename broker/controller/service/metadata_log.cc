@@ -48,7 +48,7 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
   Result<> outcome;
   if (const auto* command = std::get_if<raft::Command>(&entry.body)) {
     const std::vector<metadata::Record> records = TRY(metadata::decode(command->data));
-    if (records_listener_) records_listener_(records);
+    for (const auto& listener : records_listeners_) listener(records);
     for (const metadata::Record& record : records) {
       if (const Result<> fits = image_.apply(record); !fits)
         outcome = Error(Errc::invalid_argument, fits.error().detail);

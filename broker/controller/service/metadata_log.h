@@ -28,7 +28,7 @@ class MetadataLog final : public quorum::StateMachine {
   /// `listener` is called with the records of each committed entry, before they change image(). It
   /// must not suspend. It does not see the changes that come as a snapshot.
   void on_records(std::function<void(const std::vector<metadata::Record>&)> listener) {
-    records_listener_ = std::move(listener);
+    records_listeners_.push_back(std::move(listener));
   }
   /// Suspends until image().applied() is at least `applied`. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
@@ -51,7 +51,7 @@ class MetadataLog final : public quorum::StateMachine {
   metadata::ClusterImage image_;
   raft::Position position_;
   std::vector<std::function<void()>> listeners_;
-  std::function<void(const std::vector<metadata::Record>&)> records_listener_;
+  std::vector<std::function<void(const std::vector<metadata::Record>&)>> records_listeners_;
   Condition changed_;
 };
 

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "broker/catalog/probes.h"
+#include "broker/log/trace_points.h"
 #include "broker/replica/repair/salvage.h"
 #include "broker/replica/replicas.h"
 
@@ -132,6 +133,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
       if (is_uncommitted || other_leads(id, slot, target)) {
         reachable(probes::damaged_log_cut);
         env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
+        emit_event(env_.trace, CutOrdered{to_string(slot.name), end, CutOrdered::repair});
         if (!is_uncommitted) slot.former_end = damage.former_end;
         TRY(directory_.extents().withdraw(id));
         Result<> cut = log.cut(inspection, end, copy);
@@ -269,6 +271,7 @@ bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const T
 Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
   env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)},
                                 {"leader", slot.target->state.leader}});
+  emit_event(env_.trace, CutOrdered{to_string(slot.target->name), 0, CutOrdered::repair});
   slot.former_end = slot.damage->former_end;
   // The files may be gone even if the removal reports a failure.
   slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};

@@ -6,8 +6,8 @@ faultline_component(kafka harness/systems/kafka
     workloads/access_load.cc workloads/conformance*.cc explain/*.cc property/*.cc scripts/*.cc
     spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
     spec/property_bounds.cc spec/shrinking.cc
-  DEPS harness campaign property quorum_monitors invariants log_checker protocol log client node
-    server capture html reports formats checkers process programs real
+  DEPS harness campaign property quorum_monitors broker_disks invariants log_checker protocol log
+    client node server capture html reports formats checkers process programs real
   PRIVATE_LIBS fmt::fmt re2::re2)
 
 faultline_built_in_scenarios(built_in_scenarios.cc "" EXCEPT "(procedures|zookeeper)/")

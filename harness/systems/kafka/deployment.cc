@@ -183,6 +183,7 @@ class ClusterDeployment final : public KafkaDeployment {
     run_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); },
                     within(audit_time));
     if (is_cluster(run_.scenario)) cluster_monitor_.check_recovered(monitor_.recovered());
+    check_freed();
   }
 
   void check() override {
@@ -295,11 +296,12 @@ class ClusterDeployment final : public KafkaDeployment {
   void add_servers() {
     for (Server& server : *plan_cluster(run_.scenario, state_.seed)) {
       hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(),
-                                                    histories_, std::move(server)));
+                                                    histories_, log_erasures_, std::move(server)));
       BrokerHost& host = *hosts_.back();
       const sim::NodeId node =
           world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
       host.set_node(node);
+      if (spec_.checks.invariants) erasures_.watch(node);
       state_.recorder.names().nodes[host.node_id()] = host.name();
     }
   }
@@ -412,6 +414,19 @@ class ClusterDeployment final : public KafkaDeployment {
     run_.wait_until([&] { return std::ranges::none_of(hosts_, is_checking); }, within(audit_time));
   }
 
+  // This runs after the audit's restart, because a removal that has failed waits for the next
+  // start. A disk that damages files may have destroyed the evidence of a deletion, and the broker
+  // then has to keep the log.
+  void check_freed() {
+    const auto damages = [](const FaultSpec& fault) { return destroys_data(fault.kind); };
+    if (!all_brokers_serve() || std::ranges::any_of(run_.scenario.faults, damages)) return;
+    std::vector<LogErasureMonitor::Disks> brokers;
+    for (const auto& host : hosts_) {
+      if (!host->lacks_directory()) brokers.push_back(host->disks());
+    }
+    log_erasures_.check_freed(brokers, within(audit_time));
+  }
+
   std::uint64_t broker_starts() const {
     std::uint64_t starts = 0;
     for (const auto& host : hosts_) starts += host->starts();
@@ -437,6 +452,8 @@ class ClusterDeployment final : public KafkaDeployment {
   RetentionMonitor retention_;
   TransactionMonitor transactions_;
   HistoryMonitor histories_{run_, [this] { return quorum_servers(hosts_); }};
+  ErasureMonitor erasures_{run_};
+  LogErasureMonitor log_erasures_{run_, erasures_};
   FetchMonitor fetches_;
   RefusalMonitor refusals_;
   // The first sequence gap found. It is kept here because a run with a program does not call the

@@ -59,6 +59,7 @@ Result<> Operator::restore() {
   for (Member& member : site_.members) member.listed = site_.nodes();
   note("operator.restore", "restored the backup on all nodes");
   ledger_.restore_to(backup_->writes);
+  service_.note_restore();
   TRY(start_from(*backup_, site_));
 
   TRY(wait_until_healthy(site_));

@@ -8,11 +8,15 @@
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "broker/health/diagnosis.h"
+#include "broker/log/trace_points.h"
 #include "broker/node/format.h"
 #include "broker/server/run_broker.h"
+#include "harness/systems/broker_disks/log_erasure_monitor.h"
+#include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/operations/broker_commands.h"
 #include "harness/systems/operations/service.h"
 #include "harness/systems/operations/settings.h"
+#include "harness/systems/operations/spare_topics.h"
 
 namespace faultline::harness::operations {
 namespace {
@@ -57,19 +61,45 @@ Result<Value> as_printed(ClientResult<Value> result) {
 
 class BrokerService final : public Service {
  public:
-  explicit BrokerService(const Cluster& cluster) : cluster_(cluster) {}
+  BrokerService(Run& run, ErasureMonitor& erasures)
+      : cluster_(spec_of(run.scenario).cluster), logs_(run, erasures) {
+    // The clients' topic keeps its records for a day or more, and no run lasts that long.
+    run.world.on_points({&RetentionDecided::point}, [&erasures](const sim::TraceEvent& traced) {
+      const auto decided = read_event<RetentionDecided>(traced.point, traced.fields);
+      if (!decided->directory.starts_with(topic)) return;
+      erasures.report(traced.node, "retention",
+                      fmt::format("the records of {} below offset {}, which had not expired",
+                                  decided->directory, decided->log_start));
+    });
+  }
 
-  Unit unit(const Site& site, const Member& member, Preparation preparation) const override {
+  Unit unit(const Site& site, const Member& member, Preparation preparation) override {
     ENSURE(preparation != Preparation::recover);
     std::optional<StorageFormat> format;
-    if (preparation == Preparation::found) format = founding_format(site, member.id);
+    const BrokerConfig settings = config_of(site, member);
+    // A cluster of one formats its directory by itself.
+    if (preparation == Preparation::found && site.members.size() > 1)
+      format = founding_format(site, member.id);
 
-    return [config = config_of(site, member), format](const Process& process) mutable -> Result<> {
+    return [this, config = settings, format](const Process& process) mutable -> Result<> {
       if (format) TRY(format_storage(process.env, *format, 10s));
       format.reset();
       BrokerWatch watch;
       watch.on_ready = [&](Broker&, const BrokerServer&) { process.on_ready(); };
-      return run_broker(process.env, config, process.stop, watch);
+      watch.on_opened = [&](Broker& broker) {
+        logs_.note_opened(process.node, broker);
+        process.on_opened();
+      };
+      if (cluster_.directories.low == 1 || !config.has_broker_role())
+        return run_broker(process.env, config, process.stop, watch);
+
+      const std::string root = data_directories().back();
+      TRY(create_directories(process.env.disk, root, no_deadline));
+      const bool has_failed = false;
+      SecondDisk second(process.env.disk, root, has_failed);
+      config.log_dirs = "first,second";
+      return run_broker(process.env, config, process.stop, watch,
+                        {{"second", static_cast<Disk*>(&second)}});
     };
   }
 
@@ -130,10 +160,43 @@ class BrokerService final : public Service {
     return ids;
   }
 
+  std::string change_topics(Env& env, const Site& site, RandomStream& random) override {
+    std::string tried;
+    const Result<> done = command(env, site, [&](const Administration& cluster) {
+      return change_spare_topic(env, cluster, site, random, tried);
+    });
+    return done ? tried : tried + ", which failed: " + done.error().detail;
+  }
+
+  std::vector<std::string> data_directories() const override {
+    if (cluster_.directories.low == 1) return {""};
+    return {"", std::string(second_disk_prefix) + "0"};
+  }
+
+  void check_files(const Member& member) override { logs_.check_offsets(member.machine->node()); }
+
+  Result<> check_freed(Env& env, const Site& site) override {
+    std::vector<LogErasureMonitor::Disks> brokers;
+    for (const Member& member : site.members)
+      brokers.push_back({member.machine->node(), data_directories()});
+    const auto is_unfreed = [&](const auto& disks) {
+      return logs_.unfreed_folder(disks).has_value();
+    };
+    const Time give_up = after(env.clock.now(), outage_max);
+    while (std::ranges::any_of(brokers, is_unfreed) && env.clock.now() < give_up)
+      TRY(sleep_until(after(env.clock.now(), write_pause)));
+    logs_.report_unfreed(brokers);
+    return {};
+  }
+
+  void note_restore() override { logs_.note_restore(); }
+
   Result<> prepare(Env& env, const Site& site) override {
     return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
       if (TRY(cluster.admin.list_topics(cluster.deadline())).contains(topic)) return {};
-      return cluster.admin.create_topic({topic, partitions, 3, {}}, cluster.deadline());
+      const auto replicas = static_cast<std::int16_t>(
+          std::min<std::int64_t>(cluster_.replicas.low, std::ssize(site.client_addresses())));
+      return cluster.admin.create_topic({topic, partitions, replicas, {}}, cluster.deadline());
     });
   }
 
@@ -173,6 +236,14 @@ class BrokerService final : public Service {
       ENSURE(set_broker_config(config, key, value).has_value());
     std::ranges::copy(id_from(site.credentials).bytes, config.cluster_key.emplace().secret.begin());
     config.reports_changes = true;
+    if (cluster_.small_files.low) {
+      config.topic_defaults.segment_bytes = 1024;
+      config.metadata_log_max_record_bytes_between_snapshots = 1024;
+      config.log_retention_check_interval_ms = config.log_cleaner_backoff_ms = 2000;
+      config.offsets_retention_check_interval_ms = 2000;
+      // The default of 50 partitions would leave few mistakes for the other folders.
+      config.offsets_topic_num_partitions = 1;
+    }
     return config;
   }
 
@@ -233,13 +304,14 @@ class BrokerService final : public Service {
   }
 
   const Cluster& cluster_;
+  LogErasureMonitor logs_;
   std::uint64_t clients_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<Service> broker_service(const Cluster& cluster) {
-  return std::make_unique<BrokerService>(cluster);
+std::unique_ptr<Service> broker_service(Run& run, ErasureMonitor& erasures) {
+  return std::make_unique<BrokerService>(run, erasures);
 }
 
 }  // namespace faultline::harness::operations

@@ -7,18 +7,19 @@ namespace {
 
 constexpr Duration address_check_pause = 50ms;
 
-std::unique_ptr<Service> service_of(const OperationsSpec& spec) {
-  return spec.service == ServiceKind::broker ? broker_service(spec.cluster)
-                                             : zookeeper_service(spec.cluster);
+std::unique_ptr<Service> service_of(Run& run, ErasureMonitor& erasures) {
+  return spec_of(run.scenario).service == ServiceKind::broker ? broker_service(run, erasures)
+                                                              : zookeeper_service(run, erasures);
 }
 
 class OperatorDeployment final : public Deployment {
  public:
   explicit OperatorDeployment(Run& run)
       : run_(run),
-        service_(service_of(spec_of(run.scenario))),
+        erasures_(run),
+        service_(service_of(run, erasures_)),
         ledger_(run),
-        operator_(run, *service_, ledger_) {
+        operator_(run, *service_, ledger_, erasures_) {
     run.add_node(operator_node, [this](Env& env) {
       if (!is_done_) static_cast<void>(operator_.run(env));
       is_done_ = true;
@@ -82,6 +83,7 @@ class OperatorDeployment final : public Deployment {
   }
 
   Run& run_;
+  ErasureMonitor erasures_;
   const std::unique_ptr<Service> service_;
   Ledger ledger_;
   Operator operator_;

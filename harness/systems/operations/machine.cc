@@ -16,7 +16,7 @@ Machine::Machine(Run& run, std::size_t number)
 
 void Machine::start(Unit unit) {
   unit_ = std::make_shared<Unit>(std::move(unit));
-  is_ready_ = false;
+  is_ready_ = has_opened_ = false;
   run_.world.restart(node_, Duration{});
 }
 
@@ -55,7 +55,8 @@ void Machine::run_unit(Env& env) {
   stop_ = &stop;
   ++starts_;
 
-  const Result<> ended = (*unit)({env, stop, [this] { is_ready_ = true; }});
+  const Result<> ended =
+      (*unit)({env, stop, node_, [this] { has_opened_ = true; }, [this] { is_ready_ = true; }});
   if (!ended && ended.error() == Errc::cancelled) return;
   if (!ended) run_.events.add("server.gave_up", "exited: " + to_string(ended.error()));
   if (unit_ != nullptr) run_.world.restart(node_, restart_pause);
@@ -64,6 +65,7 @@ void Machine::run_unit(Env& env) {
 Machine& Machines::add() {
   Machine& machine = machines_.emplace_back(run_, machines_.size() + 1);
   run_.world.set_dns(machine.node(), dns_);
+  erasures_.watch(machine.node());
   return machine;
 }
 

@@ -8,14 +8,18 @@
 #include <string>
 
 #include "harness/run/run.h"
+#include "harness/systems/quorum/erasure_monitor.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness::operations {
 
-/// One process of a unit. The unit calls `on_ready` as a server would notify its service manager.
+/// One process of a unit. The unit calls `on_opened` when the server has accepted its directory,
+/// and `on_ready` as a server would notify its service manager.
 struct Process {
   Env& env;
   Event& stop;
+  sim::NodeId node;
+  std::function<void()> on_opened;
   std::function<void()> on_ready;
 };
 using Unit = std::function<Result<>(const Process& process)>;
@@ -32,6 +36,8 @@ class Machine {
   sim::NodeId node() const { return node_; }
   bool is_running() const { return run_.world.is_running(node_); }
   bool is_ready() const { return is_running() && is_ready_; }
+  /// Returns whether a process has accepted the data directory since start().
+  bool has_opened() const { return has_opened_; }
 
   // None of these functions suspends. The process starts or ends a moment later.
 
@@ -53,13 +59,14 @@ class Machine {
   std::shared_ptr<Unit> unit_;
   Event* stop_ = nullptr;  // The stop event of the running process.
   bool is_ready_ = false;
+  bool has_opened_ = false;
   std::uint64_t starts_ = 0;
 };
 
 /// All machines of a run. A machine is never removed, so references stay valid.
 class Machines {
  public:
-  explicit Machines(Run& run) : run_(run) {}
+  Machines(Run& run, ErasureMonitor& erasures) : run_(run), erasures_(erasures) {}
 
   /// Adds a machine with an empty disk.
   Machine& add();
@@ -68,6 +75,7 @@ class Machines {
 
  private:
   Run& run_;
+  ErasureMonitor& erasures_;
   std::deque<Machine> machines_;
   sim::DnsOptions dns_;
 };

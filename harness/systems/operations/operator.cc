@@ -19,8 +19,13 @@ bool votes(const Member& member) { return member.is_voter; }
 
 }  // namespace
 
-Operator::Operator(Run& run, Service& service, Ledger& ledger)
-    : run_(run), spec_(spec_of(run.scenario)), service_(service), ledger_(ledger), machines_(run) {
+Operator::Operator(Run& run, Service& service, Ledger& ledger, ErasureMonitor& erasures)
+    : run_(run),
+      spec_(spec_of(run.scenario)),
+      service_(service),
+      ledger_(ledger),
+      erasures_(erasures),
+      machines_(run, erasures) {
   site_ = plan_site("production", "production");
   last_id_ = site_.members.back().id;
 }
@@ -80,6 +85,9 @@ Result<> Operator::run(Env& env) {
   activity_ = "read everything";
   step_ = {};
   TRY(pause(1s));
+  for (const Member& node : site_.members) service_.check_files(node);
+  if (run_.is_beyond_fault_model()) return {};
+  if (!has_edited_files_) TRY(service_.check_freed(env, site_));
   return check_writes(site_, ledger_.mark());
 }
 
@@ -88,9 +96,10 @@ Result<> Operator::take(const Step& step) {
   activity_ = to_string(step);
   note("operator.step", "began to " + activity_);
 
-  // change_setting() counts its mistake only if it finds a wrong value.
-  if (step.mistake != Mistake::none && step.procedure != Procedure::change_setting)
-    ++mistakes_made_[step.mistake];
+  // These two procedures count a mistake only if they find one to make.
+  const bool is_generated =
+      step.procedure == Procedure::change_setting || step.procedure == Procedure::edit_files;
+  if (step.mistake != Mistake::none && !is_generated) ++mistakes_made_[step.mistake];
   // The leader forgets a retired node after some seconds, and treats it differently afterwards.
   if (makes(Mistake::retired_node_starts) || makes(Mistake::retired_node_formatted))
     TRY(pause(step.variant * 2s));
@@ -99,7 +108,11 @@ Result<> Operator::take(const Step& step) {
   TRY(follow(step.procedure));
   TRY(end_mistake());
   step_ = {};
-  TRY(wait_until_healthy(site_));
+  if (run_.is_beyond_fault_model()) {
+    TRY(becomes_healthy());
+  } else {
+    TRY(wait_until_healthy(site_));
+  }
   expect_service();
   ++steps_taken_;
   return {};
@@ -136,6 +149,8 @@ Result<> Operator::follow(Procedure procedure) {
     case Procedure::rehearse_restore: return rehearse_restore();
     case Procedure::change_setting: return change_setting();
     case Procedure::run_command: return run_command();
+    case Procedure::edit_files: return edit_files();
+    case Procedure::change_topics: return change_topics();
   }
   return {};
 }
@@ -264,6 +279,7 @@ Result<> Operator::check_writes(const Site& site, const Ledger::Mark& expected) 
 
 /// Tells the ledger what the guides promise during the present step.
 void Operator::expect_service() {
+  if (run_.is_beyond_fault_model()) return ledger_.allow_outage();
   // A process that starts while DNS is silent can resolve no name.
   const bool starts_processes = step_.procedure != Procedure::wait;
   if (makes(Mistake::silent_dns) && starts_processes) return ledger_.allow_outage();

@@ -2,7 +2,8 @@
 // `faultline health` allow it, and never looks inside a server.
 //
 // Files: operator.cc (steps, and the actions that they share), procedures.cc (nodes and voters),
-// backups.cc (procedures that stop the cluster), setting_changes.cc, commands.cc, mistakes.cc.
+// backups.cc (procedures that stop the cluster), setting_changes.cc, commands.cc, file_steps.cc,
+// mistakes.cc.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ inline constexpr checkers::RuleSet voters_compared{"lists of the voters that wer
 class Operator {
  public:
   /// Adds the machines of the first cluster. All arguments outlive this object.
-  Operator(Run& run, Service& service, Ledger& ledger);
+  Operator(Run& run, Service& service, Ledger& ledger, ErasureMonitor& erasures);
 
   /// Founds the cluster, takes all steps, and reads everything back. Suspends. Errors: timed_out
   /// (the operator is stuck, which is reported as a finding); cancelled.
@@ -111,6 +112,13 @@ class Operator {
   // commands.cc
   Result<> run_command();
 
+  // file_steps.cc
+  void keep_copies();
+  Result<> edit_files();
+  void edit_disk(const Member& node, RandomStream random);
+  Result<> start_with_wrong_clock(const std::vector<Member>& nodes);
+  Result<> change_topics();
+
   // mistakes.cc
   void begin_mistake();
   Result<> end_mistake();
@@ -134,6 +142,7 @@ class Operator {
   const OperationsSpec& spec_;
   Service& service_;
   Ledger& ledger_;
+  ErasureMonitor& erasures_;
   Env* env_ = nullptr;  // run() sets this pointer.
 
   // The operator's inventory.
@@ -145,6 +154,8 @@ class Operator {
   /// The correct files with which each node was started so far.
   std::map<std::int32_t, std::set<Settings>> files_of_node_;
   std::optional<Backup> backup_;
+  std::map<std::int32_t, std::vector<sim::DiskImage>> copies_;  // Earlier states of each disk.
+  bool has_edited_files_ = false;
   bool are_clients_stopped_ = true;
   bool has_had_intruders_ = false;
 

@@ -26,7 +26,7 @@ class Service {
   virtual ~Service() = default;
 
   /// Returns a unit with the member's present settings.
-  virtual Unit unit(const Site& site, const Member& member, Preparation preparation) const = 0;
+  virtual Unit unit(const Site& site, const Member& member, Preparation preparation) = 0;
 
   // The commands suspend. An error's detail is what the command would print. A command succeeds if
   // the cluster is already as it should be, so a script may repeat it.
@@ -46,6 +46,21 @@ class Service {
   /// Returns the ids of the voters, as a client can list them.
   virtual Result<std::set<std::int32_t>> voters(Env& env, const Site& site) = 0;
 
+  /// Creates, fills, moves or deletes a topic besides the clients' topic, as `random` decides.
+  /// Returns what was tried, in words.
+  virtual std::string change_topics(Env&, const Site&, RandomStream& /*random*/) { return {}; }
+
+  // --- disks ---
+
+  /// Returns the data directories of a node, as paths on its disk.
+  virtual std::vector<std::string> data_directories() const { return {""}; }
+  /// Checks what only the content of a node's files can show. Does not suspend.
+  virtual void check_files(const Member&) {}
+  /// Reports a node that does not free the space of a deleted topic in time. Suspends.
+  virtual Result<> check_freed(Env&, const Site&) { return {}; }
+  /// Call it when a restore brings deleted topics back.
+  virtual void note_restore() {}
+
   // --- clients ---
 
   /// Creates what the clients write to.
@@ -58,9 +73,9 @@ class Service {
   virtual Result<std::set<std::int64_t>> read_all(Env& env, const Site& site) = 0;
 };
 
-/// The cluster outlives the service.
-std::unique_ptr<Service> broker_service(const Cluster& cluster);
-std::unique_ptr<Service> zookeeper_service(const Cluster& cluster);
+/// The arguments outlive the service.
+std::unique_ptr<Service> broker_service(Run& run, ErasureMonitor& erasures);
+std::unique_ptr<Service> zookeeper_service(Run& run, ErasureMonitor& erasures);
 
 /// The pause between two writes of a client.
 inline constexpr Duration write_pause = 250ms;

@@ -17,7 +17,7 @@ bool is_among(Procedure procedure, std::initializer_list<Procedure> procedures) 
 bool has_procedure(ServiceKind service, Procedure procedure) {
   using enum Procedure;
   return service == ServiceKind::broker ||
-         !is_among(procedure, {upgrade, add_broker, remove_broker});
+         !is_among(procedure, {upgrade, add_broker, remove_broker, change_topics});
 }
 
 bool has_command(ServiceKind service, Command command) {
@@ -28,8 +28,8 @@ bool has_command(ServiceKind service, Command command) {
 
 bool takes_node(Procedure procedure) {
   using enum Procedure;
-  return is_among(procedure,
-                  {replace_disk, replace_machine, replace_voter, move_voter, change_setting});
+  return is_among(procedure, {replace_disk, replace_machine, replace_voter, move_voter,
+                              change_setting, edit_files});
 }
 
 bool is_about_dns(Mistake mistake) { return mistake >= Mistake::slow_dns; }
@@ -37,6 +37,9 @@ bool is_about_dns(Mistake mistake) { return mistake >= Mistake::slow_dns; }
 /// Returns whether the operator can make this mistake during this procedure.
 bool can_happen(Mistake mistake, Procedure procedure) {
   using enum Procedure;
+  if (is_about_files(mistake) || procedure == edit_files)
+    return is_about_files(mistake) && procedure == edit_files;
+  if (procedure == change_topics) return mistake == Mistake::none;
   const bool is_wrong_value = mistake >= Mistake::previous_value && mistake <= Mistake::other_value;
   if (is_wrong_value || procedure == change_setting)
     return is_wrong_value && procedure == change_setting;
@@ -139,6 +142,32 @@ Step sample_step(const OperationsSpec& spec, bool is_forgetful, RandomStream ran
   return step;
 }
 
+Step sample_file_step(const OperationsSpec& spec, bool makes_mistakes, RandomStream random) {
+  Step step;
+  step.node = random.between(0, 7);
+  step.variant = random.between(0, 999'999);
+  if (spec.service == ServiceKind::broker && (!makes_mistakes || random.chance({1, 2}))) {
+    step.procedure = Procedure::change_topics;
+    if (random.chance({1, 3})) step.down_for = 5s;
+    return step;
+  }
+
+  step.procedure = Procedure::edit_files;
+  step.each_node = random.chance({1, 4});
+  // A wrong clock needs minutes to have an effect, so it gets a smaller share.
+  do {
+    step.mistake = sample_mistake(spec, step.procedure, random);
+  } while ((step.mistake == Mistake::clock_ahead && random.chance({3, 4})) ||
+           (step.mistake == Mistake::copy_in_other_directory && spec.cluster.directories.low < 2));
+  return step;
+}
+
+/// Returns whether the cluster is one that the guides describe.
+bool is_as_in_guides(const Cluster& cluster) {
+  return cluster.voters.low >= 3 && cluster.replicas.low == 3 && cluster.directories.high == 1 &&
+         !cluster.small_files.high;
+}
+
 void check_setting(ServiceKind service, const Step& step, const std::string& path,
                    Problems& problems) {
   if (step.procedure != Procedure::change_setting)
@@ -209,6 +238,8 @@ EnumNames<Procedure> names_of(Procedure) {
       {rehearse_restore, "rehearse_restore"},
       {change_setting, "change_setting"},
       {run_command, "run_command"},
+      {edit_files, "edit_files"},
+      {change_topics, "change_topics"},
   });
   return names;
 }
@@ -227,10 +258,23 @@ EnumNames<Mistake> names_of(Mistake) {
       {neighbours_value, "neighbours_value"},
       {other_value, "other_value"},
       {after_crash, "after_crash"},
+      {removed_path, "removed_path"},
+      {restored_path, "restored_path"},
+      {copied_path, "copied_path"},
+      {copy_in_other_directory, "copy_in_other_directory"},
+      {path_of_other_node, "path_of_other_node"},
+      {foreign_file, "foreign_file"},
+      {clock_ahead, "clock_ahead"},
       {slow_dns, "slow_dns"},
       {silent_dns, "silent_dns"},
       {stale_dns, "stale_dns"},
   });
+  return names;
+}
+
+EnumNames<Repertoire> names_of(Repertoire) {
+  static constexpr auto names = std::to_array<std::pair<Repertoire, std::string_view>>(
+      {{Repertoire::guides, "guides"}, {Repertoire::files, "files"}});
   return names;
 }
 
@@ -273,8 +317,11 @@ void describe(Fields& fields, Step& step) {
 }
 
 void describe(Fields& fields, Cluster& cluster) {
-  fields.add("voters", cluster.voters, {.min = 3, .max = 7});
+  fields.add("voters", cluster.voters, {.min = 1, .max = 7});
   fields.add("observers", cluster.observers, {.max = 5});
+  fields.add("replicas", cluster.replicas, {.min = 1, .max = 3});
+  fields.add("directories", cluster.directories, {.min = 1, .max = 2});
+  fields.add("small_files", cluster.small_files);
   fields.add("host_names", cluster.host_names);
   fields.add("listen_on_all_addresses", cluster.listen_on_all_addresses);
   fields.add("dedicated_controllers", cluster.dedicated_controllers);
@@ -285,6 +332,7 @@ void describe(Fields& fields, Cluster& cluster) {
 void describe(Fields& fields, OperationsSpec& spec) {
   fields.add("service", spec.service, fixed);
   fields.add("random_steps", spec.random_steps, {.max = 50, .fixed = true});
+  fields.add("random_procedures", spec.random_procedures, fixed);
   fields.add("cluster", spec.cluster);
   fields.add("step", spec.steps, fixed);
 }
@@ -296,6 +344,18 @@ void check_spec(const OperationsSpec& spec, Problems& problems) {
     problems.add("cluster.reconfig", "only service = \"zookeeper\" takes this key");
   if (!is_broker && (cluster.dedicated_controllers.high || cluster.admin_client.high))
     problems.add("cluster", "only brokers take dedicated_controllers and admin_client");
+  if (!is_broker && (cluster.replicas.low != 3 || cluster.directories.high != 1))
+    problems.add("cluster", "only brokers take replicas and directories");
+  if (cluster.voters.low == 2 || cluster.voters.high == 2)
+    problems.add("cluster.voters", "`health` never succeeds with two voters; take one or three");
+  const std::string needs_usual_cluster =
+      " a cluster as in the guides: three or more voters, three replicas, one directory, and no "
+      "small_files";
+  const bool samples_guides =
+      spec.random_steps.high > 0 && spec.random_procedures == Repertoire::guides;
+  if (samples_guides && !is_as_in_guides(cluster))
+    problems.add("random_steps",
+                 "without random_procedures = \"files\", they need" + needs_usual_cluster);
 
   for (std::size_t i = 0; i < spec.steps.size(); ++i) {
     const Step& step = spec.steps[i];
@@ -303,7 +363,15 @@ void check_spec(const OperationsSpec& spec, Problems& problems) {
     const std::string procedure(name_of(step.procedure));
     if (!has_procedure(spec.service, step.procedure))
       problems.add(path + ".do", "only brokers have the procedure '" + procedure + "'");
-    if (step.procedure == Procedure::change_setting && step.mistake == Mistake::none) {
+    const bool is_of_guide =
+        step.procedure != Procedure::wait && step.procedure < Procedure::edit_files;
+    if (is_of_guide && !is_as_in_guides(cluster))
+      problems.add(path + ".do", "'" + procedure + "' needs" + needs_usual_cluster);
+    if (step.mistake == Mistake::copy_in_other_directory && cluster.directories.low < 2)
+      problems.add(path + ".mistake", "this mistake needs cluster.directories = 2");
+    if (step.procedure == Procedure::edit_files && step.mistake == Mistake::none) {
+      problems.add(path, "'edit_files' needs a mistake, such as restored_path");
+    } else if (step.procedure == Procedure::change_setting && step.mistake == Mistake::none) {
       problems.add(
           path,
           "'change_setting' needs the mistake previous_value, neighbours_value or other_value");
@@ -326,7 +394,11 @@ void sample_spec(SampledScenario& sampled) {
   OperationsSpec& spec = sampled.scenario.spec.as<OperationsSpec>();
   Cluster& cluster = spec.cluster;
   sampled.fix("voters", cluster.voters);
+  if (cluster.voters.low == 2) cluster.voters = {1, 1};
   sampled.fix("observers", cluster.observers);
+  sampled.fix("replicas", cluster.replicas);
+  sampled.fix("directories", cluster.directories);
+  fix_flag(sampled, "small_files", cluster.small_files);
   fix_flag(sampled, "host_names", cluster.host_names);
   fix_flag(sampled, "listen_on_all_addresses", cluster.listen_on_all_addresses);
   fix_flag(sampled, "dedicated_controllers", cluster.dedicated_controllers);
@@ -336,8 +408,14 @@ void sample_spec(SampledScenario& sampled) {
   sampled.fix("random_steps", spec.random_steps);
   const RandomSource steps = sampled.source.child("steps");
   const bool is_forgetful = steps.stream("habits").chance({1, 3});
-  for (std::int64_t i = 0; i < spec.random_steps.low; ++i)
-    spec.steps.push_back(sample_step(spec, is_forgetful, steps.stream(std::to_string(i))));
+  // Only a run without mistakes shows whether the space of deleted topics is freed.
+  const bool makes_mistakes = steps.stream("care").chance({5, 6});
+  for (std::int64_t i = 0; i < spec.random_steps.low; ++i) {
+    const RandomStream random = steps.stream(std::to_string(i));
+    spec.steps.push_back(spec.random_procedures == Repertoire::files
+                             ? sample_file_step(spec, makes_mistakes, random)
+                             : sample_step(spec, is_forgetful, random));
+  }
   spec.random_steps = {0, 0};
 }
 

@@ -37,6 +37,8 @@ enum class Procedure : std::uint8_t {
   rehearse_restore,
   change_setting,
   run_command,
+  edit_files,  // No guide has this procedure: it is made of mistakes.
+  change_topics,
 };
 EnumNames<Procedure> names_of(Procedure);
 
@@ -53,11 +55,28 @@ enum class Mistake : std::uint8_t {
   neighbours_value,
   other_value,
   after_crash,
+  removed_path,
+  restored_path,
+  copied_path,
+  copy_in_other_directory,
+  path_of_other_node,
+  foreign_file,
+  clock_ahead,
   slow_dns,
   silent_dns,
   stale_dns,
 };
 EnumNames<Mistake> names_of(Mistake);
+inline bool is_about_files(Mistake mistake) {
+  return mistake >= Mistake::removed_path && mistake <= Mistake::clock_ahead;
+}
+
+/// The procedures from which random steps are sampled.
+enum class Repertoire : std::uint8_t {
+  guides,
+  files,  // edit_files and change_topics.
+};
+EnumNames<Repertoire> names_of(Repertoire);
 
 /// The administrative commands that change a cluster.
 enum class Command : std::uint8_t {
@@ -101,6 +120,11 @@ struct Step {
 struct Cluster {
   Range<std::int64_t> voters{3, 3};
   Range<std::int64_t> observers{0, 0};  // Brokers without a vote, or ZooKeeper's observers.
+  /// The replicas of the clients' topic, if there are that many brokers.
+  Range<std::int64_t> replicas{3, 3};
+  Range<std::int64_t> directories{1, 1};  // The data directories of each broker.
+  /// Whether segments and the quorum's log are small, so that a short run fills several.
+  Range<bool> small_files{false, false};
   Range<bool> host_names{false, false};
   Range<bool> listen_on_all_addresses{false, false};
   Range<bool> dedicated_controllers{false, false};  // Only brokers have this setting.
@@ -113,6 +137,7 @@ struct OperationsSpec {
   ServiceKind service = ServiceKind::broker;
   Cluster cluster;
   Range<std::int64_t> random_steps{0, 0};  // Each seed appends this many steps.
+  Repertoire random_procedures = Repertoire::guides;
   std::vector<Step> steps;
 };
 

@@ -33,17 +33,23 @@ Result<zookeeper::Response> checked(zookeeper::Response response) {
 
 class ZooKeeperService final : public Service {
  public:
-  explicit ZooKeeperService(const Cluster& cluster) : cluster_(cluster) {}
+  ZooKeeperService(Run& run, ErasureMonitor& erasures)
+      : cluster_(spec_of(run.scenario).cluster), erasures_(erasures) {}
 
-  Unit unit(const Site& site, const Member& member, Preparation preparation) const override {
-    return [settings = config_of(site, member),
+  Unit unit(const Site& site, const Member& member, Preparation preparation) override {
+    return [this, settings = config_of(site, member),
             preparation](const Process& process) mutable -> Result<> {
       if (std::exchange(preparation, Preparation::none) == Preparation::recover)
         TRY(recover(process.env));
       zookeeper::ServerConfig config = settings;
       TRY(config.complete());
-      return zookeeper::run_server(process.env, config, process.stop,
-                                   {.on_ready = [&](const Endpoint&) { process.on_ready(); }});
+      const auto opened = [&](zookeeper::Service&) {
+        erasures_.note_opened(process.node);
+        process.on_opened();
+      };
+      return zookeeper::run_server(
+          process.env, config, process.stop,
+          {.on_opened = opened, .on_ready = [&](const Endpoint&) { process.on_ready(); }});
     };
   }
 
@@ -119,6 +125,7 @@ class ZooKeeperService final : public Service {
         *read_zookeeper_file(zookeeper_settings().edited_file_of(cluster_, site, member));
     store_be(config.cluster_key.emplace().secret.data(), hash_text(site.credentials));
     config.reports_changes = true;
+    if (cluster_.small_files.low) config.snapshot_after_bytes = 2048;
     return config;
   }
 
@@ -154,13 +161,14 @@ class ZooKeeperService final : public Service {
   }
 
   const Cluster& cluster_;
+  ErasureMonitor& erasures_;
   std::uint64_t clients_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<Service> zookeeper_service(const Cluster& cluster) {
-  return std::make_unique<ZooKeeperService>(cluster);
+std::unique_ptr<Service> zookeeper_service(Run& run, ErasureMonitor& erasures) {
+  return std::make_unique<ZooKeeperService>(run, erasures);
 }
 
 }  // namespace faultline::harness::operations

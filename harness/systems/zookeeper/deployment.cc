@@ -21,7 +21,8 @@ class EnsembleDeployment final : public Deployment {
           for (checkers::Finding& finding : findings) run.report(std::move(finding));
         }) {
     for (std::size_t i = 0; i < run.topology.servers.size(); ++i)
-      hosts_.emplace_back(state_, static_cast<std::int32_t>(i + 1), replicas_, votes_, histories_);
+      hosts_.emplace_back(state_, static_cast<std::int32_t>(i + 1), replicas_, votes_, histories_,
+                          erasures_);
     for (const ClientSpec& client : state_.spec.clients)
       run.add_node(client.name, [this, &client](Env& env) {
         if (!are_clients_dead_) run_workload(env, state_, client);
@@ -268,6 +269,7 @@ class EnsembleDeployment final : public Deployment {
   ReplicaMonitor replicas_;
   VoteMonitor votes_;
   HistoryMonitor histories_{state_.run, [this] { return running_servers(); }};
+  ErasureMonitor erasures_{state_.run};
   std::deque<ServerHost> hosts_;
   // The voters that have lost their disks and have not become voters again.
   std::set<std::string> without_vote_;

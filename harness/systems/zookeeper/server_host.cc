@@ -40,14 +40,17 @@ zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
 }
 
 ServerHost::ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas,
-                       VoteMonitor& votes, HistoryMonitor& histories)
+                       VoteMonitor& votes, HistoryMonitor& histories, ErasureMonitor& erasures)
     : state_(state),
       replicas_(replicas),
       votes_(votes),
       histories_(histories),
+      erasures_(erasures),
       name_(server_name(id)),
       config_(config_of(state.spec, id)),
-      node_(state.run.add_node(name_, [this](Env& env) { run(env); })) {}
+      node_(state.run.add_node(name_, [this](Env& env) { run(env); })) {
+  erasures.watch(node_);
+}
 
 void ServerHost::run(Env& env) {
   Event stop;
@@ -113,6 +116,7 @@ void ServerHost::opened(zookeeper::Service& service) {
   });
 
   histories_.watch(name_, replica.node());
+  erasures_.note_opened(node_);
   replica.node().on_step([this](const raft::Core& core, const raft::Effects& effects) {
     votes_.stepped(core, effects);
     stepped(core);

@@ -2,6 +2,7 @@
 // whenever it exits.
 #pragma once
 
+#include "harness/systems/quorum/erasure_monitor.h"
 #include "harness/systems/quorum/history_monitor.h"
 #include "harness/systems/quorum/vote_monitor.h"
 #include "harness/systems/zookeeper/replica_monitor.h"
@@ -16,7 +17,7 @@ class ServerHost {
  public:
   /// Adds the node to the run. All arguments outlive this.
   ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes,
-             HistoryMonitor& histories);
+             HistoryMonitor& histories, ErasureMonitor& erasures);
   ServerHost(const ServerHost&) = delete;
   ServerHost& operator=(const ServerHost&) = delete;
 
@@ -42,6 +43,7 @@ class ServerHost {
   ReplicaMonitor& replicas_;
   VoteMonitor& votes_;
   HistoryMonitor& histories_;
+  ErasureMonitor& erasures_;
   const std::string name_;
   const zookeeper::ServerConfig config_;
   const sim::NodeId node_;

@@ -6,7 +6,7 @@
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
 #include "harness/run/restart_delay.h"
-#include "harness/systems/kafka/cluster/second_disk.h"
+#include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/monitors/file_monitor.h"
 #include "harness/systems/kafka/monitors/replay_monitor.h"
@@ -112,6 +112,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
                                 "a member of the quorum is faulty: " + to_string(why));
     });
     histories_.watch(name(), broker.quorum());
+    erasures_.note_opened(node_, broker);
     if (!state_.checks_invariants()) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) {
       votes_.stepped(core, effects);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/node/broker.h"
+#include "harness/systems/broker_disks/log_erasure_monitor.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/run_state.h"
@@ -21,11 +22,12 @@ namespace faultline::harness {
 class BrokerHost {
  public:
   BrokerHost(RunState& state, LogMonitor& monitor, VoteMonitor& votes, HistoryMonitor& histories,
-             Server server)
+             LogErasureMonitor& erasures, Server server)
       : state_(state),
         monitor_(monitor),
         votes_(votes),
         histories_(histories),
+        erasures_(erasures),
         server_(std::move(server)) {}
   BrokerHost(const BrokerHost&) = delete;
   BrokerHost& operator=(const BrokerHost&) = delete;
@@ -60,6 +62,8 @@ class BrokerHost {
   void heal() { second_fails_until_ = {}; }
   /// Whether the broker runs with a directory that has failed, even if it has not noticed yet.
   bool lacks_directory() const;
+  /// Returns the data directories that the broker uses now, as paths on the node's disk.
+  LogErasureMonitor::Disks disks() const { return {node_, {"", second_root()}}; }
 
   /// Before the next start, the operator runs `faultline format` with the original arguments, or
   /// `faultline recover`.
@@ -100,6 +104,7 @@ class BrokerHost {
   LogMonitor& monitor_;
   VoteMonitor& votes_;
   HistoryMonitor& histories_;
+  LogErasureMonitor& erasures_;
   const Server server_;
   sim::NodeId node_ = sim::no_node;
   // These members change, and exist only in memory.

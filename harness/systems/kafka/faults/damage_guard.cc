@@ -6,7 +6,7 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/partition_directories.h"
-#include "harness/systems/kafka/cluster/second_disk.h"
+#include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/kafka/faults/replaceable.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/spec/topic_settings.h"

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/cluster/second_disk.h"
+#include "harness/systems/broker_disks/second_disk.h"
 
 #include <utility>
 
