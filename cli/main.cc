@@ -23,7 +23,7 @@ void sort_commands(CLI::App& app) {
        {"run", "shrink", "why", "report", "known-bugs", "hunt"});
   list("Check recorded histories", {"check", "convert"});
   list("Run servers", {"cluster", "broker", "zookeeper", "format", "key"});
-  list("Repair a stopped server", {"salvage", "recover"});
+  list("Repair a server's data directory", {"salvage", "stray", "recover"});
   list("Operate a cluster", {"health", "config", "leaders", "reassign", "unregister", "quorum"});
   list("Work with data", {"topic", "group", "transaction", "produce", "consume", "znode"});
   list("Control access", {"user", "acl", "quota"});

@@ -193,4 +193,20 @@ inline constexpr std::array of_broker{&kip_101,
                                       &access_remembered,
                                       &forwarded_as_broker};
 
+// Only an operator's procedures show the following bugs. Their scenarios are in
+// scenarios/procedures/known-bugs/.
+
+inline constexpr Bug unknown_log_erased{
+    "unknown-log-erased", "a broker erases each log that its metadata lack",
+    "it erases a log only if the metadata continue those that had the log"};
+inline constexpr Bug taken_name_erased{"taken-name-erased",
+                                       "a new log erases the folder that has its name",
+                                       "that folder is set aside"};
+inline constexpr Bug inventory_not_read{
+    "inventory-not-read", "a broker erases only the logs whose deletion it has seen while it ran",
+    "its inventory shows which logs were deleted while it was down"};
+
+inline constexpr std::array of_broker_operations{&unknown_log_erased, &taken_name_erased,
+                                                 &inventory_not_read};
+
 }  // namespace faultline::bugs

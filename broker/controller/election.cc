@@ -195,7 +195,11 @@ class Settlement {
     const bool replica_removed =
         std::any_of(before_.replicas.begin(), before_.replicas.end(),
                     [&](BrokerId id) { return !contains(next_.replicas, id); });
-    if (next_.leader != before_.leader || replica_removed) ++next_.leader_epoch;
+    if (next_.leader == before_.leader && !replica_removed) return;
+    // No log reaches this epoch, and a false report must not use up all epochs.
+    constexpr std::int32_t reported_epoch_max = INT32_MAX / 2;
+    next_.leader_epoch =
+        std::max(before_.leader_epoch, std::min(change_.epoch_of_log, reported_epoch_max)) + 1;
   }
 
   const PartitionRecord& before_;

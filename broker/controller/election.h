@@ -75,6 +75,9 @@ struct PartitionChange {
   Election election = Election::online;
   /// The replica to elect uncleanly. The records that it lacks are lost.
   BrokerId elect_unclean = no_broker;
+  /// The last leader epoch in that replica's log. It exceeds the partition's epoch only if the
+  /// metadata were restored from a backup.
+  std::int32_t epoch_of_log = -1;
 };
 
 /// Whether the partition has no leader, and no replica is known to have all committed records: then

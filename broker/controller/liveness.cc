@@ -147,6 +147,8 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   candidates.insert(candidates.end(), partition->replicas.begin(), partition->replicas.end());
   PartitionChange elected;
   elected.elect_unclean = longest_log(report.partition, candidates);
+  if (const auto state = reported_state(report.partition, elected.elect_unclean))
+    elected.epoch_of_log = state->end.leader_epoch;
   change(PartitionRecord(*partition), elected);
   return {};
 }

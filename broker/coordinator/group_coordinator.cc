@@ -14,6 +14,7 @@ constexpr TracePoint group_rebalanced{"group.rebalanced", TraceLevel::info};
 constexpr TracePoint group_member_expelled{"group.member_expelled", TraceLevel::info};
 constexpr TracePoint group_migrated{"group.migrated", TraceLevel::info};
 constexpr TracePoint group_too_large{"group.too_large", TraceLevel::warning};
+constexpr TracePoint stray_offsets{"group.stray_offsets", TraceLevel::warning};
 
 void trace_note(const CoordinatorHost& host, const group::Note& note) {
   Trace& trace = host.env.trace;
@@ -35,6 +36,15 @@ void trace_note(const CoordinatorHost& host, const group::Note& note) {
       return trace.emit(
           group_too_large,
           {{"group", note.group_id}, {"what", note.text}, {"wanted_bytes", note.number}});
+    case group::Note::unknown_topic:
+      return trace.emit(
+          stray_offsets,
+          {{"group", note.group_id},
+           {"offsets", note.number},
+           {"topic", note.text},
+           {"why", "the metadata do not have the topic, and this broker has not seen its deletion"},
+           {"effect", "the offsets are kept until they expire, and not served"},
+           {"fix", "if the metadata were restored from an old backup, restore a newer one"}});
   }
 }
 

@@ -100,7 +100,8 @@ Step Shard::begin_step() {
           .wall_ms = to_unix_ms(clock.wall_now()),
           .image = host_.image,
           .random = random_,
-          .base_offset = partition_->log_end_offset()};
+          .base_offset = partition_->log_end_offset(),
+          .trusted_wall_ms = partition_->log().wall_ms()};
 }
 
 Outcome<> Shard::append(const protocol::BatchView& batch) {

@@ -95,6 +95,22 @@ void add_differences(const client::QuorumDescription& quorum, std::vector<Advice
   }
 }
 
+// Strays affect no client, so they are no problem that should stop a rolling restart.
+void add_strays(const Observation& seen, std::vector<Advice>& all) {
+  for (const auto& [broker, directories] : seen.strays) {
+    for (const protocol::Strays& strays : directories) {
+      all.push_back(
+          {"stray_logs",
+           fmt::format("broker {} keeps {} stray log{} with {} bytes in {}, which no client can "
+                       "read; the largest is {}",
+                       broker, strays.count, strays.count == 1 ? "" : "s", strays.bytes,
+                       strays.log_dir, strays.largest),
+           fmt::format("on that machine, run `faultline stray list --data {}`", strays.log_dir),
+           {}});
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<Advice> advise(const Observation& seen) {
@@ -121,6 +137,7 @@ std::vector<Advice> advise(const Observation& seen) {
   }
   if (seen.quorum) add_differences(*seen.quorum, all);
   add_different_stores(seen, all);
+  add_strays(seen, all);
   return all;
 }
 

@@ -1,5 +1,5 @@
-// Finds settings that work today, but lose records or stop writes when one server fails. Like
-// diagnose(), this is a pure function.
+// Finds settings that work today, but lose records or stop writes when one server fails, and logs
+// that a broker has set aside. Like diagnose(), this is a pure function.
 //
 // Source: Apache Kafka's documentation of min.insync.replicas, unclean.leader.election.enable and
 // broker.rack.

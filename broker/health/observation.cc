@@ -78,6 +78,7 @@ class Observer {
       seen_.directories[broker] = status->directories;
       seen_.full_directories[broker] = status->full_directories;
       seen_.full_limits[broker] = status->full_limits;
+      seen_.strays[broker] = status->strays;
       if (status->is_quorum_port_open) seen_.open_quorum_ports.insert(broker);
     }
   }
@@ -98,6 +99,7 @@ class Observer {
     // These describe the process that has responded instead.
     seen_.directories.erase(broker);
     seen_.full_limits.erase(broker);
+    seen_.strays.erase(broker);
     seen_.open_quorum_ports.erase(broker);
   }
 

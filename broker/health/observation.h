@@ -31,6 +31,7 @@ struct Observation {
   /// Directories that refuse writes, as reported by their broker.
   std::map<std::int32_t, std::vector<std::string>> full_directories;
   std::map<std::int32_t, std::vector<protocol::FullLimit>> full_limits;
+  std::map<std::int32_t, std::vector<protocol::Strays>> strays;
   std::set<std::int32_t> open_quorum_ports;
   std::vector<protocol::TlsFinding> tls_findings;
   /// The leader in this description is -1 if no leader has responded.

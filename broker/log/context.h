@@ -4,6 +4,7 @@
 #include "broker/log/log_commons.h"
 #include "reserve/disk_budget.h"
 #include "runtime/env.h"
+#include "runtime/erase.h"
 
 namespace faultline {
 
@@ -17,6 +18,7 @@ struct LogContext {
   /// The budget of `disk`. It outlives the log, and is nullptr for a standalone log.
   const DiskBudget* budget = nullptr;
 
+  Eraser eraser(Time deadline) const { return {disk, trace, deadline}; }
   DiskBudget disk_budget() const { return budget == nullptr ? DiskBudget() : *budget; }
   bool has_space_for(DiskUse use) const {
     return budget == nullptr ||

@@ -12,6 +12,7 @@ namespace faultline {
 
 class Segment;
 class TailCache;
+class TrustedWall;
 
 struct Tally {
   std::int64_t max = INT64_MAX;
@@ -30,6 +31,7 @@ struct LogCommons {
   /// not closed.
   Tally closing_segments;
   std::size_t read_files_max = SIZE_MAX;
+  TrustedWall* wall = nullptr;  // The broker's trusted time. Without it, each log has its own.
 
   std::list<TailCache*> caches;     // The caches that hold batches, ordered by their last append.
   std::deque<Segment*> read_files;  // The segments that were most recently opened for a read.

@@ -58,15 +58,14 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(
   if (mode == LogOpen::create) TRY(create_directories(context.disk, directory, timeout.deadline()));
 
   Result<RecoveredLog> recovered = recover_log(context, directory, mode, config, report, known);
-  context.trace.emit(
-      report.verdict == RecoveryReport::Verdict::corrupt ? trace_log_refused : trace_log_opened,
-      {{"log", directory},
-       {"verdict", to_string(report.verdict)},
-       {"start", report.log_start},
-       {"end", report.log_end},
-       {"checked_bytes", report.checked_bytes},
-       {"cut_bytes", report.cut_bytes},
-       {"detail", report.detail}});
+  context.trace.emit(recovered ? trace_log_opened : trace_log_refused,
+                     {{"log", directory},
+                      {"verdict", verdict_text(report)},
+                      {"start", report.log_start},
+                      {"end", report.log_end},
+                      {"checked_bytes", report.checked_bytes},
+                      {"cut_bytes", report.cut_bytes},
+                      {"detail", report.detail}});
   if (!recovered) return recovered.error();
 
   const bool has_checkpoint = recovered->has_checkpoint;
@@ -170,10 +169,12 @@ Result<> PartitionLog::begin_epoch(std::int32_t epoch) {
   // Known bug: an epoch is recorded only when its first batch is appended.
   if (bug(bugs::kafka_7415)) return {};
   TRY(check_open());
+  // Restored metadata repeat old epochs. In an empty log, no record depends on the later ones.
+  if (epochs_.latest() > epoch && log_start() == log_end_) epochs_ = {};
   if (epochs_.latest().value_or(0) > epoch) {
-    return Error(Errc::corrupt, directory_ + ": holds leader epoch " +
-                                    std::to_string(*epochs_.latest()) +
-                                    ", and is now to be led in " + std::to_string(epoch));
+    return Error(Errc::invalid_argument, directory_ + ": holds leader epoch " +
+                                             std::to_string(*epochs_.latest()) +
+                                             ", and is now to be led in " + std::to_string(epoch));
   }
 
   epochs_.assign(epoch, log_end_);

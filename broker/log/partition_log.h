@@ -414,8 +414,8 @@ class PartitionLog {
   void take_back(std::int64_t end, const Error& cause);
   void cut_until_done();
   Result<> cut_once();
-  Result<> cut_files(std::int64_t end);
-  Result<> drop_segments();
+  Result<> cut_files(std::int64_t end, EraseCause cause);
+  Result<> drop_segments(EraseCause cause);
 
   // truncate.cc
   Result<> truncate(std::int64_t offset);
@@ -425,7 +425,7 @@ class PartitionLog {
   Result<> drop_saved_producers();
   Result<> start_over(std::int64_t offset);
   Result<> drop_everything();
-  Result<> remove_stray_files();
+  Result<> remove_replaced_files();
   Result<> forget_compaction();
   Result<> move_empty_log(std::int64_t offset);
   Result<> read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end);

@@ -29,8 +29,13 @@ bool Retention::too_old(const Segment& segment) {
   const std::int64_t kept_ms = has_timestamp
                                    ? std::min(config_.retention_ms, config_.retention_grace_ms)
                                    : config_.retention_ms;
-  if (context_.clock.now() - segment.last_append < std::chrono::milliseconds(kept_ms)) return false;
-  const std::int64_t now_ms = wall_ms();
+  const std::int64_t idle_ms = (context_.clock.now() - segment.last_append) / 1ms;
+  if (idle_ms < kept_ms) return false;
+  // A segment that this process has kept for the whole retention time is old, whatever the trusted
+  // time says. So a clock in doubt cannot let a busy topic fill the disk.
+  const std::int64_t trusted_ms = wall_ms();
+  const std::int64_t now_ms =
+      idle_ms > config_.retention_ms ? to_unix_ms(context_.clock.wall_now()) : trusted_ms;
   return !has_timestamp || now_ms - newest > config_.retention_ms;
 }
 

@@ -23,7 +23,9 @@ class Retention {
 
   /// Returns the current time that retention uses, in milliseconds since 1970.
   std::int64_t wall_ms() {
-    return to_unix_ms(wall_.at(context_.clock.now(), context_.clock.wall_now()));
+    const LogCommons* commons = context_.commons;
+    TrustedWall& wall = commons != nullptr && commons->wall != nullptr ? *commons->wall : wall_;
+    return to_unix_ms(wall.at(context_.clock.now(), context_.clock.wall_now()));
   }
   bool too_old(const Segment& segment);
   /// Returns where the log starts once all removable segments are gone. Segments that reach beyond

@@ -87,7 +87,7 @@ Result<> PartitionLog::cut_once() {
     return {};
   }
 
-  TRY(cut_files(*cut_to_));
+  TRY(cut_files(*cut_to_, EraseCause::failed_write));
   if (const Result<> synced = segments_.sync_all(); !synced) {
     // After a failed sync, data that was never durable cannot be trusted and must not stay in the
     // log.
@@ -100,16 +100,16 @@ Result<> PartitionLog::cut_once() {
 
 // Requires: write_lock_ and sync_lock_ are held; forget_from(end) was called; `end` is the start of
 // a batch, the log start or the log end.
-Result<> PartitionLog::cut_files(std::int64_t end) {
-  if (TRY(segments_.cut(end))) return {};
+Result<> PartitionLog::cut_files(std::int64_t end, EraseCause cause) {
+  if (TRY(segments_.cut(end, cause))) return {};
   // The remaining batches are below the log start, so a new batch could not follow them without a
   // gap.
-  return drop_segments();
+  return drop_segments(EraseCause::log_start);
 }
 
 // Requires: the log is empty, though its files may have batches below the log start.
-Result<> PartitionLog::drop_segments() {
-  TRY(segments_.remove_files());
+Result<> PartitionLog::drop_segments(EraseCause cause) {
+  TRY(segments_.remove_files(cause));
   begin_segment(log_start_);
   return {};
 }

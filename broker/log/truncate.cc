@@ -71,7 +71,7 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   high_watermark_ = std::min(high_watermark_, offset);
 
   TRY(cut_saved_producers(offset));
-  TRY(cut_files(offset));
+  TRY(cut_files(offset, EraseCause::leader));
   TRY(segments_.sync_all());
   cut_to_.reset();  // This truncation supersedes any that a full disk left pending.
   durable_end_ = offset;
@@ -132,7 +132,7 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   bool marked = false;
   const auto begin_anew = [&]() -> Result<> {
     ++times_started_over_;
-    TRY(remove_stray_files());
+    TRY(remove_replaced_files());
     // An empty log has nothing to lose, so it needs no damage mark.
     if (log_end_ > log_start_) marked = TRY(checkpoints_.mark_damaged());
     TRY(promise_up_to(log_start_));
@@ -175,20 +175,20 @@ Result<> PartitionLog::drop_everything() {
 
   const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers;
   if (!saved || !saved->entries.empty() || !saved->ended.empty()) TRY(drop_saved_producers());
-  TRY(drop_segments());
+  TRY(drop_segments(EraseCause::leader));
   cut_to_.reset();
   return forget_compaction();
 }
 
 // Recovery would prefer a stray file to the segments that are written after the log has started
 // over.
-Result<> PartitionLog::remove_stray_files() {
-  return compaction_.reach == 0 ? Result<>() : segments_.remove_stray_files(compaction_.reach);
+Result<> PartitionLog::remove_replaced_files() {
+  return compaction_.reach == 0 ? Result<>() : segments_.remove_replaced_files(compaction_.reach);
 }
 
 Result<> PartitionLog::forget_compaction() {
   if (std::exchange(compaction_, {}).reach == 0) return {};
-  TRY(segments_.remove_file(directory_ + "/" + std::string(compaction_file)));
+  TRY(segments_.remove_file(directory_ + "/" + std::string(compaction_file), EraseCause::own_file));
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 

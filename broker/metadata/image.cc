@@ -67,8 +67,24 @@ Result<> ClusterImage::take(const RemoveTopicRecord& record) {
   topic_ids_.erase(found->second.name);
   configs_.erase({ConfigScope::topic, found->second.name});
   topics_.erase(found);
+  note_deleted(record.topic_id);
   topics_as_of_ = removals_as_of_ = applied_ + 1;
   return {};
+}
+
+void ClusterImage::note_deleted(const Uuid& topic) {
+  constexpr std::size_t deletions_kept_max = 50'000;
+  if (deleted_.insert(topic).second) deleted_in_order_.push_back(topic);
+  if (deleted_in_order_.size() <= deletions_kept_max) return;
+  deleted_.erase(deleted_in_order_.front());
+  deleted_in_order_.pop_front();
+}
+
+void ClusterImage::note_deletions_since(const ClusterImage& earlier) {
+  for (const Uuid& id : earlier.deleted_in_order_) note_deleted(id);
+  for (const auto& [id, unused] : earlier.topics_) {
+    if (topic(id) == nullptr) note_deleted(id);
+  }
 }
 
 Result<> ClusterImage::take(const PartitionRecord& record) {

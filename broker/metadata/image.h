@@ -6,7 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,6 +61,13 @@ class ClusterImage {
   /// removals_as_of() tracks only removals.
   std::int64_t topics_as_of() const { return topics_as_of_; }
   std::int64_t removals_as_of() const { return removals_as_of_; }
+  /// Returns whether this image has seen the topic being deleted. Snapshots do not hold that, and
+  /// only the latest deletions are remembered. The absence of a topic proves nothing, because the
+  /// metadata may come from a backup that is older than the topic.
+  bool was_deleted(const Uuid& topic) const { return deleted_.contains(topic); }
+  /// Takes over the deletions of `earlier`, and counts its topics that this image lacks as deleted.
+  /// Requires: `earlier` is an earlier state of the same history.
+  void note_deletions_since(const ClusterImage& earlier);
   const TopicImage* topic(const Uuid& id) const;
   const TopicImage* topic(std::string_view name) const;
   /// Returns the topic whose name equals `name`, or differs from it only in '.' and '_'.
@@ -103,6 +112,7 @@ class ClusterImage {
  private:
   using ConfigName = std::pair<ConfigScope, std::string>;
 
+  void note_deleted(const Uuid& topic);
   Result<> take(const SnapshotRecord& record);
   Result<> take(const BrokerRecord& record);
   Result<> take(const RemoveBrokerRecord& record);
@@ -122,6 +132,8 @@ class ClusterImage {
   std::map<Uuid, TopicImage> topics_;
   std::int64_t topics_as_of_ = 0;
   std::int64_t removals_as_of_ = 0;
+  std::set<Uuid> deleted_;
+  std::deque<Uuid> deleted_in_order_;
   std::map<std::string, Uuid, SimilarNames> topic_ids_;
   std::map<ConfigName, ConfigValues> configs_;
   ProducerIdsRecord producer_ids_;

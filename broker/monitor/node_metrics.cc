@@ -66,6 +66,21 @@ void write_repairs(MetricsPage& page, Broker& broker) {
       .add(count);
 }
 
+/// Suspends.
+void write_strays(MetricsPage& page, Broker& broker) {
+  const std::vector<StrayLog> strays = broker.strays().current();
+  Metric& count = page.gauge("faultline_stray_logs",
+                             "Logs and files that the broker has set aside in a data directory.");
+  Metric& size = page.gauge("faultline_stray_bytes", "Size of the strays in a data directory.");
+  for (const LogDirectory& directory : broker.log_directories().all()) {
+    std::uint64_t bytes = 0;
+    for (const StrayLog& stray : strays) bytes += stray.home == &directory ? stray.bytes : 0;
+    const Labels labels = Labels().with("directory", directory.path);
+    count.add(std::ranges::count(strays, &directory, &StrayLog::home), labels);
+    size.add(bytes, labels);
+  }
+}
+
 void write_limit_metrics(MetricsPage& page, Broker& broker) {
   Metric& full = page.gauge("faultline_limit_full", "1 while a limit is full, and refuses writes.");
   Metric& refusals =
@@ -184,6 +199,7 @@ void NodeMetrics::write(MetricsPage& page, Broker& broker, const ChangeCounts& c
                         const quorum::CommitTimes& commits) {
   write_directories(page, read_directories(broker, env_));
   if (broker.config().has_broker_role()) write_repairs(page, broker);
+  if (broker.config().has_broker_role()) write_strays(page, broker);
   if (broker.config().has_broker_role()) write_limit_metrics(page, broker);
   write_controller(page, broker, changes);
   if (broker.config().has_broker_role()) write_broker(page, broker, changes);

@@ -19,6 +19,7 @@
 #include "broker/protocol/messages/allocate_producer_ids.h"
 #include "broker/protocol/messages/alter_partition.h"
 #include "broker/replica/cleaner.h"
+#include "quorum/store/directory_owner.h"
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -155,15 +156,35 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
 
   if (config.has_broker_role()) TRY(broker->further_.open(further));
   TRY(broker->open_directory());
-  TRY(broker->reserve_.open(broker->log_directories().first().budget, stop));
-  broker->log_directories().first().takes_logs =
-      further.empty() || first_directory_takes_logs(config);
-  TRY(broker->further_.attach_to(*broker->directory_));
-
-  TRY(broker->join_quorum());
-  if (config.has_broker_role()) TRY(broker->open_replicas());
-  broker->reserve_.node_started();
+  TRY(broker->open_stores(stop, !further.empty()));
   return broker;
+}
+
+Result<> Broker::open_stores(const Event& stop, bool has_further_disks) {
+  TRY(reserve_.open(log_directories().first().budget, stop));
+  log_directories().first().takes_logs = !has_further_disks || first_directory_takes_logs(config_);
+  TRY(further_.attach_to(*directory_));
+
+  TRY(join_quorum());
+  if (config_.has_broker_role()) {
+    TRY(open_replicas());
+    TRY(clock_file_.load([this] { return newest_record_time(); }));
+  }
+  // Nothing has been appended so far, so a start that is refused does not count as a crash.
+  previous_epoch_ = TRY(take_clean_shutdown(env_.disk, env_.trace, disk_deadline()));
+  reserve_.node_started();
+  return {};
+}
+
+std::optional<WallTime> Broker::newest_record_time() const {
+  std::int64_t newest_ms = -1;
+  for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
+    for (const SegmentPtr& segment : partition->log().segments().all())
+      newest_ms = std::max(newest_ms, segment->index.max_timestamp());
+  }
+  if (newest_ms < 0) return std::nullopt;
+  // Producers choose the timestamps.
+  return WallTime(milliseconds(std::min(newest_ms, to_unix_ms(env_.clock.wall_now()))));
 }
 
 // A node with a new directory becomes the only voter of its own cluster, or joins a cluster as a
@@ -171,15 +192,17 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
 // directory.
 Result<> Broker::open_directory() {
   const Duration disk_timeout = milliseconds(config_.disk_timeout_ms);
+  TRY(quorum::check_directory_owner(env_.disk, env_.clock, quorum::ServerKind::broker,
+                                    disk_timeout));
   Result<std::unique_ptr<DataDirectory>> directory =
       DataDirectory::open(env_, config_.node_id, disk_timeout);
   if (!directory && directory.error() == Errc::not_found) {
-    // New metadata would have no topics, and the broker would delete the logs in the other
-    // directories.
+    // New metadata would have no topics, and the logs in the other directories would become
+    // strays.
     if (config_.is_alone() && further_.any_is_formatted()) {
       return Error(Errc::invalid_argument,
                    "the first data directory is empty, but another one is formatted: mount or "
-                   "restore the first, or empty all");
+                   "restore the first");
     }
 
     RandomStream ids = env_.random.stream("storage ids");
@@ -213,9 +236,7 @@ Result<> Broker::open_directory() {
                                              config_.cluster_id);
   }
 
-  TRY(check_cluster_key());
-  previous_epoch_ = TRY(take_clean_shutdown(env_.disk, disk_deadline()));
-  return {};
+  return check_cluster_key();
 }
 
 Result<> Broker::check_cluster_key() const {
@@ -268,10 +289,10 @@ Result<> Broker::join_quorum() {
   Result<std::unique_ptr<quorum::Node>> opened =
       quorum::Node::open(env_, std::move(node), metadata_);
   if (!opened && opened.error() == Errc::not_found) {
-    return Error(Errc::corrupt,
+    return Error(Errc::incomplete,
                  "the data directory is formatted, but what its node has voted and its metadata "
                  "are not there: " +
-                     opened.error().detail + "; restore it, or start on an empty directory");
+                     opened.error().detail + "; restore it, or start on a new directory");
   }
   quorum_ = TRY(std::move(opened));
 
@@ -346,6 +367,10 @@ Result<> Broker::open_replicas() {
   replicas.partitions_max = static_cast<std::size_t>(config_.max_partitions_per_broker);
   replicas.producers_max = static_cast<std::size_t>(config_.max_producers_per_partition);
   set_limits(directory_->partitions().commons(), config_);
+  directory_->partitions().commons().wall = &clock_file_.wall();
+  replicas.history = [this] {
+    return std::pair(quorum_->core().history().lineage, metadata_.position());
+  };
   replicas.topic_config = [this](const metadata::ClusterImage& image, std::string_view topic) {
     return effective_topic_config(config_, image, topic);
   };
@@ -404,12 +429,29 @@ void Broker::open_transactions() {
 Outcome<std::int64_t> Broker::new_producer_id() {
   constexpr Duration controller_timeout = 5s;  // Clients retry after a timeout error.
   const Time deadline = after(env_.clock.now(), controller_timeout);
-  const std::int64_t number = TRY(producer_ids_->next(deadline));
-  // Wait until the metadata include this number's block. They then show whether the cluster had a
-  // secret when the block was allocated.
-  if (!metadata_.wait_until([&] { return number < image().next_producer_id(); }, deadline))
-    return ApiError(ErrorCode::coordinator_load_in_progress);
-  return producer_id_of(image().producer_ids(), number);
+  for (;;) {
+    const std::int64_t number = TRY(producer_ids_->next(deadline));
+    // Wait until the metadata include this number's block. They then show whether the cluster had a
+    // secret when the block was allocated.
+    if (!metadata_.wait_until([&] { return number < image().next_producer_id(); }, deadline))
+      return ApiError(ErrorCode::coordinator_load_in_progress);
+    const std::int64_t id = producer_id_of(image().producer_ids(), number);
+    if (!is_earlier_producer(id)) return id;
+  }
+}
+
+// Restored metadata give out old ids again. The first batch of such a producer would be taken for a
+// duplicate, and be acknowledged without being written.
+bool Broker::is_earlier_producer(std::int64_t id) {
+  if (!earlier_producers_) {
+    std::vector<std::int64_t>& ids = earlier_producers_.emplace();
+    for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
+      for (const auto& [producer, entry] : partition->log().producers().entries())
+        ids.push_back(producer);
+    }
+    std::ranges::sort(ids);
+  }
+  return std::ranges::binary_search(*earlier_producers_, id);
 }
 
 BrokerIdentity Broker::identity() {
@@ -481,6 +523,7 @@ Result<> Broker::run() {
     parts.start("groups", [this] { return groups_->run(); });
     parts.start("transactions", [this] { return transactions_->run(); });
     parts.start("maintenance", [this] { return maintain(); });
+    parts.start("clock", [this] { return clock_file_.run(); });
     parts.start("cleaner", [this] {
       return Cleaner(env_, in_force_, [this] { return maintained_partitions(); }).run();
     });

@@ -23,6 +23,7 @@
 #include "broker/controller/service/controller_channel.h"
 #include "broker/controller/service/controller_service.h"
 #include "broker/controller/service/metadata_log.h"
+#include "broker/node/clock_file.h"
 #include "broker/node/data_directory.h"
 #include "broker/node/further_directories.h"
 #include "broker/node/lifecycle.h"
@@ -56,8 +57,9 @@ class Broker {
   /// If the disk is full and the reserve is used up, it waits for space until `stop` is set.
   /// The disk of `env` is the first of the data directories, and `further` has the others
   /// (data_directories()).
-  /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the
-  /// configuration), cancelled.
+  /// Errors: locked (another broker runs on it), corrupt, incomplete, io_error, no_space,
+  /// read_only, permission_denied, invalid_argument (the configuration, or a directory of another
+  /// program), cancelled.
   static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config,
                                               const Event& stop,
                                               const std::vector<FurtherDisk>& further);
@@ -139,11 +141,15 @@ class Broker {
   const Uuid& directory_id() const { return directory_->directory_id(); }
   /// The data directories: their paths, their space, and which of them are offline.
   LogDirectories& log_directories() { return directory_->partitions().directories(); }
+  StrayLogs& strays() { return directory_->partitions().strays(); }
 
  private:
   Broker(Env& env, const BrokerConfig& config);
 
   Result<> open_directory();
+  Result<> open_stores(const Event& stop, bool has_further_disks);
+  std::optional<WallTime> newest_record_time() const;
+  bool is_earlier_producer(std::int64_t id);
   Result<> wait_for_full_disk(Time deadline);
   Result<> check_cluster_key() const;
   Result<> join_quorum();
@@ -169,6 +175,7 @@ class Broker {
   const BrokerConfig config_;
   // These members never change after open().
   std::optional<acl::Authorizer> authorizer_;
+  ClockFile clock_file_{env_, std::chrono::milliseconds(config_.disk_timeout_ms)};
   FurtherDirectories further_;
   std::unique_ptr<DataDirectory> directory_;
   /// The epoch that a clean shutdown recorded.
@@ -192,6 +199,8 @@ class Broker {
   /// same time as it is excluded from the cluster.
   Mutex resigning_;
   std::unique_ptr<ProducerIds> producer_ids_;
+  /// The producer ids that the logs had when this process gave out its first one, sorted.
+  std::optional<std::vector<std::int64_t>> earlier_producers_;
   std::unique_ptr<coordinator::GroupCoordinator> groups_;
   std::unique_ptr<coordinator::TransactionCoordinator> transactions_;
   TaskGroup tasks_;

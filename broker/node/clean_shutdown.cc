@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "codec/text_checkpoint.h"
+#include "runtime/erase.h"
 
 namespace faultline {
 namespace {
@@ -21,10 +22,10 @@ metadata::BrokerEpoch epoch_in(Bytes bytes) {
 
 }  // namespace
 
-Result<metadata::BrokerEpoch> take_clean_shutdown(Disk& disk, Time deadline) {
+Result<metadata::BrokerEpoch> take_clean_shutdown(Disk& disk, Trace& trace, Time deadline) {
   const Result<Slice> bytes = read_whole(disk, file_name, file_bytes_max, deadline);
   if (!bytes && bytes.error() == Errc::not_found) return metadata::no_broker_epoch;
-  TRY(disk.remove(file_name, deadline));
+  TRY(Eraser{disk, trace, deadline}.remove(file_name, EraseCause::own_file));
   TRY(disk.sync_dir("", deadline));
   return bytes ? epoch_in(*bytes) : metadata::no_broker_epoch;
 }

@@ -10,13 +10,14 @@
 #include "base/time.h"
 #include "broker/metadata/records.h"
 #include "runtime/disk.h"
+#include "runtime/trace.h"
 
 namespace faultline {
 
 /// Returns the epoch of the previous incarnation, if it shut down cleanly. Removes the file
 /// durably, since the file describes only one shutdown. Errors: as the disk. An unreadable file
 /// proves nothing, and is not an error.
-Result<metadata::BrokerEpoch> take_clean_shutdown(Disk& disk, Time deadline);
+Result<metadata::BrokerEpoch> take_clean_shutdown(Disk& disk, Trace& trace, Time deadline);
 
 /// Writes the file and makes it durable. Requires: every log is closed. Errors: as replace_file.
 Result<> note_clean_shutdown(Disk& disk, metadata::BrokerEpoch epoch, Time deadline);

@@ -49,6 +49,7 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env,
   std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
   std::unique_ptr<DataDirectory> directory(new DataDirectory(env, disk_timeout, std::move(lock)));
   TRY(directory->load_identity(env, node_id, disk_timeout));
+  directory->partitions().inventory().set_owner(directory->directory_id());
   return directory;
 }
 
@@ -67,6 +68,7 @@ Result<> DataDirectory::load_identity(Env& env, std::optional<std::int32_t> node
   const Result<Slice> sealed = read(meta_copy_file);
   const Result<Slice> copy = sealed ? unseal_meta(*sealed) : sealed;
   if (!copy && !content_is_lost(copy.error())) return copy.error();
+  if (!plain && plain.error() == Errc::permission_denied) return plain.error();
   TRY(parse_identity(copy ? *copy : TRY(plain), node_id));
 
   if (!copy) {

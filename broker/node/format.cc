@@ -5,10 +5,30 @@
 
 #include "broker/config/config_table.h"
 #include "broker/node/first_users.h"
+#include "broker/replica/folders/log_folders.h"
 #include "quorum/node/node.h"
+#include "quorum/store/directory_owner.h"
 #include "quorum/wire/convert.h"
+#include "runtime/erase.h"
 
 namespace faultline {
+namespace {
+
+/// Refuses to found a cluster over the logs of another, whose metadata are probably just not
+/// restored or mounted yet.
+Result<> check_has_no_logs(Disk& disk, Time deadline) {
+  for (const DirectoryEntry& entry : TRY(disk.list("", deadline))) {
+    if (!entry.is_directory || !parse_partition_directory(entry.name)) continue;
+    if (!TRY(exists(disk, entry.name + "/" + std::string(partition_file), deadline))) continue;
+    return Error(Errc::incomplete,
+                 "the data directory has the log " + entry.name +
+                     ", but no meta.properties, and was not changed. Restore meta.properties and "
+                     "quorum/ from the same backup, or move the logs away to begin a new cluster");
+  }
+  return {};
+}
+
+}  // namespace
 
 raft::ReplicaKey replica_key(std::int32_t node, const Uuid& directory) {
   return {raft::NodeId(node), quorum::wire::directory_of(directory)};
@@ -19,6 +39,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
   if (format.cluster_id.empty() || format.directory_id.is_zero())
     return Error(Errc::invalid_argument,
                  "a data directory needs a cluster id and an id of its own");
+  TRY(quorum::check_directory_owner(env.disk, env.clock, quorum::ServerKind::broker, disk_timeout));
   const Result<Slice> present = read_whole(env.disk, meta_file, 0, deadline());
   if (present || present.error() == Errc::too_large)
     return Error(Errc::already_exists, "the data directory is formatted already");
@@ -29,6 +50,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
   node.self = replica_key(format.node_id, format.directory_id);
   node.io_timeout = disk_timeout;
   if (format.holds_metadata) {
+    if (!format.voters.empty()) TRY(check_has_no_logs(env.disk, deadline()));
     TRY(quorum::Node::format(env, node, format.voters));
     TRY(write_first_users(env.disk, format.first_users, deadline()));
   }

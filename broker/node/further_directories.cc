@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/node/format.h"
+#include "quorum/store/directory_owner.h"
 #include "reserve/disk_reserve.h"
 #include "reserve/reserving_disk.h"
 
@@ -70,8 +71,11 @@ Result<> FurtherDirectories::open(const std::vector<FurtherDisk>& disks) {
 /// Locks the directory and reads its identity. Returns configuration errors and cancellation; other
 /// failures are only recorded.
 Result<> FurtherDirectories::identify(Further& one) {
+  Env& env = one.volume->env;
+  const Result<> is_ours =
+      quorum::check_directory_owner(env.disk, env.clock, quorum::ServerKind::broker, disk_timeout_);
   Result<std::unique_ptr<DataDirectory>> opened =
-      DataDirectory::open(one.volume->env, config_.node_id, disk_timeout_);
+      is_ours ? DataDirectory::open(env, config_.node_id, disk_timeout_) : is_ours.error();
   if (!opened) {
     one.failure = opened.error();
     const bool is_mistake = one.failure == Errc::locked || one.failure == Errc::invalid_argument;

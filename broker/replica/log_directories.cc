@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "runtime/erase.h"
 
 namespace faultline {
 namespace {
@@ -126,7 +127,9 @@ Result<> LogDirectories::note_home(const TopicIdPartition& log) {
   if (is_new) {
     TRY(env_.disk.open(path_of_note(log, home.id), OpenMode::create, deadline()));
   } else {
-    TRY(env_.disk.rename(path_of_note(log, note->second), path_of_note(log, home.id), deadline()));
+    const Eraser eraser{env_.disk, env_.trace, deadline()};
+    TRY(eraser.replace(path_of_note(log, note->second), path_of_note(log, home.id),
+                       EraseCause::own_file));
     note->second = home.id;
   }
   return env_.disk.sync_dir(placement_directory, deadline());
@@ -134,14 +137,19 @@ Result<> LogDirectories::note_home(const TopicIdPartition& log) {
 
 Result<> LogDirectories::forget(const TopicIdPartition& log) {
   TRY(remove_note(log));
-  if (const auto home = homes_.extract(log)) --home.mapped()->log_count;
+  clear_home(log);
   return {};
+}
+
+void LogDirectories::clear_home(const TopicIdPartition& log) {
+  if (const auto home = homes_.extract(log)) --home.mapped()->log_count;
 }
 
 Result<> LogDirectories::remove_note(const TopicIdPartition& log) {
   const auto note = notes_.find(log);
   if (note == notes_.end()) return {};
-  const Result<> removed = env_.disk.remove(path_of_note(log, note->second), deadline());
+  const Eraser eraser{env_.disk, env_.trace, deadline()};
+  const Result<> removed = eraser.remove(path_of_note(log, note->second), EraseCause::own_file);
   if (!removed && removed.error() != Errc::not_found) return removed.error();
   TRY(env_.disk.sync_dir(placement_directory, deadline()));
   notes_.erase(log);

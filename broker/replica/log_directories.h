@@ -70,6 +70,8 @@ class LogDirectories {
   /// Returns the logs that have a placement note.
   std::vector<TopicIdPartition> noted_logs() const;
   bool is_noted(const TopicIdPartition& log) const { return notes_.contains(log); }
+  /// Returns the id of the directory in the log's placement note. Requires: is_noted().
+  const Uuid& noted_directory(const TopicIdPartition& log) const { return notes_.at(log); }
   /// Returns whether the log's placement note refers to `directory`. A log without a note belongs
   /// in the first directory.
   bool belongs_in(const TopicIdPartition& log, const LogDirectory& directory) const;
@@ -86,6 +88,8 @@ class LogDirectories {
   LogDirectory& emptiest();
   /// Assigns the log to `directory`, in memory only.
   void set_home(const TopicIdPartition& log, LogDirectory& directory);
+  /// Undoes set_home(), and keeps the placement note.
+  void clear_home(const TopicIdPartition& log);
   /// Durably updates the log's placement note to match set_home(). Suspends. Errors: any disk
   /// error.
   Result<> note_home(const TopicIdPartition& log);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/catalog/bugs.h"
 #include "broker/replica/replicas.h"
 #include "runtime/held_permits.h"
 
@@ -12,7 +13,7 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint step_failed{"replicas.step_failed", TraceLevel::warning};
-constexpr TracePoint log_removed{"replicas.log_removed", TraceLevel::info};
+constexpr TracePoint epoch_behind{"replicas.metadata_behind_log", TraceLevel::warning};
 
 // A step that has failed, for example because the disk is full, is retried after this pause.
 constexpr Duration job_retry_pause = 1s;
@@ -76,12 +77,22 @@ void Replicas::compare() {
   } else {
     follower_throttle_.forget_lists();
     leader_throttle_.forget_lists();
+    LogInventory& inventory = directory_.inventory();
+    const auto [lineage, position] = config_.history();
+    inventory.follow(*lineage, position);
     for (const auto& [id, topic] : image_->topics()) compare_topic(topic, brokers_changed);
     for (auto& [id, slot] : slots_) {
       const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
       if (record == nullptr || !replication::contains(record->replicas, config_.broker_id))
         set_target(id, slot, std::nullopt);
     }
+    // A log may have been removed, or never been created, before the broker could save that.
+    if (!std::exchange(has_checked_inventory_, true)) {
+      for (const auto& [id, topic] : std::map(inventory.content().logs)) {
+        if (!slots_.contains(id)) inventory.remove(id);
+      }
+    }
+    inventory.save_soon();
     note_reports_done();
   }
 
@@ -114,6 +125,7 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
     if (!replication::contains(record.replicas, config_.broker_id)) continue;
     if (!config) config = take_throttle_lists(topic.id, settings_of(topic.name));
     Slot& slot = slots_[{record.topic_id, record.partition}];
+    if (!slot.target) directory_.inventory().add({record.topic_id, record.partition}, topic.name);
     const bool same_state = slot.target &&
                             slot.target->state.partition_epoch == record.partition_epoch &&
                             slot.target->state.leader_epoch == record.leader_epoch;
@@ -251,12 +263,13 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   if (slot.offline && slot.partition != nullptr) take_offline(id, slot);
   retire_leaving(slot);
   if (slot.offline) return {};
+  if (slot.name != TopicPartition{} && slot.name != target.name) return disown(id, slot);
   if (slot.damage) {
     TRY(restore(id, slot, target));
     ++slot.version;  // The next step must read the current target again.
     return {};
   }
-  if (slot.bad_log) return Error(Errc::corrupt, "its log cannot be opened");
+  if (slot.bad_log) return slot.open_error;
 
   const bool follows =
       target.state.leader != replication::no_broker && target.state.leader != config_.broker_id;
@@ -277,6 +290,19 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
     TRY(partition->configure(target.config));
   if (target.state.leader == replication::no_broker || !slot.target || *slot.target != target)
     return {};
+
+  const PartitionLog& log = partition->log();
+  if (!follows && log.log_start() < log.log_end() &&
+      log.epochs().latest() > target.state.leader_epoch) {
+    // The metadata come from a backup. The election after this report chooses a higher epoch.
+    if (slot.report != Report::done) return {};
+    env_.trace.emit(epoch_behind, {{"partition", partition->name()},
+                                   {"log_epoch", *log.epochs().latest()},
+                                   {"metadata_epoch", target.state.leader_epoch}});
+    slot.damaged = true;
+    report_loss(slot);
+    return {};
+  }
 
   if (replication::contains(target.state.isr, config_.broker_id)) slot.former_end.reset();
   if (partition->leader_epoch() == target.state.leader_epoch) {
@@ -304,6 +330,9 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
     return Error(Errc::resource_exhausted, "max.partitions.per.broker is reached");
   if (std::exchange(slot.name, target.name) != target.name) names_.insert(target.name);
 
+  // Without its entry, the log could not be erased if its topic is deleted while this broker is
+  // down.
+  TRY(directory_.inventory().save());
   TRY(directory_changes_.acquire());
   const HeldPermits permit(directory_changes_, 1);
   const LogConfig config = log_config_of(target.config, config_.disk_timeout);
@@ -321,17 +350,51 @@ void Replicas::retire_leaving(Slot& slot) {
   slot.leaving = nullptr;
 }
 
+/// Removes a partition that the metadata do not assign to this broker.
 Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
+  LogInventory& inventory = directory_.inventory();
+  const bool has_folder = slot.name != TopicPartition{};
+  bool is_ordered =
+      has_folder ? inventory.lists(id, slot.name.topic) : inventory.content().logs.contains(id);
+  // Known bug: that the metadata lack the partition counts as an order.
+  if (bug(bugs::unknown_log_erased)) is_ordered = is_ordered || has_folder;
+  const EraseCause cause =
+      image_->topic(id.topic_id) == nullptr ? EraseCause::topic_deleted : EraseCause::replica_moved;
+  TRY(release(id, slot, is_ordered ? std::optional(cause) : std::nullopt));
+  if (slot.target) return {};
+
+  // An operator may put a copy of the log back, which the old entry would condemn.
+  inventory.remove(id);
+  inventory.save_soon();
+  const Result<> saved = inventory.save();
+  return saved.error() == Errc::cancelled ? saved : Result<>();
+}
+
+/// Closes the log, and leaves the slot without a folder. The folder is erased for `cause`, and is
+/// set aside if there is none.
+Result<> Replicas::release(const TopicIdPartition& id, Slot& slot,
+                           std::optional<EraseCause> cause) {
   if (slot.partition != nullptr) slot.leaving = std::exchange(slot.partition, nullptr);
   retire_leaving(slot);
   if (slot.name != TopicPartition{}) {
     TRY(directory_changes_.acquire());
     const HeldPermits permit(directory_changes_, 1);
-    TRY(directory_.delete_log({slot.name, id.topic_id}));
-    env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
+    const PartitionDirectories::FoundDirectory folder{slot.name, id.topic_id};
+    TRY(cause ? directory_.delete_log(folder, *cause)
+              : directory_.set_log_aside(folder,
+                                         "the metadata do not assign this log to the broker, and "
+                                         "nothing shows that it was deleted or moved"));
     names_.erase(names_.find(std::exchange(slot.name, {})));
   }
 
+  const LogDirectories& directories = directory_.directories();
+  const bool waits_for_directory = cause && cause != EraseCause::repair &&
+                                   directories.is_offline(id) &&
+                                   directory_.inventory().content().logs.contains(id);
+  if (waits_for_directory) {
+    directory_.inventory().add_removal(id, directories.noted_directory(id), *cause);
+    TRY(directory_.inventory().save());
+  }
   TRY(directory_.directories().forget(id));
   slot.damage.reset();
   slot.offline = slot.bad_log = slot.damaged = slot.torn = slot.salvaged = false;

@@ -90,7 +90,7 @@ Result<std::unique_ptr<Replicas>> Replicas::open(Env& env, PartitionDirectories&
 }
 
 Result<> Replicas::open_logs() {
-  const std::vector<PartitionDirectories::FoundDirectory> found = TRY(directory_.find_logs());
+  const std::vector<PartitionDirectories::FoundDirectory> found = TRY(directory_.take_logs());
   Semaphore permits(openings_at_once);
   Result<> opened;
   TaskGroup openings(env_.tasks);
@@ -135,11 +135,12 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   }
 
   slot.bad_log = opened.log == nullptr;
+  slot.open_error = opened.error;
   slot.damaged = opened.report.damaged;
   slot.torn = opened.report.torn;
   slot.salvaged = opened.report.salvaged;
 
-  if (slot.bad_log || slot.damaged) env_.trace.emit(partition_damaged, {{"partition", name}});
+  if (opened.refused || slot.damaged) env_.trace.emit(partition_damaged, {{"partition", name}});
   if (slot.bad_log) {
     env_.trace.emit(partition_offline, {{"partition", name}});
   } else {
@@ -153,6 +154,7 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
 void Replicas::add_missing_logs() {
   std::vector<TopicIdPartition> known = directory_.directories().noted_logs();
   std::ranges::copy(directory_.extents().logs(), std::back_inserter(known));
+  const std::set<TopicIdPartition> set_aside = directory_.strays().partitions();
   for (const TopicIdPartition& id : known) {
     const auto [missing, is_new] = slots_.try_emplace(id);
     if (!is_new) continue;
@@ -165,11 +167,20 @@ void Replicas::add_missing_logs() {
     slot.offline = directory_.directories().is_offline(id);
     slot.damage = Damage{.offset = {}, .former_end = {former.leader_epoch, former.end}};
     // The offline directory may come back with records.
-    if (slot.offline && !extent) slot.damage->former_end = unknown_end;
+    if ((slot.offline || set_aside.contains(id)) && !extent) slot.damage->former_end = unknown_end;
     if (slot.offline) continue;
     env_.trace.emit(
         log_missing,
         {{"topic_id", to_string(id.topic_id)}, {"index", id.partition}, {"end", former.end}});
+  }
+
+  // Newer metadata may assign a stray to this broker again. It then counts as a missing log until
+  // restore() has taken it back.
+  for (const TopicIdPartition& id : set_aside) {
+    const auto [missing, is_new] = slots_.try_emplace(id);
+    if (!is_new) continue;
+    missing->second.bad_log = true;
+    missing->second.damage = Damage{.offset = {}, .former_end = unknown_end};
   }
 }
 

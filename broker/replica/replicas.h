@@ -11,7 +11,8 @@
 // submits ISR changes to the broker's single IsrUpdates object (isr_updates.h).
 //
 // The metadata is stale until it contains the registration of this incarnation. The broker does not
-// lead, follow or delete anything based on stale metadata.
+// lead, follow or delete anything based on stale metadata. Even current metadata may come from a
+// backup, so a log that they lack is erased only if the inventory lists it (log_inventory.h).
 #pragma once
 
 #include <cstdint>
@@ -59,6 +60,8 @@ struct ReplicasConfig {
   /// Returns the settings of a topic. Leave this empty if `topic_defaults` plus the topic's
   /// overrides are sufficient.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
+  /// Returns the history of the metadata that learn() has passed, and their last entry.
+  std::function<std::pair<std::shared_ptr<const raft::Lineage>, raft::Position>()> history;
 };
 
 class Replicas {
@@ -175,6 +178,7 @@ class Replicas {
     TopicPartition name;
     std::optional<Target> target;  // A partition without a target must be removed.
     bool bad_log = false;          // True if the log could not be opened. Its files are kept.
+    Error open_error;              // Why the log could not be opened.
     // This field is set if damaged content keeps the log from opening.
     std::optional<Damage> damage;
     /// The old end of a truncated or dropped log. Kept until the replica is in sync again.
@@ -219,6 +223,9 @@ class Replicas {
   bool all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
                        std::int64_t offset);
   bool other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target);
+  Result<> disown(const TopicIdPartition& id, Slot& slot);
+  Result<bool> take_back_stray(const TopicIdPartition& id, Slot& slot, const Target& target);
+  void report_loss(Slot& slot);
   Result<> drop_damaged(const TopicIdPartition& id, Slot& slot);
   void forget_notes(Slot& slot);
 
@@ -242,6 +249,7 @@ class Replicas {
   Result<> step(const TopicIdPartition& id, Slot& slot);
   Result<> make(const TopicIdPartition& id, Slot& slot, const Target& target);
   Result<> remove(const TopicIdPartition& id, Slot& slot);
+  Result<> release(const TopicIdPartition& id, Slot& slot, std::optional<EraseCause> cause);
   static void retire_leaving(Slot& slot);
   Result<> wait_for_other_target(const Slot& slot, Duration longest);
   void move_applied();
@@ -270,6 +278,7 @@ class Replicas {
   metadata::BrokerEpoch self_epoch_ = metadata::no_broker_epoch;
   metadata::BrokerEpoch epoch_before_report_ = metadata::no_broker_epoch;
   bool must_register_ = false;
+  bool has_checked_inventory_ = false;
   std::int64_t compared_ = 0;         // The number of metadata records at the last comparison.
   std::int64_t compared_before_ = 0;  // The previous value of compared_.
   /// The value of compared_before_ at the start of each running job.

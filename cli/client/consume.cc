@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "cli/client/interruptible.h"
+#include "cli/client/record_printer.h"
 #include "cli/client/record_source.h"
 
 namespace faultline::cli {
@@ -36,73 +37,6 @@ Result<Position> parse_position(std::string_view text) {
                    std::string(text) + "'");
 }
 
-/// Prints records according to a format string. The backslash escapes in the format are replaced
-/// first.
-class Printer {
- public:
-  static Result<Printer> of(std::string_view format) {
-    constexpr std::string_view escaped_letters = "nt\\";
-    constexpr std::string_view escape_meanings = "\n\t\\";
-    Printer printer;
-    for (std::size_t i = 0; i < format.size(); ++i) {
-      const char next = i + 1 < format.size() ? format[i + 1] : '\0';
-      if (format[i] == '%') {
-        if (std::string_view("vkopTteh%").find(next) == std::string_view::npos || next == '\0') {
-          return Error(Errc::invalid_argument,
-                       "--format: expected one of v k o p t T e h % after '%'");
-        }
-        printer.parts_.push_back({true, next});
-        ++i;
-      } else if (format[i] == '\\' && escaped_letters.find(next) != std::string_view::npos) {
-        printer.parts_.push_back({false, escape_meanings[escaped_letters.find(next)]});
-        ++i;
-      } else {
-        printer.parts_.push_back({false, format[i]});
-      }
-    }
-    return printer;
-  }
-
-  void print(const ConsumerRecord& record) const {
-    std::string line;
-    for (const Part& part : parts_) {
-      if (part.is_field) {
-        append(line, part.character, record);
-      } else {
-        line += part.character;
-      }
-    }
-    std::fwrite(line.data(), 1, line.size(), stdout);
-  }
-
- private:
-  struct Part {
-    bool is_field;
-    char character;
-  };
-
-  static void append(std::string& line, char field, const ConsumerRecord& record) {
-    switch (field) {
-      case 'v': line += text_of(record.value); return;
-      case 'k': line += text_of(record.key); return;
-      case 'o': line += std::to_string(record.offset); return;
-      case 'p': line += std::to_string(record.partition.partition); return;
-      case 't': line += record.partition.topic; return;
-      case 'T': line += std::to_string(record.timestamp_ms); return;
-      case 'e': line += std::to_string(record.leader_epoch); return;
-      case 'h':
-        for (std::size_t i = 0; i < record.headers.size(); ++i) {
-          line += fmt::format("{}{}={}", i == 0 ? "" : ",", record.headers[i].key,
-                              text_of(record.headers[i].value));
-        }
-        return;
-      default: line += field;
-    }
-  }
-
-  std::vector<Part> parts_;
-};
-
 /// Prints the error that causes a retry, unless it is the same as the previous error.
 void report_retry(ClientSession& session, const ClientError& error, std::string& told) {
   const std::string text = to_string(error);
@@ -110,7 +44,7 @@ void report_retry(ClientSession& session, const ClientError& error, std::string&
 }
 
 /// Prints at most `left` records. A negative value means no limit.
-ExitCode print_records(ClientSession& session, RecordSource& source, const Printer& printer,
+ExitCode print_records(ClientSession& session, RecordSource& source, const RecordPrinter& printer,
                        std::int64_t left) {
   const auto give_up = [&](const ClientError& error) {
     return error.is_cancelled() ? ExitCode::ok : session.fail(error);
@@ -186,7 +120,7 @@ ExitCode consume(const ConsumeOptions& options) {
   return session.run([&](Env& env) {
     const Result<RecordSource::Config> config = configure_source(options, session.cluster());
     if (!config) return session.usage(config.error().detail);
-    const Result<Printer> printer = Printer::of(options.format);
+    const Result<RecordPrinter> printer = RecordPrinter::of(options.format);
     if (!printer) return session.usage(printer.error().detail);
 
     RecordSource source(session, env, options, *config);

@@ -129,6 +129,18 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   for (const auto& [id, node] : state.nodes)
     TRY(node.is_zookeeper ? cluster->zoo_cfg_of(node) : cluster->checked_properties_of(node));
 
+  for (const auto& entry : std::filesystem::directory_iterator(directory)) {
+    const std::string name = entry.path().filename();
+    const bool is_secret = name == "ca.key" || name == "ca.pem" || name == "client.properties" ||
+                           name == "java.properties";
+    if (name == "cluster.key" || name.starts_with("node-") || (is_secret && plan.is_secure)) {
+      return Error(
+          Errc::already_exists,
+          directory + " has " + name +
+              ", which a new cluster would overwrite; move it away, or choose another --dir");
+    }
+  }
+
   TRY(write_key_file(key_file_in(directory), sample_key()));
   if (plan.is_secure) {
     std::vector<Endpoint> brokers;

@@ -131,7 +131,8 @@ ExitCode broker(const BrokerOptions& options) {
   if (ended) return ExitCode::ok;
   if (ended.error() == Errc::locked)
     return usage_error("another process uses the data directory " + config->log_dirs);
-  print_message("broker", options.log_format, TraceLevel::error, to_string(ended.error()));
+  print_message("broker", options.log_format, TraceLevel::error,
+                explain_end(ended.error(), data_directories(*config).front()));
   return ended.error() == Errc::address_in_use ? ExitCode::usage : ExitCode::internal;
 }
 

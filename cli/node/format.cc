@@ -115,14 +115,14 @@ ExitCode format(const FormatOptions& options) {
   const std::string first(paths.front());
 
   // Refuse to make an initial voter of a node whose metadata directory is missing. It would start
-  // without its topics and votes. If it were alone, it would then delete the logs in the other
-  // directories.
+  // without its topics and votes. If it were alone, the logs in the other directories would
+  // become strays.
   if (!storage->voters.empty() && !is_formatted(first) &&
       std::ranges::any_of(paths, is_formatted)) {
     return fail(Error(Errc::invalid_argument,
                       "the first data directory is empty, but another one is formatted: mount or "
                       "restore the first. If it is lost, leave out --initial-voters and "
-                      "--standalone to join the other nodes, or empty all directories"),
+                      "--standalone to join the other nodes"),
                 ExitCode::usage);
   }
 

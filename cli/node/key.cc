@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "cli/node/key_file.h"
+#include "quorum/store/directory_owner.h"
+#include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
 namespace {
@@ -14,6 +16,15 @@ namespace {
 ExitCode key_failure(const std::string& why, ExitCode code) {
   fmt::print(stderr, "faultline key: {}\n", why);
   return code;
+}
+
+Result<> check_may_take_key(const std::string& data) {
+  if (std::error_code ignored; !std::filesystem::is_directory(data, ignored)) return {};
+  const std::unique_ptr<RealWorld> world = TRY(RealWorld::open(
+      {.data_directory = data, .trace_level = TraceLevel::error, .trace_file = {}}));
+  Result<> checked;
+  world->run([&](Env& env) { checked = quorum::check_is_not_of_kafka(env.disk, env.clock, 1min); });
+  return checked;
 }
 
 /// Writes the key file and refreshes its copy, which must not keep a replaced key. On success,
@@ -67,6 +78,8 @@ ExitCode install_key(const KeyOptions& options) {
   Result<ClusterKey> key = read_key_file(options.file);
   if (!key) return key_failure(key.error().detail, ExitCode::usage);
   key->required = !options.optional;
+  if (const Result<> ours = check_may_take_key(options.data); !ours)
+    return key_failure(ours.error().detail, ExitCode::usage);
   return write_node_key(options.data, *key,
                         fmt::format("has the key; from its next start on, it {}",
                                     key->required ? "requires it of other nodes"

@@ -24,6 +24,8 @@ constexpr std::string_view secret_prefix = "secret=";
 constexpr int key_line_bytes_max = 100;
 
 Error key_file_error(Errc code, const std::string& path) {
+  if (errno == EACCES || errno == EPERM) code = Errc::permission_denied;
+  if (errno == EROFS) code = Errc::read_only;
   return {code, path + ": " + std::generic_category().message(errno)};
 }
 
@@ -101,7 +103,8 @@ Result<ClusterKey> read_node_key(const std::string& directory) {
   Result<ClusterKey> key = read_key_file(path);
   Result<ClusterKey> copy = read_key_file(path + ".copy");
   if (key && (!copy || *copy != *key)) static_cast<void>(write_key_file(path + ".copy", *key));
-  if (key || !copy || key.error() == Errc::not_found) return key;
+  if (key || !copy || key.error() == Errc::not_found || key.error() == Errc::permission_denied)
+    return key;
   fmt::print(stderr, "faultline: {} is damaged, and is restored from its copy\n", path);
   static_cast<void>(write_key_file(path, *copy));
   return copy;

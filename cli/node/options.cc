@@ -1,4 +1,5 @@
-// Defines the options and the help of `broker`, `format`, `salvage` and `key`.
+// Defines the options and the help of `broker`, `format`, `salvage`, `stray`, `recover` and
+// `key`.
 #include <CLI/CLI.hpp>
 
 #include "cli/commands.h"
@@ -8,6 +9,7 @@
 #include "cli/node/key.h"
 #include "cli/node/recover.h"
 #include "cli/node/salvage.h"
+#include "cli/node/stray.h"
 
 namespace faultline::cli {
 namespace {
@@ -109,6 +111,41 @@ void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
   sub->callback([&] { command = [&] { return salvage(options); }; });
 }
 
+void add_stray(CLI::App& app, StrayOptions& options, Command& command) {
+  using Action = StrayOptions::Action;
+  CLI::App* stray_app =
+      app.add_subcommand("stray", "List, print and remove the logs that a broker has set aside");
+  stray_app->require_subcommand(1);
+  stray_app->footer(
+      "A broker erases no log that it was not told to erase. It renames such a log to "
+      "stray~NAME~NUMBER, and leaves it to you. The broker may keep running. Guide: "
+      "docs/broker/stray-logs.md");
+  const auto add = [&](Action action, const char* name, const char* what) {
+    CLI::App* sub = stray_app->add_subcommand(name, what);
+    add_data(*sub, options.data, "The data directories to look in")->required();
+    sub->callback([&, action] { command = [&, action] { return stray(action, options); }; });
+    return sub;
+  };
+
+  CLI::App* list = add(Action::list, "list", "List the strays with their sizes; changes nothing");
+  list->add_flag("--json", options.json, "Print the result as JSON");
+  list->footer(
+      "Exit status: 0 there is none, 1 strays are listed, 2 bad usage, 5 the disk failed.");
+
+  CLI::App* print = add(Action::print, "print", "Print the records of strays; changes nothing");
+  print->add_option("stray", options.names, "A path that `stray list` has printed")->required();
+  print->add_option("-f,--format", options.format, "What to print for each record, as in `consume`")
+      ->capture_default_str();
+  print->footer(
+      "Prints all records that the log has, also those of aborted transactions.\n"
+      "Exit status: 0 done, 1 a damaged part was skipped, 2 bad usage, 5 the disk failed.");
+
+  CLI::App* remove = add(Action::remove, "remove", "Erase strays permanently");
+  remove->add_option("stray", options.names, "A path that `stray list` has printed");
+  remove->add_flag("--all", options.all, "Erase every stray in these directories");
+  remove->footer("Exit status: 0 done, 2 bad usage, and nothing was erased, 5 the disk failed.");
+}
+
 void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
       "recover", "Make a stopped server the only voter, when the majority is lost permanently");
@@ -168,6 +205,7 @@ void add_node_commands(CLI::App& app, CommandLine& line) {
   add_broker(app, line.keep<BrokerOptions>(), line.command);
   add_format(app, line.keep<FormatOptions>(), line.command);
   add_salvage(app, line.keep<SalvageOptions>(), line.command);
+  add_stray(app, line.keep<StrayOptions>(), line.command);
   add_recover(app, line.keep<RecoverOptions>(), line.command);
   add_key(app, line.keep<KeyOptions>(), line.command);
 }

@@ -15,6 +15,7 @@
 #include "quorum/node/recovery.h"
 #include "reports/json_text.h"
 #include "runtime/asio/real_world.h"
+#include "runtime/read_only_disk.h"
 #include "zookeeper/server/directory.h"
 
 namespace faultline::cli {
@@ -65,7 +66,9 @@ Result<Survivor> open_survivor(Env& env, const std::string& data) {
 
   std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
   const std::optional<zookeeper::Identity> identity = TRY(zookeeper::read_identity(env));
-  if (!identity) return Error(Errc::invalid_argument, "no server has run on " + data);
+  if (!identity)
+    return Error(Errc::invalid_argument,
+                 data + " has no identity of a broker or a ZooKeeper server");
   return Survivor{identity->key, nullptr, std::move(lock)};
 }
 
@@ -99,7 +102,9 @@ bool is_confirmed(const RecoverOptions& options) {
 }
 
 Result<ExitCode> recover_directory(const RecoverOptions& options, Env& env) {
-  const Survivor survivor = TRY(open_survivor(env, options.data));
+  ReadOnlyDisk read_only(env.disk);
+  Env reader = read_only.in(env);
+  const Survivor survivor = TRY(open_survivor(reader, options.data));
   quorum::Recovery recovery = TRY(quorum::Recovery::open(env, survivor.key));
   const raft::Core& core = recovery.core();
   nlohmann::ordered_json json{{"server", survivor.key.node.value()},
@@ -138,7 +143,7 @@ ExitCode recover(const RecoverOptions& options) {
     return fail_to_recover(
         options.data + " is not the data directory of a server: it has no folder 'quorum'",
         ExitCode::usage);
-  // Reading the quorum's files also rewrites them, and the server's user must be able to open the
+  // A recovery rewrites the quorum's files, and the server's user must be able to open the
   // new files.
   struct stat status{};
   if (stat((options.data + "/quorum").c_str(), &status) == 0 && status.st_uid != geteuid())

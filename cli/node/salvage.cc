@@ -4,17 +4,22 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <deque>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "base/shell_quote.h"
+#include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/data_directories.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/repair/salvage.h"
 #include "cli/node/data_paths.h"
+#include "quorum/store/directory_owner.h"
 #include "runtime/asio/real_world.h"
+#include "runtime/read_only_disk.h"
+#include "runtime/stray.h"
 
 namespace faultline::cli {
 namespace {
@@ -74,6 +79,26 @@ void print_damage_as_json(const DamageReports& logs, bool given_up) {
   fmt::print("{}\n", nlohmann::json{{"damaged", std::move(list)}, {"given_up", given_up}}.dump(2));
 }
 
+/// Names the copies of a log that the broker has set aside, or will set aside at its next start.
+void print_copies(const std::string& data, const std::string& log) {
+  std::vector<std::string> folders;
+  for (const std::string_view directory : list_items(data)) {
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
+      const std::string name = entry.path().filename();
+      if (name == log || former_name_of_stray(name) == name_in_stray(log))
+        folders.push_back(entry.path());
+    }
+  }
+  if (folders.size() < 2) return;
+  std::ranges::sort(folders);
+  fmt::print(
+      "  Several folders have this log's name: {}.\n"
+      "  If another one is intact, move the damaged one away instead: see "
+      "docs/broker/stray-logs.md.\n",
+      fmt::join(folders, ", "));
+}
+
 void list_damage(const SalvageOptions& options, const DamageReports& logs) {
   if (options.json) return print_damage_as_json(logs, false);
   if (logs.empty()) return fmt::print("No log in {} is damaged.\n", options.data);
@@ -82,6 +107,7 @@ void list_damage(const SalvageOptions& options, const DamageReports& logs) {
   std::string names;
   for (const LogDamageReport& log : logs) {
     print_damage(log);
+    print_copies(options.data, log.name);
     names += " " + shell_quote(log_name(log));
   }
   fmt::print(
@@ -118,6 +144,8 @@ Result<> give_up(const SalvageOptions& options, PartitionDirectories& directorie
 Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env,
                                    const std::vector<FurtherDisk>& disks) {
   BrokerConfig config;
+  TRY(quorum::check_directory_owner(env.disk, env.clock, quorum::ServerKind::broker,
+                                    std::chrono::milliseconds(config.disk_timeout_ms)));
   FurtherDirectories further(env, config);
   const std::unique_ptr<DataDirectory> first = TRY(
       DataDirectory::open(env, std::nullopt, std::chrono::milliseconds(config.disk_timeout_ms)));
@@ -162,7 +190,18 @@ ExitCode salvage(const SalvageOptions& options) {
 
   Result<ExitCode> done = ExitCode::ok;
   (*world)->run([&](Env& env) {
-    done = salvage_directory(options, env, open_further_disks(**world, paths));
+    std::vector<FurtherDisk> disks = open_further_disks(**world, paths);
+    if (!options.give_up.empty()) {
+      done = salvage_directory(options, env, disks);
+      return;
+    }
+
+    std::deque<ReadOnlyDisk> read_only;
+    for (FurtherDisk& further : disks) {
+      if (further.disk) further.disk = static_cast<Disk*>(&read_only.emplace_back(**further.disk));
+    }
+    Env reader = read_only.emplace_back(env.disk).in(env);
+    done = salvage_directory(options, reader, disks);
   });
   if (done) return *done;
   if (done.error() == Errc::locked)

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -41,6 +42,22 @@ Result<std::string> read_file(const std::string& path) {
   std::ostringstream text;
   text << file.rdbuf();
   return text.str();
+}
+
+std::string explain_end(const Error& error, const std::string& data_directory) {
+  if (error == Errc::permission_denied) {
+    return fmt::format(
+        "{}. User {} lacks a permission in {}: run the server as the owner of these files, or "
+        "change their owner with chown -R",
+        error.detail, ::geteuid(), data_directory);
+  }
+  if (error == Errc::read_only) {
+    return fmt::format(
+        "{}. {} is on a read-only disk: mount it for writing. If the kernel has made it read-only, "
+        "see dmesg first",
+        error.detail, data_directory);
+  }
+  return error == Errc::invalid_argument ? error.detail : to_string(error);
 }
 
 Result<TraceLevel> parse_level(const std::string& text) {

@@ -32,4 +32,8 @@ std::int64_t allow_open_files();
 Result<> run_until_signal(const RealOptions& options,
                           const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve);
 
+/// Returns the message for an error with which a server has ended. It says what to do about a
+/// missing permission or a read-only disk.
+std::string explain_end(const Error& error, const std::string& data_directory);
+
 }  // namespace faultline::cli

@@ -144,16 +144,18 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   if (ended.error() == Errc::locked)
     return Error(Errc::invalid_argument,
                  "another process uses the data directory " + config.data_directory);
-  if (ended.error() != Errc::corrupt) return ended;
+  const Error error = ended.error();
+  if (error == Errc::permission_denied || error == Errc::read_only)
+    return Error(error.code, explain_end(error, config.data_directory));
+  if (error != Errc::corrupt && error != Errc::incomplete) return ended;
   if (config.members.empty()) {
-    return Error(Errc::corrupt, ended.error().detail +
-                                    ". A standalone server has no other copy: restore " +
-                                    config.data_directory + " from a backup");
+    return Error(error.code, error.detail + ". A standalone server has no other copy: restore " +
+                                 config.data_directory + " from a backup");
   }
-  return Error(
-      Errc::corrupt,
-      ended.error().detail + ". If the other servers run, empty " + config.data_directory +
-          " except for myid and cluster.key, and start this one again: it gets the tree from them");
+  return Error(error.code,
+               error.detail + ". If the other servers run, move " + config.data_directory +
+                   " away, and start this one on a new directory with its myid and cluster.key: it "
+                   "gets the tree from them");
 }
 
 }  // namespace

@@ -1,7 +1,11 @@
 #include "reserve/disk_reserve.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
+
+#include "runtime/erase.h"
+#include "runtime/stray.h"
 
 namespace faultline {
 namespace {
@@ -58,8 +62,12 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
   if (!space) return unless_cancelled(space.error());
   // Some file systems report a size of 0 because they do not know their size.
   if (space->total_bytes == 0 || space->total_bytes == UINT64_MAX) return {};
+  // Without a reserve the node still works, so a file that cannot be examined is left alone.
+  if (const Result<> examined = set_foreign_file_aside(); !examined)
+    return unless_cancelled(examined);
   if (setting_ == 0) {
-    const Result<> removed = env_.disk.remove(reserve_file, deadline());
+    const Result<> removed =
+        Eraser{env_.disk, env_.trace, deadline()}.remove(reserve_file, EraseCause::own_file);
     return unless_cancelled(removed ? env_.disk.sync_dir("", deadline()) : removed);
   }
 
@@ -76,6 +84,36 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
 
   set_free(countable(space->free_bytes));
   return measure();
+}
+
+// The reserve is a plain file of zeros. A few flipped bits do not make it another file.
+Result<> DiskReserve::set_foreign_file_aside() {
+  constexpr std::size_t sample_bytes = 64 << 10;
+  constexpr std::ptrdiff_t bytes_per_flaw = 1024;
+  const std::vector<DirectoryEntry> entries = TRY(env_.disk.list("", deadline()));
+  const auto entry = std::ranges::find(entries, reserve_file, &DirectoryEntry::name);
+  if (entry == entries.end()) return {};
+
+  bool is_foreign = entry->is_directory || entry->is_link;
+  if (!is_foreign) {
+    const std::unique_ptr<File> file =
+        TRY(env_.disk.open(reserve_file, OpenMode::read, deadline()));
+    const Result<Slice> sample = file->read_at(0, sample_bytes, deadline());
+    if (!sample) return unless_cancelled(sample.error());
+    const Bytes bytes = sample->bytes();
+    is_foreign =
+        (std::ssize(bytes) - std::ranges::count(bytes, 0)) * bytes_per_flaw > std::ssize(bytes);
+  }
+  if (is_foreign)
+    TRY(set_aside(env_.disk, env_.trace, reserve_file,
+                  "it has the name of the server's disk reserve, but is not a file of zeros",
+                  deadline()));
+  return {};
+}
+
+Result<> DiskReserve::cut_file(std::int64_t bytes) {
+  return Eraser{env_.disk, env_.trace, deadline()}.truncate(
+      *file_, reserve_file, static_cast<std::uint64_t>(bytes), EraseCause::own_file);
 }
 
 Result<> DiskReserve::run() {
@@ -194,7 +232,7 @@ Result<> DiskReserve::extend(std::int64_t bytes) {
   Result<> allocated = file_->allocate(static_cast<std::uint64_t>(held_bytes_ + bytes), deadline());
   if (!allocated) {
     // The failed call may have allocated part of the space, including the last free block.
-    TRY(file_->truncate(static_cast<std::uint64_t>(held_bytes_), deadline()));
+    TRY(cut_file(held_bytes_));
     return allocated;
   }
   held_bytes_ += bytes;
@@ -210,7 +248,7 @@ Result<> DiskReserve::drop_surplus() {
 
 // Requires: resizing_ is held.
 Result<> DiskReserve::shorten(std::int64_t bytes) {
-  TRY(file_->truncate(static_cast<std::uint64_t>(held_bytes_ - bytes), deadline()));
+  TRY(cut_file(held_bytes_ - bytes));
   held_bytes_ -= bytes;
   set_free(free_bytes_ + bytes);
   return {};

@@ -92,6 +92,8 @@ class DiskReserve {
   };
 
   Time deadline() const { return after(env_.clock.now(), timeout_); }
+  Result<> set_foreign_file_aside();
+  Result<> cut_file(std::int64_t bytes);
   void set_free(std::int64_t bytes);
   Result<> measure();
   void check();

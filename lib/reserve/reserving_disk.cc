@@ -71,6 +71,7 @@ class ReservingFile final : public File {
   }
   Result<std::uint64_t> size() override { return file_->size(); }
   Result<> check_in_place() override { return file_->check_in_place(); }
+  bool has_other_name() override { return file_->has_other_name(); }
 
  private:
   struct Write {

@@ -23,10 +23,11 @@ class ReservingDisk final : public Disk {
   ReservingDisk(Disk& disk, DiskReserve& reserve) : disk_(disk), reserve_(reserve) {}
 
   Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override;
-  Result<> rename(std::string_view from, std::string_view to, Time deadline) override;
-  Result<> remove(std::string_view path, Time deadline) override;
+  FAULTLINE_ERASES Result<> rename(std::string_view from, std::string_view to,
+                                   Time deadline) override;
+  FAULTLINE_ERASES Result<> remove(std::string_view path, Time deadline) override;
   Result<> create_directory(std::string_view path, Time deadline) override;
-  Result<> remove_directory(std::string_view path, Time deadline) override;
+  FAULTLINE_ERASES Result<> remove_directory(std::string_view path, Time deadline) override;
   Result<> sync_dir(std::string_view path, Time deadline) override;
   Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) override {
     return disk_.list(path, deadline);

@@ -25,15 +25,12 @@ Result<> create_directories(Disk& disk, std::string_view path, Time deadline) {
   return disk.sync_dir(parent_path(path), deadline);
 }
 
+// Only a real directory refuses to be removed like a file, so a link is never entered.
 Result<> remove_tree(Disk& disk, std::string_view path, Time deadline) {
-  for (const DirectoryEntry& entry : TRY(disk.list(path, deadline))) {
-    const std::string child = std::string(path) + "/" + entry.name;
-    if (entry.is_directory) {
-      TRY(remove_tree(disk, child, deadline));
-    } else {
-      TRY(disk.remove(child, deadline));
-    }
-  }
+  Result<> removed = disk.remove(path, deadline);
+  if (removed || removed.error() != Errc::invalid_argument) return removed;
+  for (const DirectoryEntry& entry : TRY(disk.list(path, deadline)))
+    TRY(remove_tree(disk, std::string(path) + "/" + entry.name, deadline));
   return disk.remove_directory(path, deadline);
 }
 
@@ -48,8 +45,13 @@ Result<Slice> read_whole(Disk& disk, std::string_view path, std::size_t limit, T
 Result<> replace_file(Disk& disk, std::string_view path, const Slice& content, Time deadline) {
   const std::string temporary = std::string(path) + ".tmp";
   {
-    const std::unique_ptr<File> file = TRY(disk.open(temporary, OpenMode::create, deadline));
-    TRY(file->truncate(0, deadline));
+    Result<std::unique_ptr<File>> opened = disk.open(temporary, OpenMode::create_new, deadline);
+    // An old draft is removed and not truncated, because a truncation would follow a link.
+    if (!opened && opened.error() == Errc::already_exists) {
+      TRY(disk.remove(temporary, deadline));
+      opened = disk.open(temporary, OpenMode::create_new, deadline);
+    }
+    const std::unique_ptr<File> file = TRY(std::move(opened));
     TRY(file->write_at(0, std::span<const Slice>(&content, 1), deadline));
     TRY(file->sync(deadline));
   }

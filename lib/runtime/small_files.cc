@@ -17,7 +17,7 @@ Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path,
 
 bool content_is_lost(const Error& error) {
   return error == Errc::not_found || error == Errc::io_error || error == Errc::too_large ||
-         error == Errc::corrupt;
+         error == Errc::corrupt || error == Errc::incomplete;
 }
 
 }  // namespace faultline

@@ -24,6 +24,16 @@ foreach(suite verify_OneBroker verify_ThreeBrokers histories_Brokers histories_Z
     TIMEOUT 300)
 endforeach()
 
+foreach(suite restores files refusals)
+  add_test(NAME interop_erasure_${suite}
+    COMMAND /usr/bin/python3 -m unittest -v erasure.test_${suite}
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(interop_erasure_${suite} PROPERTIES
+    ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;PYTHONDONTWRITEBYTECODE=1"
+    LABELS program
+    TIMEOUT 300)
+endforeach()
+
 # The clients of requirements.txt, in a virtual environment. What test_confluent asks of Debian's
 # confluent-kafka, it asks of the newest too.
 add_test(NAME install_newest COMMAND ${PROJECT_SOURCE_DIR}/tests/clients/install_newest.sh)

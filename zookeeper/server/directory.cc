@@ -4,7 +4,11 @@
 
 #include "base/crc32c.h"
 #include "codec/text_checkpoint.h"
+#include "quorum/catalog/bugs.h"
+#include "quorum/store/directory_owner.h"
+#include "runtime/erase.h"
 #include "runtime/small_files.h"
+#include "runtime/stray.h"
 #include "zookeeper/tree/snapshot.h"
 
 namespace faultline::zookeeper {
@@ -14,7 +18,6 @@ constexpr TracePoint identity_restored{"zookeeper.identity_restored", TraceLevel
 
 constexpr std::array<std::string_view, 2> identity_files{"identity", "identity.copy"};
 constexpr std::string_view import_file = "imported";
-constexpr std::string_view apache_directory = "version-2";
 constexpr std::size_t identity_bytes_max = 4096;
 
 // The high half of a directory id says how the server founded its ensemble. A server that joined an
@@ -80,12 +83,24 @@ Result<std::optional<Identity>> read_identity(Env& env) {
     if (copies[i]) continue;
     env.trace.emit(identity_restored,
                    {{"file", identity_files[i]}, {"detail", to_string(copies[i].error())}});
-    TRY(replace_file(env.disk, identity_files[i], encode_identity(*identity), disk_deadline(env)));
+    // One copy is enough for a command that only reads.
+    const Result<> written =
+        replace_file(env.disk, identity_files[i], encode_identity(*identity), disk_deadline(env));
+    if (!written && written.error() != Errc::read_only) return written.error();
   }
 
   // The process that wrote the identity files may have ended before their names were durable.
   TRY(env.disk.sync_dir("", disk_deadline(env)));
   return std::optional(*identity);
+}
+
+Result<> check_directory(Env& env) {
+  TRY(quorum::check_directory_owner(env.disk, env.clock, quorum::ServerKind::zookeeper,
+                                    disk_timeout));
+  for (const std::string_view path : identity_files) {
+    if (TRY(exists(env.disk, path, disk_deadline(env)))) return {};
+  }
+  return bug(bugs::format_overwrites_log) ? Result<>() : quorum::Store::check_unused(env, {});
 }
 
 Result<> write_import(Env& env, State& state) {
@@ -94,6 +109,9 @@ Result<> write_import(Env& env, State& state) {
                  "a server has run on this directory; import into an empty one");
   const Slice snapshot = encode_snapshot(state);
   if (snapshot.size() > INT32_MAX) return Error(Errc::too_large, "the tree has more than 2 GiB");
+  if (TRY(exists(env.disk, import_file, disk_deadline(env))))
+    TRY(set_aside(env.disk, env.trace, import_file, "a later import has taken its place",
+                  disk_deadline(env)));
   return replace_file(env.disk, import_file,
                       to_jute(ImportFile{{state.zxid, snapshot}, crc32c(snapshot.bytes())}),
                       no_deadline);
@@ -101,13 +119,7 @@ Result<> write_import(Env& env, State& state) {
 
 Result<Import> read_import(Env& env) {
   const Result<Slice> bytes = read_whole(env.disk, import_file, SIZE_MAX, disk_deadline(env));
-  if (!bytes && bytes.error() == Errc::not_found) {
-    const auto foreign = env.disk.list(apache_directory, disk_deadline(env));
-    if (!foreign || foreign->empty()) return Import();
-    return Error(Errc::invalid_argument,
-                 "the data directory holds the files of Apache ZooKeeper. `faultline zookeeper "
-                 "import` imports them; to begin with an empty tree, move version-2 away");
-  }
+  if (!bytes && bytes.error() == Errc::not_found) return Import();
 
   const Result<ImportFile> file = from_jute<ImportFile>(TRY(bytes));
   if (file && file->crc == crc32c(file->import.snapshot.bytes())) return file->import;
@@ -138,7 +150,12 @@ Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding
                            raft::VoterSet(std::move(voters)), snapshot));
   for (const std::string_view path : identity_files)
     TRY(replace_file(env.disk, path, encode_identity(identity), disk_deadline(env)));
-  if (!import.snapshot.empty()) TRY(env.disk.remove(import_file, disk_deadline(env)));
+  if (!snapshot.empty()) {
+    TRY(Eraser{env.disk, env.trace, disk_deadline(env)}.remove(import_file, EraseCause::snapshot));
+  } else if (!import.snapshot.empty()) {
+    TRY(set_aside(env.disk, env.trace, import_file,
+                  "the ensemble has begun with the import of another server", disk_deadline(env)));
+  }
   return identity;
 }
 

@@ -30,6 +30,11 @@ struct Identity {
   bool has_founded_alone() const;
 };
 
+/// Checks that the server may use the directory, and changes nothing. Suspends.
+/// Errors: invalid_argument (it belongs to another program); incomplete (it has a log, but no
+/// identity); as the disk.
+Result<> check_directory(Env& env);
+
 /// Reads the identity, and repairs a damaged copy. Suspends. Returns: nothing if the directory is
 /// new. Errors: corrupt; as the disk.
 Result<std::optional<Identity>> read_identity(Env& env);
@@ -42,12 +47,11 @@ struct Import {
 /// Stores `state` as the import for the server's first start. Suspends. Errors: already_exists (a
 /// server has run on the directory), and disk errors.
 Result<> write_import(Env& env, State& state);
-/// Reads the stored import, if there is one. Suspends. Errors: corrupt; invalid_argument if the
-/// directory holds Apache ZooKeeper files that were not imported.
+/// Reads the stored import, if there is one. Suspends. Errors: corrupt; as the disk.
 Result<Import> read_import(Env& env);
 
 /// Formats a new directory for a server. Suspends. Requires: `how` is found, found_alone or join.
-/// Errors: corrupt (a server has run on it, and its identity is gone); as the disk.
+/// Errors: incomplete (a server has run on it, and its identity is gone); as the disk.
 Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding how,
                                   const Import& import);
 

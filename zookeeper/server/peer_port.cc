@@ -134,7 +134,7 @@ Result<> PeerPort::check_for_other_ensemble() {
     return Error(
         Errc::invalid_argument,
         fmt::format("server {} has founded another ensemble, without the data of this server. Stop "
-                    "the other servers, empty their data directories, and start this one first",
+                    "the other servers, give them new data directories, and start this one first",
                     id));
   }
   return {};
@@ -162,7 +162,7 @@ Result<Identity> PeerPort::found_or_join() {
     if (how == Founding::refuse_import) {
       return Error(Errc::invalid_argument,
                    "the ensemble has begun without the data that were imported here. Stop all "
-                   "servers, empty the data directories of the others, and start this one first");
+                   "servers, give the others new data directories, and start this one first");
     }
 
     if (how != Founding::wait) {

@@ -101,7 +101,12 @@ Result<> check_fit(const ServerConfig& config, const raft::Core& core) {
                  fmt::format("the data directory belongs to server {}, but this is server {}",
                              core.self().node.value(), config.id));
   }
-  if (config.members.empty() && (core.voters().size() != 1 || !core.is_voter()))
+  if (config.members.empty() && core.voters().size() == 1 && !core.is_voter()) {
+    return Error(Errc::invalid_argument,
+                 "the only voter in quorum/ is another server. If this is an observer, start it "
+                 "with its zoo.cfg; otherwise restore quorum/ and the identity from one backup");
+  }
+  if (config.members.empty() && core.voters().size() != 1)
     return Error(
         Errc::invalid_argument,
         "the data directory belongs to a member of an ensemble; start it with its zoo.cfg");
@@ -147,7 +152,10 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
 
   const std::optional<Identity> known = TRY(read_identity(env));
   const Identity identity = known ? *known : TRY(peers.found_or_join());
-  TRY(replica.open(env, node_config(config, identity.key)));
+  const Result<> opened = replica.open(env, node_config(config, identity.key));
+  if (!opened && opened.error() == Errc::not_found)
+    return Error(Errc::incomplete, "the data directory has an identity, but quorum/ is missing");
+  TRY(opened);
   TRY(check_fit(config, replica.core()));
   if (identity.has_founded_alone() && replica.core().voters().size() == 1)
     TRY(peers.check_for_other_ensemble());
@@ -207,6 +215,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
 Result<> run_server(Env& env, const ServerConfig& config, Event& stop,
                     const ServerObserver& observer) {
   const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
+  TRY(check_directory(env));
   DiskBudget budget;
   DiskReserve reserve(env, config.disk_reserve_bytes, disk_timeout);
   ReservingDisk disk(env.disk, reserve);

@@ -93,6 +93,7 @@ struct BrokerStatus {
   std::vector<std::string> full_directories;  // The paths of the directories that refuse writes.
   bool is_quorum_port_open = false;
   std::vector<protocol::FullLimit> full_limits{};
+  std::vector<protocol::Strays> strays{};
 };
 
 /// A partition's metadata, plus the replicas that may lead it when its in-sync set is empty

@@ -120,7 +120,7 @@ ClientResult<BrokerStatus> Admin::describe_status(std::int32_t broker, Time dead
   }
 
   return BrokerStatus{std::move(directories), response.full_log_dirs, response.is_quorum_port_open,
-                      response.full_limits};
+                      response.full_limits, response.strays};
 }
 
 ClientResult<std::vector<ConfigEntry>> Admin::describe_configs(const ConfigResource& resource,

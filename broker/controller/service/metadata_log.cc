@@ -37,7 +37,9 @@ Result<> MetadataLog::check_snapshot(const Slice& snapshot) const {
 
 Result<> MetadataLog::reset(const raft::Position& last, const Slice& snapshot) {
   const std::vector<metadata::Record> records = TRY(metadata::decode(snapshot));
-  image_ = TRY(metadata::ClusterImage::from_snapshot(records));
+  metadata::ClusterImage later = TRY(metadata::ClusterImage::from_snapshot(records));
+  later.note_deletions_since(image_);
+  image_ = std::move(later);
   position_ = last;
   return {};
 }

@@ -11,6 +11,7 @@
 // tombstones of unknown keys.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -52,7 +53,8 @@ struct Step {
   std::int64_t wall_ms = 0;
   const metadata::ClusterImage& image;
   RandomStream& random;
-  std::int64_t base_offset = 0;  // The offset of the first record.
+  std::int64_t base_offset = 0;              // The offset of the first record.
+  std::int64_t trusted_wall_ms = INT64_MAX;  // See broker/log/trusted_wall.h.
 
   /// The driver appends these records as one batch, so that either all of them survive a crash or
   /// none.
@@ -63,6 +65,8 @@ struct Step {
   /// The waiting requests that this step has completed. The driver wakes their handlers.
   std::vector<RequestId> woken = {};
 
+  /// Returns the time by which state expires. A wall clock that has jumped ahead does not move it.
+  std::int64_t expiry_ms() const { return std::min(wall_ms, trusted_wall_ms); }
   /// Returns the offset that the record gets.
   std::int64_t write(StateRecord record) {
     records.push_back(std::move(record));

@@ -70,18 +70,27 @@ bool topic_lives(const std::string& name, const OffsetValue& value,
   return (value.topic_id.is_zero() ? image.topic(name) : image.topic(value.topic_id)) != nullptr;
 }
 
-void Group::delete_offsets_of_lost_topics(GroupContext& context) {
+// The offsets of a topic that is merely unknown are not served, but stay until they expire. They
+// are valid again if an operator brings back metadata that have the topic.
+void Group::delete_offsets_of_deleted_topics(GroupContext& context, bool reports_unknown) {
+  std::int64_t unknown = 0;
+  std::string example;
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
     const auto& [partition, entry] = *at++;
-    if (!topic_lives(partition.topic, entry.latest(), context.step.image))
+    if (topic_lives(partition.topic, entry.latest(), context.step.image)) continue;
+    if (context.step.image.was_deleted(entry.latest().topic_id)) {
       delete_offset(context, partition);
+    } else if (unknown++ == 0) {
+      example = partition.topic;
+    }
   }
+  if (unknown > 0 && reports_unknown) context.note(Note::unknown_topic, unknown, example);
 }
 
 void Group::expire(GroupContext& context) {
   if (classic && has_members() && classic->state() != ClassicGroup::State::stable) return;
 
-  const std::int64_t now_ms = context.step.wall_ms;
+  const std::int64_t now_ms = context.step.expiry_ms();
   const std::int64_t horizon_ms =
       now_ms - std::int64_t{context.config.offsets_retention_minutes} * 60'000;
   const std::int64_t empty_since_ms =

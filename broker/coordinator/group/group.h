@@ -51,7 +51,9 @@ struct Group {
 
   /// Deletes the partition's offset, if any, and writes a tombstone for it.
   void delete_offset(GroupContext& context, const TopicPartition& partition);
-  void delete_offsets_of_lost_topics(GroupContext& context);
+  /// With `reports_unknown`, notes the offsets of topics that are neither present nor known to be
+  /// deleted.
+  void delete_offsets_of_deleted_topics(GroupContext& context, bool reports_unknown);
   /// Deletes offsets that are past their retention (KIP-211), and the group if nothing is left.
   void expire(GroupContext& context);
   /// Requires: the group has no members.

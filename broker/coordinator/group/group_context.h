@@ -48,7 +48,14 @@ struct Claim {
 
 /// An event that the coordinator writes to the broker's log for operators.
 struct Note {
-  enum Kind : std::uint8_t { rebalanced, expelled, migrated, over_budget, too_large };
+  enum Kind : std::uint8_t {
+    rebalanced,
+    expelled,
+    migrated,
+    over_budget,
+    too_large,
+    unknown_topic
+  };
   Kind kind = rebalanced;
   std::string group_id;
   std::int64_t number = 0;

@@ -139,13 +139,14 @@ void GroupMachine::sweep(Step& step) {
   for (std::size_t bytes = 0; at != groups_.end() && bytes < slice_bytes;) {
     bytes += at->second.charged_bytes;
     with_group(step, (at++)->first, [&](Group& group, GroupContext& context) {
-      group.delete_offsets_of_lost_topics(context);
+      group.delete_offsets_of_deleted_topics(context, !has_swept_);
       if (sweep_->expires) group.expire(context);
     });
   }
 
   if (at == groups_.end()) {
     sweep_.reset();
+    has_swept_ = true;
     return metadata_changed(step);
   }
   sweep_->next_group = at->first;

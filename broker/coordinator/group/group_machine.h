@@ -158,6 +158,7 @@ class GroupMachine final : public coordinator::StateMachine {
     bool expires = false;  // Whether the sweep also removes offsets that are past their retention.
   };
   std::optional<Sweep> sweep_;
+  bool has_swept_ = false;
   Time next_slice_ = no_deadline;
   Time next_expiry_ = no_deadline;
   /// The value of ClusterImage::removals_as_of() when the last sweep began.

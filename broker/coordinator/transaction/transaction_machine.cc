@@ -177,11 +177,11 @@ void TransactionMachine::loaded(Step& step) {
     Entry& entry = item.second;
     const Transaction& transaction = entry.transaction;
     track(item, false);
-    entry.since =
-        step.now - (transaction.state == State::ongoing
-                        ? age_within(transaction.started_ms, step.wall_ms,
-                                     milliseconds(transaction.timeout_ms))
-                        : age_within(transaction.updated_ms, step.wall_ms, commons_.id_expiration));
+    entry.since = step.now - (transaction.state == State::ongoing
+                                  ? age_within(transaction.started_ms, step.wall_ms,
+                                               milliseconds(transaction.timeout_ms))
+                                  : age_within(transaction.updated_ms, step.expiry_ms(),
+                                               commons_.id_expiration));
     track(item, true);
 
     // Known bug: the coordinator assumes that the previous coordinator has written the markers.

@@ -35,7 +35,8 @@ Result<> CheckpointFiles::save(ProducerCheckpoint producers) {
 }
 
 Result<> CheckpointFiles::remove_producers() {
-  const Result<> removed = context_.disk.remove(path_of(producer_file), deadline());
+  const Result<> removed =
+      context_.eraser(deadline()).remove(path_of(producer_file), EraseCause::own_file);
   if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   TRY(context_.disk.sync_dir(directory_, deadline()));
   contents_.producers = ProducerCheckpoint();
@@ -54,17 +55,17 @@ Result<> CheckpointFiles::replace(std::string_view name, const Slice& content,
   const std::string beside = path + ".tmp";
   {
     const std::unique_ptr<File> file = TRY(context_.disk.open(beside, OpenMode::create, deadline));
-    TRY(file->truncate(0, deadline));
+    TRY(context_.eraser(deadline).truncate(*file, beside, 0, EraseCause::own_file));
     TRY(file->write_at(0, std::span<const Slice>(&content, 1), deadline));
     if (synced) TRY(file->sync(deadline));
   }
   unsure();
-  TRY(context_.disk.rename(beside, path, deadline));
+  TRY(context_.eraser(deadline).replace(beside, path, EraseCause::own_file));
   return synced ? context_.disk.sync_dir(directory_, deadline) : Result<>();
 }
 
 Result<> CheckpointFiles::remove_note(std::string_view note) {
-  const Result<> removed = context_.disk.remove(path_of(note), deadline());
+  const Result<> removed = context_.eraser(deadline()).remove(path_of(note), EraseCause::own_file);
   if (!removed && removed.error() == Errc::not_found) return {};
   TRY(removed);
   return context_.disk.sync_dir(directory_, deadline());

@@ -30,7 +30,7 @@ Result<> LogRewrite::run(PartitionLog& log, std::size_t write_bytes, const Work&
   // The disk may be full. If a file cannot be removed now, it is removed when the log is next
   // rewritten or opened.
   static_cast<void>(LogRewrite(log, write_bytes).locked([](PartitionLog& same) {
-    return same.remove_stray_files();
+    return same.remove_replaced_files();
   }));
   return done;
 }
@@ -68,7 +68,7 @@ Result<> LogRewrite::begin(std::int64_t end, std::int64_t dirty_from) {
     TRY(log.write_checkpoint());
     log.compaction_.reach = std::max(log.compaction_.reach, end);
     log.compaction_.clean_end = std::min(log.compaction_.clean_end, dirty_from);
-    TRY(log.remove_stray_files());
+    TRY(log.remove_replaced_files());
     return log.checkpoints_.save(log.compaction_);
   });
 }
@@ -101,7 +101,8 @@ Result<> LogRewrite::install(bool purges) {
     log.tail_.drop_below(segment->next_offset);
     if (purges) ++log.times_purged_;
     forget_emptied_transactions(log, *segment, abort_markers);
-    for (const SegmentPtr& old : replaced) TRY(log.segments_.remove_file(old->path));
+    for (const SegmentPtr& old : replaced)
+      TRY(log.segments_.remove_file(old->path, EraseCause::compaction));
     return {};
   }));
   draft_.reset();

@@ -16,10 +16,11 @@ constexpr std::int64_t segment_offsets_max = INT32_MAX;
 
 }  // namespace
 
-Result<DamagedLog> DamagedLog::open(Disk& disk, DiskTimeout timeout, std::string directory,
+Result<DamagedLog> DamagedLog::open(Disk& disk, Trace& trace, DiskTimeout timeout,
+                                    std::string directory,
                                     const std::optional<DurableExtent>& known) {
   LogFiles files = TRY(LogFiles::read(disk, timeout, directory, known));
-  DamagedLog log(disk, timeout, std::move(directory), known, std::move(files));
+  DamagedLog log(disk, trace, timeout, std::move(directory), known, std::move(files));
   return log;
 }
 
@@ -171,7 +172,7 @@ Result<std::int32_t> DamagedLog::epoch_after_segment(const LogGap& gap) const {
 }
 
 Result<DurableExtent> DamagedLog::extent_of_files() const {
-  const DamagedLog all_durable(disk_, timeout_, directory_, DurableExtent{.end = INT64_MAX},
+  const DamagedLog all_durable(disk_, trace_, timeout_, directory_, DurableExtent{.end = INT64_MAX},
                                files_);
   const std::int64_t start = files_.checkpoint.log_start;
   std::int64_t end = start;

@@ -57,8 +57,8 @@ struct SegmentInspection {
 class DamagedLog {
  public:
   /// Requires: no PartitionLog uses the directory while the DamagedLog exists.
-  static Result<DamagedLog> open(Disk& disk, DiskTimeout timeout, std::string directory,
-                                 const std::optional<DurableExtent>& known);
+  static Result<DamagedLog> open(Disk& disk, Trace& trace, DiskTimeout timeout,
+                                 std::string directory, const std::optional<DurableExtent>& known);
 
   const LogFiles& files() const { return files_; }
   /// Returns the highest recorded high watermark, or nothing if the `DurableExtent` is lost.
@@ -109,14 +109,16 @@ class DamagedLog {
  private:
   class Draft;
 
-  DamagedLog(Disk& disk, DiskTimeout timeout, std::string directory,
+  DamagedLog(Disk& disk, Trace& trace, DiskTimeout timeout, std::string directory,
              const std::optional<DurableExtent>& known, LogFiles files)
       : disk_(disk),
+        trace_(trace),
         timeout_(timeout),
         directory_(std::move(directory)),
         known_(known),
         files_(std::move(files)) {}
 
+  Eraser eraser() const { return {disk_, trace_, timeout_.deadline()}; }
   std::int64_t durable_end() const;
   std::optional<std::int32_t> epoch_in(const LogGap& gap, std::int64_t offset) const;
   Result<LogGap> gap_after(const SegmentInspection& inspection, File& file,
@@ -127,6 +129,7 @@ class DamagedLog {
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }
 
   Disk& disk_;
+  Trace& trace_;
   const DiskTimeout timeout_;
   const std::string directory_;
   const std::optional<DurableExtent> known_;

@@ -154,7 +154,7 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
         TRY(ZeroFillingFile::open(disk_, path, timeout_.deadline()));
     const std::unique_ptr<File> file =
         TRY(disk_.open(draft_path, OpenMode::create, timeout_.deadline()));
-    TRY(file->truncate(0, timeout_.deadline()));
+    TRY(eraser().truncate(*file, draft_path, 0, EraseCause::own_file));
     Draft draft(*file, timeout_, inspection.file.base_offset);
 
     std::uint64_t position = 0;
@@ -176,14 +176,14 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
 
   if (Result<> written = write_draft(); !written) {
     // If this removal fails, the draft is removed when the log is next opened.
-    static_cast<void>(disk_.remove(draft_path, timeout_.deadline()));
+    static_cast<void>(eraser().remove(draft_path, EraseCause::own_file));
     return written;
   }
 
   const bool drops_end = inspection.end_position < inspection.file.bytes ||
                          (!inspection.gaps.empty() && inspection.gaps.back().ends_log);
   if (drops_end) TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
-  TRY(disk_.rename(draft_path, path, timeout_.deadline()));
+  TRY(eraser().replace(draft_path, path, EraseCause::repair));
   return disk_.sync_dir(directory_, timeout_.deadline());
 }
 
@@ -228,7 +228,7 @@ Result<> DamagedLog::cut(SegmentInspection inspection, std::int64_t end,
   const std::optional<Slice> saved = TRY(read_log_file(disk_, timeout_, path_of(producer_file)));
   if (const auto producers = ProducerCheckpoint::decode(saved.value_or(Slice()));
       producers && producers->end_offset > end) {
-    TRY(disk_.remove(path_of(producer_file), timeout_.deadline()));
+    TRY(eraser().remove(path_of(producer_file), EraseCause::own_file));
   }
 
   std::erase_if(inspection.gaps, [&](const LogGap& gap) { return gap.begin > end; });
@@ -240,7 +240,7 @@ Result<> DamagedLog::cut(SegmentInspection inspection, std::int64_t end,
 
   for (auto later = files_.segments.rbegin();
        later != files_.segments.rend() && later->base_offset > inspection.file.base_offset; ++later)
-    TRY(disk_.remove(path_of(later->text()), timeout_.deadline()));
+    TRY(eraser().remove(path_of(later->text()), EraseCause::repair));
   return rewrite(inspection, source, false);
 }
 

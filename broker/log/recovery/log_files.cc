@@ -2,11 +2,17 @@
 
 #include <algorithm>
 
+#include "broker/log/checkpoint/producer_checkpoint.h"
 #include "broker/log/segment/segment.h"
 #include "runtime/small_files.h"
+#include "runtime/stray.h"
 
 namespace faultline {
 namespace {
+
+std::string_view without(std::string_view name, std::string_view suffix) {
+  return name.ends_with(suffix) ? name.substr(0, name.size() - suffix.size()) : name;
+}
 
 Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& directory,
                        LogFiles& files) {
@@ -14,10 +20,11 @@ Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& direc
   for (const std::string& name : files.names) {
     if (const std::optional<SegmentName> segment = SegmentName::parse(name))
       names.push_back(*segment);
-    if (name.ends_with(".tmp") || name.ends_with(deleted_suffix)) files.leftovers.push_back(name);
+    if (name.ends_with(draft_suffix) && is_name_of_log_file(name))
+      files.leftovers.push_back({name});
   }
   for (const SegmentName& replaced : take_replaced(names))
-    files.leftovers.push_back(replaced.text());
+    files.leftovers.push_back({replaced.text(), EraseCause::compaction});
 
   for (const SegmentName& name : names) {
     const std::unique_ptr<File> file =
@@ -27,7 +34,7 @@ Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& direc
     // An empty segment in the middle is either a leftover or has lost its content. The offsets of
     // the next segment distinguish the two cases.
     if (bytes == 0 && name != names.back()) {
-      files.leftovers.push_back(name.text());
+      files.leftovers.push_back({name.text()});
     } else {
       files.segments.push_back({name, bytes});
     }
@@ -65,13 +72,38 @@ void drop_segments_below_start(LogFiles& files) {
   std::size_t dead = 0;
   while (dead + 1 < files.segments.size() &&
          files.segments[dead + 1].base_offset <= files.checkpoint.log_start)
-    files.leftovers.push_back(files.segments[dead++].text());
+    files.leftovers.push_back({files.segments[dead++].text(), EraseCause::log_start});
   files.segments_below_start = static_cast<std::uint32_t>(dead);
   files.segments.erase(files.segments.begin(),
                        files.segments.begin() + static_cast<std::ptrdiff_t>(dead));
 }
 
+// Retention marks only segments that end at or below the log start. So a marked file that begins at
+// or after the first segment was named by an operator.
+void find_deleted_segments(LogFiles& files) {
+  std::int64_t start = files.checkpoint.log_start;
+  if (!files.segments.empty()) start = std::min(start, files.segments.front().base_offset);
+  for (const std::string& name : files.names) {
+    if (!name.ends_with(deleted_suffix)) continue;
+    const std::optional<SegmentName> segment = SegmentName::parse(without(name, deleted_suffix));
+    if (segment && segment->base_offset < start) files.leftovers.push_back({name});
+  }
+}
+
 }  // namespace
+
+bool is_name_of_records(std::string_view name) {
+  return SegmentName::parse(without(name, draft_suffix)) ||
+         SegmentName::parse(without(name, deleted_suffix)) ||
+         SegmentName::parse(former_name_of_stray(name).value_or(""));
+}
+
+bool is_name_of_log_file(std::string_view name) {
+  const std::string_view saved = without(name, draft_suffix);
+  return saved == checkpoint_file || saved == epoch_file || saved == producer_file ||
+         saved == compaction_file || name == damage_file || name == torn_file ||
+         name == salvage_file || is_name_of_records(name);
+}
 
 Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout,
                                            const std::string& path) {
@@ -105,6 +137,7 @@ Result<LogFiles> LogFiles::read(Disk& disk, DiskTimeout timeout, const std::stri
   TRY(find_segments(disk, timeout, directory, files));
   TRY(read_checkpoint(disk, timeout, directory, known, files));
   drop_segments_below_start(files);
+  find_deleted_segments(files);
   return files;
 }
 

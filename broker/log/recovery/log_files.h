@@ -13,6 +13,7 @@
 #include "broker/log/checkpoint/log_checkpoint.h"
 #include "broker/log/segment/batch_walker.h"
 #include "broker/log/segment/segment_name.h"
+#include "runtime/erase.h"
 
 namespace faultline {
 
@@ -59,13 +60,22 @@ struct LogFiles {
   /// epochs.
   EpochCache epochs;
   std::vector<SegmentFile> segments;  // The segments that make up the log, sorted by offset.
-  /// The names of temporary, deleted, replaced and empty files, and of segments below the log
-  /// start.
-  std::vector<std::string> leftovers;
+  struct Leftover {
+    std::string name;
+    EraseCause cause = EraseCause::own_file;
+  };
+  /// The log's drafts, its deleted, replaced and empty segments, and those below the log start.
+  std::vector<Leftover> leftovers;
   std::uint32_t segments_below_start = 0;
   /// If the compaction checkpoint is damaged, the segment names show how far the log was rewritten.
   CompactionCheckpoint compaction;
 };
+
+/// Returns whether a log gives this name to a file with records: a segment, or one that is being
+/// written, deleted or kept as a stray.
+bool is_name_of_records(std::string_view name);
+/// Returns whether a log gives this name to any of its files.
+bool is_name_of_log_file(std::string_view name);
 
 /// Returns the content of one of a log's small files, or nullopt if the file is missing or
 /// unreadable. Suspends, and passes on other disk errors.

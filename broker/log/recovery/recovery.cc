@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "base/endian.h"
 #include "broker/catalog/bugs.h"
 #include "broker/log/recovery/bad_batch.h"
+#include "runtime/stray.h"
 
 namespace faultline {
 
@@ -42,14 +44,17 @@ class Recovery {
   Result<> note_torn();
   Duration age_of(const BatchHeader& first) const;
   Result<> cut(std::size_t first_removed);
-  Result<> drop_all();
+  Result<> drop_all(EraseCause cause);
   Result<> make_durable();
   /// Returns whether the checkpoint claims that any record at or above the log start is durable.
   bool promises() const { return log_.checkpoint.recovery_point > log_.checkpoint.log_start; }
   /// Returns whether the log is known to have had records at or after `end_`.
   bool lacks_durable() const;
   Error corrupt(std::string detail);
+  Result<bool> was_begun_by_log(const Segment& segment);
+  Error incomplete(std::string detail);
   Error read_failure(const Error& error);
+  Eraser eraser() const { return context_.eraser(timeout_.deadline()); }
   std::shared_ptr<Segment> make_segment(std::int64_t base_offset) const {
     const auto interval = static_cast<std::uint64_t>(config_.index_interval_bytes);
     return std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
@@ -82,6 +87,11 @@ Error Recovery::corrupt(std::string detail) {
   report_.verdict = RecoveryReport::Verdict::corrupt;
   report_.detail = detail;
   return Error(Errc::corrupt, directory_ + ": " + std::move(detail));
+}
+
+Error Recovery::incomplete(std::string detail) {
+  report_.incomplete = true;
+  return corrupt(std::move(detail));
 }
 
 // An unreadable sector counts as damage. A transient read failure also counts as damage until a
@@ -225,7 +235,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes,
       report_.detail = fmt::format("{} at {}: {}", segment.path, position, sound.error().detail);
       const Result<bool> damaged = is_damage(*file, position, file_bytes);
       if (!damaged) return read_failure(damaged.error());
-      if (*damaged) return corrupt(report_.detail);
+      if (*damaged) return at_end ? incomplete(report_.detail) : corrupt(report_.detail);
       return false;
     }
 
@@ -305,14 +315,14 @@ Result<> Recovery::walk_all() {
     // Below the recovery point nothing may be missing. Above it, the first file can be a leftover
     // of an undone truncation.
     end_ = checkpoint.log_start;
-    if (lacks_durable()) return corrupt("the first segment is missing");
+    if (lacks_durable()) return incomplete("the first segment is missing");
   }
 
   std::size_t index = 0;
   for (bool goes_on = true; goes_on && index < files_.segments.size(); ++index) {
     const LogFiles::SegmentFile& found = files_.segments[index];
     if (found.base_offset != end_) {
-      if (lacks_durable()) return corrupt(fmt::format("no segment starts at {}", end_));
+      if (lacks_durable()) return incomplete(fmt::format("no segment starts at {}", end_));
       break;
     }
 
@@ -328,34 +338,35 @@ Result<> Recovery::walk_all() {
   }
 
   if (lacks_durable())
-    return corrupt(fmt::format("the log ends at {}, and has had more on its disk", end_));
+    return incomplete(fmt::format("the log ends at {}, and has had more on its disk", end_));
   TRY(check_appendable());
   TRY(cut(index));
   if (end_ < log_.compaction.reach) TRY(finish_interrupted_reset());
-  return end_ < checkpoint.log_start ? drop_all() : Result<>();
+  return end_ < checkpoint.log_start ? drop_all(EraseCause::log_start) : Result<>();
 }
 
 // Completes a log reset that a crash interrupted. The remaining segments cannot be kept: compaction
 // may have removed their records in favour of newer records, which the reset then deleted.
 Result<> Recovery::finish_interrupted_reset() {
-  if (promises())
-    return corrupt(
+  // A reset begins by withdrawing the log's extent.
+  if (promises() || (known_ && known_->end > log_.checkpoint.log_start))
+    return incomplete(
         fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
   if (end_ > log_.checkpoint.log_start) TRY(note_damage());
-  files_.leftovers.emplace_back(compaction_file);
-  files_.leftovers.emplace_back(producer_file);
+  files_.leftovers.push_back({std::string(compaction_file)});
+  files_.leftovers.push_back({std::string(producer_file)});
   log_.compaction = {};
   log_.saved_producers = {};
   producers_ = producers_since_save_ = ProducerStates();
-  return drop_all();
+  return drop_all(EraseCause::leader);
 }
 
 // Leaves an empty log at the log start.
-Result<> Recovery::drop_all() {
+Result<> Recovery::drop_all(EraseCause cause) {
   for (const auto& segment : log_.segments) {
     report_.cut_bytes += segment->written_bytes;
     ++report_.segments_removed;
-    TRY(context_.disk.remove(segment->path, timeout_.deadline()));
+    TRY(eraser().remove(segment->path, cause));
   }
   log_.segments.clear();
   log_.epochs = {};
@@ -366,20 +377,50 @@ Result<> Recovery::drop_all() {
 // Removes the segment files from index `first_removed` on, and truncates the last valid segment
 // after its last valid batch.
 Result<> Recovery::cut(std::size_t first_removed) {
+  const bool has_rest =
+      !log_.segments.empty() && log_.segments.back()->written_bytes != tail_file_bytes_;
+  const bool is_torn = has_rest && TRY(was_begun_by_log(*log_.segments.back()));
   for (std::size_t i = files_.segments.size(); i > first_removed; --i) {
-    report_.cut_bytes += files_.segments[i - 1].bytes;
-    if (files_.segments[i - 1].bytes != 0) TRY(note_torn());
+    const LogFiles::SegmentFile& later = files_.segments[i - 1];
+    const std::string path = path_of(later.text());
+    report_.cut_bytes += later.bytes;
+    if (later.bytes != 0) TRY(note_torn());
     ++report_.segments_removed;
-    TRY(context_.disk.remove(path_of(files_.segments[i - 1].text()), timeout_.deadline()));
+    if (is_torn || later.bytes == 0) {
+      TRY(eraser().remove(path, later.bytes == 0 ? EraseCause::own_file : EraseCause::torn_write));
+    } else {
+      report_.strays.push_back(TRY(rename_to_stray(context_.disk, path, timeout_.deadline())));
+    }
   }
 
-  if (log_.segments.empty()) return {};
+  if (!has_rest) return {};
   Segment& last = *log_.segments.back();
-  if (last.written_bytes == tail_file_bytes_) return {};
   report_.cut_bytes += tail_file_bytes_ - last.written_bytes;
   TRY(note_torn());
+  if (!is_torn) {
+    report_.strays.push_back(TRY(rename_to_stray(context_.disk, last.path, timeout_.deadline())));
+    return last.create(context_.disk, context_.trace, timeout_);
+  }
   const std::shared_ptr<File> file = TRY(last.writable_file(context_.disk, timeout_));
-  return file->truncate(last.written_bytes, timeout_.deadline());
+  return eraser().truncate(*file, last.path, last.written_bytes, EraseCause::torn_write);
+}
+
+// A segment's first write begins with its base offset, and a sector that was not written has zeros.
+// A file that begins otherwise has only a segment's name.
+Result<bool> Recovery::was_begun_by_log(const Segment& segment) {
+  if (segment.written_bytes > 0) return true;
+  constexpr std::size_t offset_and_length_bytes = 12;
+  const std::unique_ptr<File> file =
+      TRY(context_.disk.open(segment.path, OpenMode::read, timeout_.deadline()));
+  const Result<Slice> head = file->read_at(0, offset_and_length_bytes, timeout_.deadline());
+  if (!head) return head.error() == Errc::cancelled ? Result<bool>(head.error()) : false;
+
+  std::array<std::uint8_t, sizeof(std::int64_t)> offset{};
+  store_be(offset.data(), segment.base_offset);
+  const Bytes bytes = head->bytes();
+  const std::size_t shared = std::min(bytes.size(), offset.size());
+  return std::ranges::equal(bytes.first(shared), Bytes(offset).first(shared)) ||
+         std::ranges::count(bytes, 0) == std::ssize(bytes);
 }
 
 /// Removes leftover files, and syncs the segments that may not be durable yet.
@@ -388,10 +429,10 @@ Result<> Recovery::make_durable() {
   // name.
   if (log_.compaction.reach != 0 && !files_.leftovers.empty())
     TRY(context_.disk.sync_dir(directory_, timeout_.deadline()));
-  for (const std::string& name : files_.leftovers) {
+  for (const auto& [name, cause] : files_.leftovers) {
     // Ignore not_found, because a pending operation of a killed process may have removed the file
     // in the meantime.
-    const Result<> removed = context_.disk.remove(path_of(name), timeout_.deadline());
+    const Result<> removed = eraser().remove(path_of(name), cause);
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   }
 
@@ -428,8 +469,8 @@ Result<RecoveredLog> Recovery::run() {
   const bool is_new = files_.checkpoint_state == LogFiles::Checkpoint::missing;
   if (files_.checkpoint_state == LogFiles::Checkpoint::damaged)
     return corrupt("the checkpoint is damaged");
-  if (is_new && !files_.segments.empty()) return corrupt("segments without a checkpoint");
-  if (is_new && mode_ == LogOpen::existing) return corrupt("no checkpoint");
+  if (is_new && !files_.segments.empty()) return incomplete("segments without a checkpoint");
+  if (is_new && mode_ == LogOpen::existing) return incomplete("no checkpoint");
   TRY(walk_all());
 
   log_.log_end = end_;
@@ -450,7 +491,7 @@ Result<RecoveredLog> Recovery::run() {
   // that offset again.
   const bool producer_file_usable = !producers_lost_ && log_.saved_producers.end_offset <= end_;
   if (!producer_file_usable) {
-    files_.leftovers.emplace_back(producer_file);
+    files_.leftovers.push_back({std::string(producer_file)});
     log_.saved_producers = {};
   }
   TRY(make_durable());
@@ -488,15 +529,26 @@ std::string_view to_string(RecoveryReport::Verdict verdict) {
     case RecoveryReport::Verdict::recovered: return "recovered";
     case RecoveryReport::Verdict::torn_tail: return "torn_tail";
     case RecoveryReport::Verdict::corrupt: return "corrupt";
+    case RecoveryReport::Verdict::not_opened: return "not_opened";
   }
   return "?";
+}
+
+std::string_view verdict_text(const RecoveryReport& report) {
+  if (report.unreadable) return "unreadable";
+  return report.incomplete ? "incomplete" : to_string(report.verdict);
 }
 
 Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory,
                                  LogOpen mode, const LogConfig& config, RecoveryReport& report,
                                  const std::optional<DurableExtent>& known) {
   report = RecoveryReport();
-  return Recovery(context, directory, mode, config, report, known).run();
+  Result<RecoveredLog> log = Recovery(context, directory, mode, config, report, known).run();
+  if (!log && log.error() != Errc::corrupt) {
+    report.verdict = RecoveryReport::Verdict::not_opened;
+    report.detail = to_string(log.error());
+  }
+  return log;
 }
 
 }  // namespace faultline

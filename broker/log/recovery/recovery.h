@@ -17,7 +17,8 @@
 // acknowledged records; damaged_log.h repairs it. Otherwise the batch is considered *torn*, and the
 // log is truncated there. Damage can look like a torn write, so the truncation is recorded on the
 // disk. The replica does not lead until the other replicas have been consulted
-// (docs/broker/fault-model.md; Alagappan et al., FAST 2018, section 3.3).
+// (docs/broker/fault-model.md; Alagappan et al., FAST 2018, section 3.3). Segments after a gap
+// without any torn bytes are set aside, because an operator may have removed the file between.
 //
 // Before the log is served, recovery rewrites and syncs the valid batches above the recovery point.
 // After a failed sync, the page cache can hold bytes that are missing on the disk, and a later sync
@@ -45,11 +46,12 @@ namespace faultline {
 /// The findings of recovery. If recovery fails, the report holds what was found until then.
 struct RecoveryReport {
   enum class Verdict : std::uint8_t {
-    created,    // The log did not exist.
-    clean,      // The log was closed cleanly, so nothing had to be checked.
-    recovered,  // The log was not closed cleanly, but all data found is intact.
-    torn_tail,  // Recovery truncated an interrupted write above the recovery point.
-    corrupt,    // The log is damaged and was not opened.
+    created,     // The log did not exist.
+    clean,       // The log was closed cleanly, so nothing had to be checked.
+    recovered,   // The log was not closed cleanly, but all data found is intact.
+    torn_tail,   // Recovery truncated an interrupted write above the recovery point.
+    corrupt,     // The log is damaged and was not opened.
+    not_opened,  // The disk refused an operation, for example for lack of a permission.
   };
 
   Verdict verdict = Verdict::corrupt;
@@ -70,10 +72,15 @@ struct RecoveryReport {
   std::int64_t damaged_segment = 0;  // The base offset of the damaged or missing segment.
   /// Whether the disk failed to read the segment. The failure may be temporary.
   bool unreadable = false;
+  bool incomplete = false;  // Whether a file or its end is missing, and no byte is known to be bad.
+  /// The paths of the segments that did not continue the log, and were set aside.
+  std::vector<std::string> strays;
   std::string detail;  // A description of the problem and its location.
 };
 
 std::string_view to_string(RecoveryReport::Verdict verdict);
+/// Returns the verdict for an operator, to whom "corrupt" means only that bytes fail their check.
+std::string_view verdict_text(const RecoveryReport& report);
 
 /// The state with which a PartitionLog starts.
 struct RecoveredLog {

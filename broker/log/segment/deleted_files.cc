@@ -31,7 +31,7 @@ void DeletedFiles::remove_due() {
 
     files_.pop_front();
     const Time deadline = after(context_.clock.now(), config_.io_timeout());
-    Result<> removed = context_.disk.remove(next.path, deadline);
+    Result<> removed = context_.eraser(deadline).remove(next.path, EraseCause::own_file);
     // A file system may not free the space until the removal is durable. On a full disk, no later
     // write would sync the removal.
     if (removed && context_.disk_budget().full)

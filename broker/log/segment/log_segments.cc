@@ -97,7 +97,7 @@ void LogSegments::begin_at(std::int64_t base_offset) { segments_ = {make(base_of
 
 Result<> LogSegments::write(Segment& segment, std::span<const Slice> batches) {
   if (segment.written_bytes == 0 && !segment.is_open())
-    TRY(segment.create(context_.disk, timeout()));
+    TRY(segment.create(context_.disk, context_.trace, timeout()));
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
   TRY(file->write_at(segment.written_bytes, batches, timeout().deadline()));
   // With group commit, sync() does this check. Either way it happens before the acknowledgement.
@@ -147,28 +147,25 @@ Result<> LogSegments::sync_all() {
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
-Result<bool> LogSegments::cut(std::int64_t end) {
+Result<bool> LogSegments::cut(std::int64_t end, EraseCause cause) {
   const SegmentPtr last = holding(end);
   while (segments_.back() != last) {
-    const Result<> removed = context_.disk.remove(segments_.back()->path, timeout().deadline());
-    if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
+    TRY(remove_file(segments_.back()->path, cause));
     segments_.pop_back();
   }
 
   if (!last->has_file()) return true;
-  if (end < last->next_offset) TRY(last->cut(context_.disk, timeout(), end));
+  if (end < last->next_offset) TRY(last->cut(context_.disk, context_.trace, timeout(), end, cause));
   if (last->next_offset < end) return false;
   // Truncate even if every whole batch stays, because a failed write may have left a partial batch.
   const std::shared_ptr<File> file = TRY(last->writable_file(context_.disk, timeout()));
-  TRY(file->truncate(last->written_bytes, timeout().deadline()));
+  TRY(eraser().truncate(*file, last->path, last->written_bytes, EraseCause::failed_write));
   return true;
 }
 
-Result<> LogSegments::remove_files() {
-  for (auto segment = segments_.rbegin(); segment != segments_.rend(); ++segment) {
-    const Result<> removed = context_.disk.remove((*segment)->path, timeout().deadline());
-    if (!removed && !(removed.error() == Errc::not_found)) return removed;
-  }
+Result<> LogSegments::remove_files(EraseCause cause) {
+  for (auto segment = segments_.rbegin(); segment != segments_.rend(); ++segment)
+    TRY(remove_file((*segment)->path, cause));
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
@@ -178,7 +175,7 @@ Result<std::uint32_t> LogSegments::remove_below(std::int64_t log_start, DeletedF
     const SegmentPtr segment = segments_.front();
     const std::string renamed_path = segment->path + std::string(deleted_suffix);
     const Result<> renamed =
-        context_.disk.rename(segment->path, renamed_path, timeout().deadline());
+        eraser().mark_for_removal(segment->path, renamed_path, EraseCause::log_start);
     // not_found means that an earlier attempt renamed the file but still reported a failure.
     if (!renamed && !(renamed.error() == Errc::not_found)) return renamed.error();
     segments_.erase(segments_.begin());

@@ -88,9 +88,9 @@ class LogSegments {
   /// `end` is a batch's start, the log start or the log end.
   /// Returns: false if the files now end before `end`. This happens when the log start is inside a
   /// removed batch, so that all remaining batches are below the log start.
-  Result<bool> cut(std::int64_t end);
+  Result<bool> cut(std::int64_t end, EraseCause cause);
   /// Removes all files, newest first, durably. Requires: begin_at() follows.
-  Result<> remove_files();
+  Result<> remove_files(EraseCause cause);
   /// Removes the segments that end at or below `log_start`; their files are renamed now and go to
   /// `deleted`. Requires: lock() is held.
   /// Returns: how many were removed.
@@ -113,10 +113,10 @@ class LogSegments {
   /// again.
   std::uint64_t times_replaced() const { return times_replaced_; }
   /// Removes a file. A missing file is not an error.
-  Result<> remove_file(const std::string& path);
+  Result<> remove_file(const std::string& path, EraseCause cause);
   /// Durably removes the unused files left by rewrites up to offset `end`. These are files that a
   /// rewrite created or replaced.
-  Result<> remove_stray_files(std::int64_t end);
+  Result<> remove_replaced_files(std::int64_t end);
 
   // --- damage ---
 
@@ -132,6 +132,7 @@ class LogSegments {
 
  private:
   DiskTimeout timeout() const { return {context_.clock, config_.io_timeout()}; }
+  Eraser eraser() const { return context_.eraser(timeout().deadline()); }
   SegmentPtr make(std::int64_t base_offset) const;
 
   // These members never change.

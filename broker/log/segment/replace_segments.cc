@@ -21,7 +21,7 @@ Result<std::vector<SegmentPtr>> LogSegments::install(const SegmentPtr& draft,
   const std::string path =
       directory_ + "/" +
       SegmentName{draft->base_offset, draft->next_offset, draft->generation}.text();
-  TRY(context_.disk.rename(draft->path, path, timeout().deadline()));
+  TRY(eraser().replace(draft->path, path, EraseCause::own_file));
   TRY(context_.disk.sync_dir(directory_, timeout().deadline()));
   draft->path = path;
   draft->name_durable = true;
@@ -43,13 +43,13 @@ Result<std::vector<SegmentPtr>> LogSegments::install(const SegmentPtr& draft,
   return replaced;
 }
 
-Result<> LogSegments::remove_file(const std::string& path) {
-  Result<> removed = context_.disk.remove(path, timeout().deadline());
+Result<> LogSegments::remove_file(const std::string& path, EraseCause cause) {
+  Result<> removed = eraser().remove(path, cause);
   if (!removed && removed.error() == Errc::not_found) return {};
   return removed;
 }
 
-Result<> LogSegments::remove_stray_files(std::int64_t end) {
+Result<> LogSegments::remove_replaced_files(std::int64_t end) {
   const std::vector<DirectoryEntry> entries =
       TRY(context_.disk.list(directory_, timeout().deadline()));
   std::set<std::string> in_use;
@@ -59,8 +59,8 @@ Result<> LogSegments::remove_stray_files(std::int64_t end) {
     if (text.ends_with(draft_suffix)) text.remove_suffix(draft_suffix.size());
     const std::optional<SegmentName> name = SegmentName::parse(text);
     const std::string path = directory_ + "/" + entry.name;
-    const bool may_be_stray = name && (name->generation != 0 || name->base_offset < end);
-    if (may_be_stray && !in_use.contains(path)) TRY(remove_file(path));
+    const bool may_be_replaced = name && (name->generation != 0 || name->base_offset < end);
+    if (may_be_replaced && !in_use.contains(path)) TRY(remove_file(path, EraseCause::compaction));
   }
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "runtime/stray.h"
 
 namespace faultline {
 
@@ -40,11 +41,17 @@ void Segment::add(const BatchHeader& header) {
   next_offset = header.next_offset();
 }
 
-Result<> Segment::create(Disk& disk, DiskTimeout timeout) {
+Result<> Segment::create(Disk& disk, Trace& trace, DiskTimeout timeout) {
   ENSURE(written_bytes == 0);
   std::shared_ptr<File> made = TRY(disk.open(path, OpenMode::create, timeout.deadline()));
-  // An earlier attempt may have left the file behind when the disk was full.
-  if (TRY(made->size()) != 0) TRY(made->truncate(0, timeout.deadline()));
+  if (!owns_file_ && TRY(made->size()) != 0) {
+    TRY(set_aside(disk, trace, path, "a new segment needs its name", timeout.deadline()));
+    made = TRY(disk.open(path, OpenMode::create, timeout.deadline()));
+  }
+  owns_file_ = true;
+  // An earlier attempt may have left bytes behind when the disk was full.
+  if (TRY(made->size()) != 0)
+    TRY(Eraser{disk, trace, timeout.deadline()}.truncate(*made, path, 0, EraseCause::failed_write));
   file_ = std::move(made);
   writable_ = true;
   return {};
@@ -257,11 +264,13 @@ Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, s
   return newest;
 }
 
-Result<> Segment::cut(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
+Result<> Segment::cut(Disk& disk, Trace& trace, DiskTimeout timeout, std::int64_t offset,
+                      EraseCause cause) {
   const Location location = TRY(find(disk, timeout, offset));
   const std::shared_ptr<File> opened = TRY(writable_file(disk, timeout));
   ++cuts_;
-  const Result<> truncated = opened->truncate(location.position, timeout.deadline());
+  const Result<> truncated =
+      Eraser{disk, trace, timeout.deadline()}.truncate(*opened, path, location.position, cause);
   ++cuts_;
   TRY(truncated);
 

@@ -19,6 +19,7 @@
 #include "broker/log/segment/sparse_index.h"
 #include "broker/log/tail_cache.h"
 #include "runtime/disk.h"
+#include "runtime/erase.h"
 
 namespace faultline {
 
@@ -67,9 +68,9 @@ class Segment {
   /// Adds a batch whose write has completed.
   void add(const BatchHeader& header);
 
-  /// Opens the file for reading and writing: creates it, or empties an existing one. Requires:
-  /// nothing is written yet.
-  Result<> create(Disk& disk, DiskTimeout timeout);
+  /// Opens the file for reading and writing: creates it, or empties the one of an earlier call.
+  /// Sets any other file of that name aside. Requires: nothing is written yet.
+  Result<> create(Disk& disk, Trace& trace, DiskTimeout timeout);
   /// Returns the open file for reading. A closed file is opened read-only, which also works on a
   /// read-only disk.
   /// Errors: as Disk::open.
@@ -108,7 +109,8 @@ class Segment {
   /// Truncates the file at the start of the batch that holds `offset`, and rebuilds the index. Does
   /// not sync.
   /// Requires: base_offset <= offset < next_offset.
-  Result<> cut(Disk& disk, DiskTimeout timeout, std::int64_t offset);
+  Result<> cut(Disk& disk, Trace& trace, DiskTimeout timeout, std::int64_t offset,
+               EraseCause cause);
   /// Returns a counter that cut() increments both before and after truncating the file. While it is
   /// odd, the file may be shorter than `written_bytes`.
   std::uint64_t cuts() const { return cuts_; }
@@ -158,6 +160,7 @@ class Segment {
   /// Reads in progress share the file, and can continue after the segment is deleted.
   std::shared_ptr<File> file_;
   bool writable_ = false;
+  bool owns_file_ = false;  // Whether this segment has opened the file for writing before.
   std::uint64_t cuts_ = 0;
   // The end of the last read from the file. A sequential consumer continues there without a search.
   std::int64_t read_on_offset_ = -1;

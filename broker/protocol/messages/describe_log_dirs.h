@@ -74,6 +74,22 @@ struct FullLimit {
   }
 };
 
+/// What a broker has set aside in one data directory (a Faultline extension).
+struct Strays {
+  std::string log_dir;
+  std::int32_t count = 0;
+  std::int64_t bytes = 0;
+  std::string largest;  // The path of the largest stray, in that directory.
+
+  bool operator==(const Strays&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("log_dir", &Self::log_dir), field("count", &Self::count),
+                      field("bytes", &Self::bytes), field("largest", &Self::largest));
+  }
+};
+
 struct DescribeLogDirsResponse {
   static constexpr ApiKey api_key = ApiKey::describe_log_dirs;
 
@@ -140,6 +156,7 @@ struct DescribeLogDirsResponse {
   bool is_quorum_port_open = false;
   std::vector<FullLimit> full_limits;
   TlsReport tls_report{};
+  std::vector<Strays> strays{};
 
   bool operator==(const DescribeLogDirsResponse&) const = default;
 
@@ -151,7 +168,8 @@ struct DescribeLogDirsResponse {
         field("full_log_dirs", &Self::full_log_dirs, tagged(own_tags, 2)),
         field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)),
         field("full_limits", &Self::full_limits, tagged(own_tags + 2, 2)),
-        field("tls_report", &Self::tls_report, tagged(own_tags + 3, 2)));
+        field("tls_report", &Self::tls_report, tagged(own_tags + 3, 2)),
+        field("strays", &Self::strays, tagged(own_tags + 4, 2)));
   }
 };
 

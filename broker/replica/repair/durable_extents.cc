@@ -5,6 +5,7 @@
 
 #include "base/crc32c.h"
 #include "base/endian.h"
+#include "runtime/erase.h"
 #include "runtime/small_files.h"
 
 namespace faultline {
@@ -39,8 +40,8 @@ Result<> DurableExtents::load() {
   if (!file) {
     if (!content_is_lost(file.error())) return file.error();
     env_.trace.emit(extents_unreadable, {{"error", to_string(file.error())}});
-    TRY(env_.disk.remove(extents_file, deadline()));
-    return env_.disk.sync_dir("", deadline());
+    is_unreadable_ = true;
+    return {};
   }
 
   slots_.resize(file->size() / slot_bytes);
@@ -69,6 +70,12 @@ Result<> DurableExtents::load() {
     changed_slots_.insert(slot);
   }
   return {};
+}
+
+Result<> DurableExtents::remove_if_unreadable() {
+  if (!std::exchange(is_unreadable_, false)) return {};
+  TRY(Eraser{env_.disk, env_.trace, deadline()}.remove(extents_file, EraseCause::own_file));
+  return env_.disk.sync_dir("", deadline());
 }
 
 std::optional<DurableExtent> DurableExtents::of(const TopicIdPartition& log) const {

@@ -34,8 +34,12 @@ class DurableExtents {
   DurableExtents(Env& env, Duration disk_timeout)
       : env_(env), disk_timeout_(disk_timeout), tasks_(env.tasks) {}
 
-  /// Reads the file, if there is one. Call it first. Suspends. Errors: as the disk.
+  /// Reads the file, if there is one. Call it first. Changes nothing. Suspends. Errors: as the
+  /// disk.
   Result<> load();
+  /// Removes the file if load() could not read it. Call it before any change. Suspends. Errors: as
+  /// the disk.
+  Result<> remove_if_unreadable();
 
   /// Returns whether the file is missing or damaged, and this has not yet been reported to the
   /// controller.
@@ -87,6 +91,7 @@ class DurableExtents {
   std::unique_ptr<File> file_;
   bool fibers_run_ = false;
   bool is_incomplete_ = false;
+  bool is_unreadable_ = false;
   std::uint64_t changes_noted_ = 0;
   std::uint64_t changes_written_ = 0;
   Condition written_;

@@ -71,9 +71,55 @@ void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
   if (!slot.job_runs) start_job(found->first, slot);
   news_.set();
   if (offset < 0) return;  // A salvaged log was already reported in the registration.
+  report_loss(slot);
+}
+
+/// Makes the broker register again, so that the controller learns that the log is closed.
+void Replicas::report_loss(Slot& slot) {
   slot.report = Report::due;
   must_register_ = true;
   if (failure_listener_) failure_listener_();
+}
+
+/// Sets aside a folder that has the partition's topic id and index, but another name. The inventory
+/// did not know the right name when the folder was opened. The partition's own log is missing.
+Result<> Replicas::disown(const TopicIdPartition& id, Slot& slot) {
+  if (slot.partition != nullptr) {
+    slot.damage = Damage{.offset = {}, .former_end = written_end_of(slot.partition->log())};
+    slot.leaving = std::exchange(slot.partition, nullptr);
+  }
+  slot.damage =
+      Damage{.offset = {}, .former_end = slot.damage ? slot.damage->former_end : unknown_end};
+  slot.bad_log = true;
+  report_loss(slot);
+  retire_leaving(slot);
+
+  TRY(directory_.set_log_aside({slot.name, id.topic_id},
+                               "it has the id of a topic that has another name"));
+  names_.erase(names_.find(std::exchange(slot.name, {})));
+  directory_.directories().clear_home(id);
+  ++slot.version;
+  return {};
+}
+
+/// Opens a stray in place of a log that is missing. That happens when an operator replaces restored
+/// metadata with newer ones, or removes the damaged one of two copies. Under another leader the
+/// stray stays, because that leader's log would replace its records. Returns: whether the slot has
+/// changed.
+Result<bool> Replicas::take_back_stray(const TopicIdPartition& id, Slot& slot,
+                                       const Target& target) {
+  const BrokerId leader = target.state.leader;
+  if (leader != replication::no_broker && leader != config_.broker_id) return false;
+  if (!directory_.strays().find(target.name, id.topic_id)) return false;
+  if (slot.name != target.name && names_.contains(target.name)) return false;
+  if (std::exchange(slot.name, target.name) != target.name) names_.insert(target.name);
+
+  TRY(directory_.inventory().save());
+  if (!TRY(directory_.take_back_stray({target.name, id.topic_id}))) return false;
+  slot.damage.reset();
+  TRY(open_one(id, slot));
+  ++slot.version;
+  return true;
 }
 
 /// Requires: the targets come from metadata that contains this broker's registration.
@@ -93,6 +139,9 @@ void Replicas::note_reports_done() {
 Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target& target) {
   if (slot.report != Report::done || !is_registered())
     return wait_for_other_target(slot, restore_pause);
+
+  const bool has_folder = directory_.directories().home_of(id) != nullptr;
+  if (!has_folder && TRY(take_back_stray(id, slot, target))) return {};
 
   const Damage damage = *slot.damage;
   ++slot.damage->attempts;
@@ -159,10 +208,15 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     return drop_damaged(id, slot);
 
   if (damage.attempts == attempts_before_giving_up) {
-    const bool is_missing = directory_.directories().home_of(id) == nullptr;
+    const bool is_missing = !has_folder;
+    std::string fix(is_missing ? missing_log_fix : salvage_fix);
+    if (const std::optional<StrayLog> copy = directory_.strays().find(target.name, id.topic_id)) {
+      fix = "to use the copy " + copy->home->path + "/" + copy->path +
+            ", stop the broker and move the damaged folder away; otherwise " + fix;
+    }
     env_.trace.emit(log_waits, {{"partition", to_string(target.name)},
                                 {"why", is_missing ? missing_log_reason : damaged_log_reason},
-                                {"fix", is_missing ? missing_log_fix : salvage_fix}});
+                                {"fix", fix}});
   }
   return wait_for_other_target(slot, pause);
 }
@@ -275,7 +329,7 @@ Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
   slot.former_end = slot.damage->former_end;
   // The files may be gone even if the removal reports a failure.
   slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};
-  return remove(id, slot);
+  return release(id, slot, EraseCause::repair);
 }
 
 // The damage markers are no longer needed, because the controller knew of this log's possible

@@ -53,6 +53,8 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     if (!segments.empty() || report.lost_checkpoint) reports.push_back(std::move(report));
   }
 
+  std::ranges::sort(reports, {}, &LogDamageReport::name);
+
   // Report non-empty logs whose directories have disappeared.
   for (const TopicIdPartition& id : directories.extents().logs()) {
     const DurableExtent extent = *directories.extents().of(id);

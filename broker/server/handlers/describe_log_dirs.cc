@@ -67,6 +67,20 @@ protocol::FullLimit describe_limit(std::string_view name,
   return limit;
 }
 
+std::vector<protocol::Strays> describe_strays(Broker& broker) {
+  std::vector<StrayLog> strays = broker.strays().current();
+  std::ranges::sort(strays, std::greater(),
+                    [](const StrayLog& one) { return std::tie(one.bytes, one.path); });
+  std::vector<protocol::Strays> described;
+  for (const StrayLog& stray : strays) {
+    auto sum = std::ranges::find(described, stray.home->path, &protocol::Strays::log_dir);
+    if (sum == described.end()) sum = described.insert(sum, {stray.home->path, 0, 0, stray.path});
+    ++sum->count;
+    sum->bytes += static_cast<std::int64_t>(stray.bytes);
+  }
+  return described;
+}
+
 }  // namespace
 
 protocol::DescribeLogDirsResponse handle(HandlerContext context,
@@ -80,6 +94,7 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context,
     if (!directory.failure && directory.budget.refuses_writes(context.env.clock.now()))
       response.full_log_dirs.push_back(directory.path);
   }
+  response.strays = describe_strays(context.broker);
   response.is_quorum_port_open = context.broker.tls().is_quorum_port_open();
   for (const auto& [name, partitions] : full_limits(context.broker))
     response.full_limits.push_back(describe_limit(name, partitions));

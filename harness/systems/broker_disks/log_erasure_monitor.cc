@@ -212,7 +212,7 @@ std::optional<std::string> LogErasureMonitor::unfreed_folder(const Disks& broker
   if (to_free_.empty()) return std::nullopt;
   for (const std::string& root : broker.roots) {
     for (const DirectoryEntry& entry : run_.world.peek_directory(broker.node, root)) {
-      const std::string folder = path_in(root, entry.name);
+      std::string folder = path_in(root, entry.name);
       const std::optional<Uuid> id = topic_id_of(broker.node, folder);
       if (id && to_free_.contains(*id)) return folder;
     }

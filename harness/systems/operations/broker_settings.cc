@@ -17,7 +17,7 @@ using enum Exemption::Values;
 constexpr std::string_view deletes_records = "old records are deleted, as the setting asks";
 constexpr std::string_view refuses_records = "the limit refuses the clients' records";
 constexpr std::string_view refuses_connections = "the limit refuses the clients' connections";
-constexpr std::string_view not_simulated = "a simulated machine has one directory";
+constexpr std::string_view not_simulated = "the scenario chooses a machine's directories";
 
 // docs/testing/operations.md has the same list, and a test compares the two.
 constexpr auto broker_exemptions = std::to_array<Exemption>({
@@ -44,6 +44,10 @@ Settings broker_file(const Cluster& cluster, const Site& site, const Member& mem
   for (const auto& [id, listed] : member.listed) {
     if (listed.is_voter) voters.push_back(fmt::format("{}@{}", id, to_string(listed.address)));
   }
+  // A cluster of one has no such list, and formats its directory by itself.
+  if (site.founders.size() == 1) voters.clear();
+  // Only the guides' cluster gets the procedure `upgrade`. Groups and compaction need its result.
+  const bool is_upgraded = member.is_upgraded || cluster.small_files.low;
   std::string roles = member.serves_clients ? "broker" : "controller";
   if (member.is_voter && member.serves_clients) roles = "broker,controller";
 
@@ -57,7 +61,7 @@ Settings broker_file(const Cluster& cluster, const Site& site, const Member& mem
       {"controller.quorum.bootstrap.servers", fmt::format("{}", fmt::join(voters, ","))},
       {"min.insync.replicas", "2"},
       {"disk.reserve.bytes", "0"},
-      {"metadata.version.max", member.is_upgraded ? "3" : "1"},
+      {"metadata.version.max", is_upgraded ? "3" : "1"},
   };
 }
 

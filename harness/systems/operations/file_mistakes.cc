@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "broker/replica/partition_directories.h"
+#include "broker/replica/folders/log_folders.h"
 
 namespace faultline::harness::operations {
 namespace {

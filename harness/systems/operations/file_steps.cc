@@ -78,7 +78,12 @@ void Operator::edit_disk(const Member& node, RandomStream random) {
   for (std::int64_t edits = random.between(1, 3); edits > 0; --edits) {
     const std::optional<FileEdit> edit = make_file_mistake(step_.mistake, disk, sources, random);
     if (!edit) continue;
-    note("operator.files", "had its files changed: the operator " + edit->text, node.machine);
+    // The weight keeps the mistake in a shortened chain of causes.
+    run_.events.add({.kind = "operator.files",
+                     .node = run_.world.name_of(node.machine->node()),
+                     .text = "had its files changed: the operator " + edit->text,
+                     .weight = Weight::alarming,
+                     .role = RunEvent::Role::fault});
     ++mistakes_made_[step_.mistake];
     has_edited_files_ = true;
     if (!edit->only_adds) run_.leave_fault_model();

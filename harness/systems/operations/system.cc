@@ -1,5 +1,6 @@
 #include "harness/systems/operations/system.h"
 
+#include "broker/catalog/bugs.h"
 #include "harness/faults/words.h"
 #include "harness/systems/operations/deployment.h"
 #include "harness/systems/operations/operator.h"
@@ -27,6 +28,8 @@ Catalog operations_catalog() {
   catalog.bugs.insert(
       catalog.bugs.end(),
       {&bugs::late_lookup_discarded, &bugs::leaders_file_decides, &bugs::ready_before_voting});
+  catalog.bugs.insert(catalog.bugs.end(), bugs::of_broker_operations.begin(),
+                      bugs::of_broker_operations.end());
   return catalog;
 }
 

@@ -37,11 +37,9 @@ void ErasureMonitor::watch(sim::NodeId node) {
 }
 
 void ErasureMonitor::report(sim::NodeId node, std::string variant, const std::string& what) {
+  // One wrong decision usually erases many files.
+  if (!reported_.emplace(node, variant).second) return;
   const std::string& name = run_.world.name_of(node);
-  run_.events.add({.kind = "disk.erased_without_order",
-                   .node = name,
-                   .text = "erased " + what,
-                   .weight = Weight::alarming});
   run_.report({.anomaly = std::string(checkers::anomaly::erased_without_order),
                .sentence = fmt::format("{} erased {}", name, what),
                .variant = std::move(variant)});

@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "harness/run/run.h"
 #include "quorum/raft/types.h"
@@ -46,6 +47,7 @@ class ErasureMonitor {
   Run& run_;
   std::set<sim::NodeId> opened_;
   std::set<std::string> foreign_names_;
+  std::set<std::pair<sim::NodeId, std::string>> reported_;
   Check further_check_;
 };
 

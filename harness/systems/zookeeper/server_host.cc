@@ -83,7 +83,8 @@ void ServerHost::run(Env& env) {
         !scenario.bugs.empty() || std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
           return destroys_data(fault.kind);
         });
-    if (!error.injected && !(error == Errc::corrupt && may_be_damaged)) {
+    const bool is_damage = error == Errc::corrupt || error == Errc::incomplete;
+    if (!error.injected && !(is_damage && may_be_damaged)) {
       state_.run.report({.anomaly = std::string(checkers::anomaly::unexpected_error),
                          .sentence = name_ + " ended: " + to_string(error),
                          .variant = std::string(to_string(error.code))});

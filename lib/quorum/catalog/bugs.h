@@ -37,6 +37,9 @@ inline constexpr std::array of_quorum{&histories_not_compared,  &kafka_15489,
 inline constexpr Bug copy_joins_quorum{
     "copy-joins-quorum", "a copy of a directory dials its original's peers, and they accept it",
     "a voter is the process that answers at the voter's address"};
+inline constexpr Bug format_overwrites_log{
+    "format-overwrites-log", "a directory without an identity is formatted, whatever it holds",
+    "a server refuses a directory that has entries of a log"};
 inline constexpr Bug retired_nodes_lock_out{
     "retired-nodes-lock-out", "the nodes in the settings lock a node out, even if they are retired",
     "only members can lock a node out"};
@@ -44,7 +47,7 @@ inline constexpr Bug voter_address_unchecked{
     "voter-address-unchecked", "a voter is added with any address, which is never checked",
     "a voter must answer at its address"};
 
-inline constexpr std::array of_quorum_operations{&copy_joins_quorum, &retired_nodes_lock_out,
-                                                 &voter_address_unchecked};
+inline constexpr std::array of_quorum_operations{&copy_joins_quorum, &format_overwrites_log,
+                                                 &retired_nodes_lock_out, &voter_address_unchecked};
 
 }  // namespace faultline::bugs

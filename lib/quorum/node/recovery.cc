@@ -7,18 +7,19 @@
 namespace faultline::quorum {
 
 Result<Recovery> Recovery::open(Env& env, const raft::ReplicaKey& self) {
-  Store::Opened opened = TRY(Store::open(env, {.self = self}));
+  raft::Recovered recovered = TRY(Store::inspect(env, {.self = self}));
   raft::Config config;
   config.incarnation = new_incarnation(env);
-  auto core = std::make_unique<raft::Core>(config, self, std::move(opened.recovered),
+  auto core = std::make_unique<raft::Core>(config, self, std::move(recovered),
                                            env.random.stream("recovery"), env.clock.now());
   if (core->log().last().index == raft::Index())
     return Error(Errc::invalid_argument,
                  "this server has never joined a quorum, and has nothing to recover");
-  return Recovery(std::move(opened.store), std::move(core));
+  return Recovery(env, std::move(core));
 }
 
 Result<> Recovery::force() {
+  store_ = TRY(Store::open(*env_, {.self = core_->self()})).store;
   raft::Writes repairs = core_->start().writes;
   raft::Writes forced = core_->force_sole_voter().writes;
 

@@ -14,9 +14,9 @@ namespace faultline::quorum {
 
 class Recovery {
  public:
-  /// Reads the node's directory `quorum`. Suspends. Requires: the caller holds the lock of the data
-  /// directory.
-  /// Errors: invalid_argument (the log is empty); corrupt (it is damaged; nothing is set aside); as
+  /// Reads the node's directory `quorum`, and changes nothing. Suspends. Requires: the caller holds
+  /// the lock of the data directory, and `env` outlives the result.
+  /// Errors: invalid_argument (the log is empty); corrupt or incomplete (it is damaged); as
   /// Store::open.
   static Result<Recovery> open(Env& env, const raft::ReplicaKey& self);
 
@@ -27,9 +27,9 @@ class Recovery {
   Result<> force();
 
  private:
-  Recovery(std::unique_ptr<Store> store, std::unique_ptr<raft::Core> core)
-      : store_(std::move(store)), core_(std::move(core)) {}
+  Recovery(Env& env, std::unique_ptr<raft::Core> core) : env_(&env), core_(std::move(core)) {}
 
+  Env* env_;
   std::unique_ptr<Store> store_;
   std::unique_ptr<raft::Core> core_;
 };

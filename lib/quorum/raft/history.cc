@@ -99,6 +99,18 @@ Lineage lineage_up_to(Lineage lineage, const Position& last) {
   return lineage;
 }
 
+EntryId identify(const Lineage& lineage, const Position& at) {
+  const auto start =
+      std::ranges::find(lineage.terms, at.term, [](const TermStart& one) { return one.at.term; });
+  return {at, start == lineage.terms.end() ? Incarnation() : start->leader};
+}
+
+bool contains(const Lineage& lineage, Index last, const EntryId& entry) {
+  return entry.leader.is_random() && entry.at.index <= last &&
+         term_of_entry(lineage, entry.at.index) == entry.at.term &&
+         identify(lineage, entry.at) == entry;
+}
+
 std::optional<Divergence> find_divergence(const History& one, const History& other) {
   const Lineage& mine = *one.lineage;
   const Lineage& theirs = *other.lineage;

@@ -36,6 +36,21 @@ void add_term(Lineage& lineage, const Entry& entry, Index commit);
 /// Returns the lineage of the same log up to the entry `last`.
 Lineage lineage_up_to(Lineage lineage, const Position& last);
 
+/// Identifies an entry among all histories. A position alone does not, because a log that was
+/// restored from a backup reaches the same position again with other entries.
+struct EntryId {
+  Position at;
+  Incarnation leader;  // The leader of the entry's term, if that is known.
+
+  bool operator==(const EntryId&) const = default;
+};
+
+/// Returns the id of the log's entry at `at`.
+EntryId identify(const Lineage& lineage, const Position& at);
+/// Returns whether the log up to `last` is known to contain `entry`. That is not known if the
+/// entry's leader is unknown, or if the lineage has dropped its term.
+bool contains(const Lineage& lineage, Index last, const EntryId& entry);
+
 /// The summary of its log that a node sends to other nodes.
 struct History {
   /// The lineage is never null, and is shared with the messages that are waiting to be sent.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text.h"
+#include "quorum/catalog/bugs.h"
 #include "quorum/store/store.h"
 #include "runtime/small_files.h"
 
@@ -37,16 +39,53 @@ std::optional<raft::Position> position_in(std::string_view name) {
   return raft::Position{raft::Term(term), raft::Index(index)};
 }
 
+/// Returns whether `name` is that of a draft which a Store writes.
+bool is_draft(std::string_view name) {
+  constexpr std::string_view suffix = ".tmp";
+  constexpr std::string_view log_copy_prefix = "log-after-";
+  if (!name.ends_with(suffix)) return false;
+  name.remove_suffix(suffix.size());
+  if (name.starts_with(log_copy_prefix))
+    return integer_value<std::int64_t>(name.substr(log_copy_prefix.size())).has_value();
+  return name == "vote" || name == "log" || name == "promises" || name == "snapshot" ||
+         position_in(name);
+}
+
 }  // namespace
+
+// Formatting writes only entries, snapshots and votes of term 0, and no promises.
+Result<> Store::check_unused(Env& env, const StoreOptions& options) {
+  Store store(env, options);
+  const Result<std::vector<DirectoryEntry>> entries =
+      env.disk.list(options.directory, store.deadline());
+  if (!entries) return entries.error() == Errc::not_found ? Result<>() : entries.error();
+
+  for (const DirectoryEntry& entry : *entries) {
+    const std::optional<raft::Position> snapshot = position_in(entry.name);
+    bool is_used = entry.name == "promises" || (snapshot && snapshot->term != raft::Term());
+    if (entry.name == "vote") {
+      const Result<raft::HardState> vote = decode_vote(TRY(store.read_file(store.path("vote"))));
+      is_used = vote && vote->term != raft::Term();
+    } else if (entry.name == "log") {
+      const Result<DecodedLog> log = decode_log(TRY(store.read_file(store.path("log"))));
+      is_used =
+          !log || (log->entries.empty() ? log->base : log->entries.back().at).term != raft::Term();
+    }
+    if (!is_used) continue;
+    return Error(Errc::incomplete,
+                 fmt::format("a node has written {}, but its identity is missing from the data "
+                             "directory, which was not changed. Restore the other files from the "
+                             "same backup, or move {}/ away to begin anew",
+                             store.path(entry.name), options.directory));
+  }
+  return {};
+}
 
 Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recovered& first,
                        const Slice& snapshot) {
   const Time deadline = after(env.clock.now(), options.io_timeout);
+  if (!bug(bugs::format_overwrites_log)) TRY(check_unused(env, options));
   TRY(create_directories(env.disk, options.directory, deadline));
-  if (env.disk.open(options.directory + "/promises", OpenMode::read, deadline))
-    return Error(Errc::corrupt,
-                 "a node has run on this directory, but its identity is gone; restore it, or empty "
-                 "the directory");
 
   const raft::Term term = first.entries.empty() ? raft::Term() : first.entries.back().at.term;
   const Slice log = encode_record(options.self, term, {first.snapshot.last, first.entries, {}});
@@ -70,6 +109,10 @@ Result<Store::Opened> Store::open(Env& env, const StoreOptions& options) {
   return opened;
 }
 
+Result<raft::Recovered> Store::inspect(Env& env, const StoreOptions& options) {
+  return TRY(Store(env, options).read_files()).recovered;
+}
+
 Result<std::vector<raft::Position>> Store::list_snapshots() {
   std::vector<raft::Position> snapshots;
   for (const DirectoryEntry& entry : TRY(env_.disk.list(options_.directory, deadline()))) {
@@ -82,7 +125,8 @@ Result<std::vector<raft::Position>> Store::list_snapshots() {
 /// Removes files that a crash has left half-written.
 Result<> Store::remove_unfinished() {
   for (const DirectoryEntry& entry : TRY(env_.disk.list(options_.directory, deadline()))) {
-    if (entry.name.ends_with(".tmp")) TRY(env_.disk.remove(path(entry.name), deadline()));
+    if (is_draft(entry.name) && !entry.is_directory)
+      TRY(eraser().remove(path(entry.name), EraseCause::own_file));
   }
   return {};
 }
@@ -118,7 +162,7 @@ Result<raft::HardState> Store::recover_vote(const std::optional<Promises>& promi
 
   const bool lost = vote.error() == Errc::not_found &&
                     env_.disk.open(path("log"), OpenMode::read, deadline()).has_value();
-  return lost ? Error(Errc::corrupt, "the quorum's vote is gone") : vote.error();
+  return lost ? Error(Errc::incomplete, path("vote") + " is missing") : vote.error();
 }
 
 /// Reads the newest snapshot and the log, and changes nothing on the disk. `log_file` is the log
@@ -137,19 +181,20 @@ Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, S
     const bool unfinished =
         recovered.hard_state == raft::HardState() && recovered.snapshot == raft::SnapshotMeta();
     if (file.error() == Errc::not_found && !unfinished)
-      return Error(Errc::corrupt, "the quorum's log is gone");
+      return Error(Errc::incomplete, path("log") + " is missing");
     return file.error();
   }
 
   DecodedLog log = TRY(decode_log(*file));
-  // Entries are discarded only after their snapshot is durably in place, so a gap means corruption.
+  // Entries are discarded only after their snapshot is durably in place, so a gap means a loss.
   if (log.base.index > recovered.snapshot.last.index) {
-    return Error(Errc::corrupt,
+    return Error(Errc::incomplete,
                  fmt::format("the log begins after entry {}, and there is no snapshot up to there",
                              log.base.index.value()));
   }
 
   log_file = file->part(0, log.end_bytes);
+  has_torn_end_ = log.end_bytes < file->size();
   records_ = std::move(log.records);
   recovered.entries = std::move(log.entries);
   return {};
@@ -162,32 +207,35 @@ Result<> Store::set_entries_aside() {
   std::vector<std::string> files{path("log")};
   for (const raft::Position& last : TRY(list_snapshots())) files.push_back(snapshot_path(last));
   for (const std::string& file : files) {
-    Result<> renamed = env_.disk.rename(file, file + std::string(damaged_suffix), deadline());
+    const std::string kept = file + std::string(damaged_suffix);
+    Result<> renamed = rename_to_free_name(env_.disk, file, kept, deadline());
+    for (int number = 2; !renamed && renamed.error() == Errc::already_exists; ++number)
+      renamed =
+          rename_to_free_name(env_.disk, file, fmt::format("{}.{}", kept, number), deadline());
     if (!renamed && renamed.error() != Errc::not_found) return renamed;
     TRY(env_.disk.sync_dir(options_.directory, deadline()));
   }
   return {};
 }
 
-Result<raft::Recovered> Store::recover() {
+/// Changes nothing on the disk.
+Result<Store::Found> Store::read_files() {
   const std::optional<Promises> promises = TRY(read_promises());
   hard_state_ = TRY(recover_vote(promises));
   term_ = hard_state_.term;
-  TRY(remove_unfinished());
 
-  raft::Recovered recovered;
+  Found found;
+  raft::Recovered& recovered = found.recovered;
   recovered.hard_state = hard_state_;
   if (promises) recovered.commit = commit_ = promises->commit;
-  Slice snapshot_file;
-  Slice log_file;
-  if (const Result<> read = read_entries(recovered, snapshot_file, log_file); !read) {
+  if (const Result<> read = read_entries(recovered, found.snapshot_file, found.log_file); !read) {
     if (!promises || !options_.has_peers || !content_is_lost(read.error())) return read.error();
     env_.trace.emit(file_damaged, {{"file", "log or snapshot"},
                                    {"detail", to_string(read.error())},
                                    {"action", "set aside"}});
-    TRY(set_entries_aside());
+    found.has_damaged_entries = true;
     recovered.snapshot = {};
-    snapshot_file = {};
+    found.snapshot_file = {};
   }
 
   log_end_ = recovered.entries.empty() ? recovered.snapshot.last : recovered.entries.back().at;
@@ -195,16 +243,24 @@ Result<raft::Recovered> Store::recover() {
     const std::string loss = fmt::format("the quorum's log has lost its entries up to {}",
                                          promises->log_end.index.value());
     if (!options_.has_peers)
-      return Error(Errc::corrupt, loss + "; to go on without them, remove " + path("promises"));
+      return Error(Errc::incomplete, loss + "; to go on without them, remove " + path("promises"));
     env_.trace.emit(file_damaged,
                     {{"file", "log"}, {"detail", loss}, {"action", "the leader sends them again"}});
     recovered.lost_end = lost_end_ = promises->log_end;
   }
+  return found;
+}
+
+Result<raft::Recovered> Store::recover() {
+  auto [recovered, snapshot_file, log_file, has_damaged_entries] = TRY(read_files());
+  TRY(remove_unfinished());
+  if (has_damaged_entries) TRY(set_entries_aside());
 
   if (!snapshot_file.empty())
     TRY(replace_file(env_.disk, snapshot_path(recovered.snapshot.last), snapshot_file, deadline()));
   // If the log ends before the snapshot or contradicts it, the core's first writes reset the log.
   TRY(recovered.entries.empty() ? empty_log(log_end_) : replace_log(log_file));
+  if (has_torn_end_) eraser().log(path("log"), EraseCause::torn_write);
   durable_ = log_end_.index;
   term_ = std::max(term_, log_end_.term);
 
@@ -212,7 +268,7 @@ Result<raft::Recovered> Store::recover() {
   promises_ = {hard_state_, std::max(log_end_, lost_end_), commit_};
   TRY(replace_file(env_.disk, path("promises"), encode_promises(promises_), deadline()));
   promises_file_ = TRY(env_.disk.open(path("promises"), OpenMode::write, deadline()));
-  return recovered;
+  return std::move(recovered);
 }
 
 }  // namespace faultline::quorum

@@ -17,10 +17,13 @@ constexpr std::size_t pieces_between_syncs = 8;
 /// Gradually frees the blocks of a file that has been durably unlinked. Freeing a large file all at
 /// once would delay a sync of the log. After an error, the remaining blocks are freed when the file
 /// is closed.
-Result<> free_in_steps(File& file) {
+Result<> free_in_steps(Env& env, File& file, std::string_view former_path) {
   constexpr std::uint64_t step = 2 << 20;
+  // A backup may have a link to the file.
+  if (file.has_other_name()) return {};
+  const Eraser eraser{env.disk, env.trace, no_deadline};
   for (std::uint64_t size = TRY(file.size()); size > step; size -= step) {
-    TRY(file.truncate(size - step, no_deadline));
+    TRY(eraser.truncate(file, former_path, size - step, EraseCause::own_file));
     TRY(file.sync(no_deadline));
   }
   return {};
@@ -67,7 +70,10 @@ void Store::write_queued() {
       TRY(promise({hard_state_, std::max(log_end_, lost_end_), commit_}));
 
       for (const raft::Writes& writes : group) {
-        if (writes.discard_to) TRY(discard_to(*writes.discard_to));
+        if (!writes.discard_to) continue;
+        const std::uint64_t before = generation_;
+        TRY(discard_to(*writes.discard_to));
+        if (generation_ != before) eraser().log(path("log"), EraseCause::snapshot);
       }
       if (sequence != 0 && on_durable_) on_durable_(sequence);
     }
@@ -94,9 +100,13 @@ Result<> Store::make(const raft::Writes& writes) {
   if (writes.reset_log) {
     TRY(promise_no_more_than(*writes.reset_log));
     TRY(empty_log(*writes.reset_log));
+    eraser().log(path("log"), EraseCause::snapshot);
     durable_ = log_end_.index;
   }
-  if (writes.truncate_to) TRY(truncate_to(*writes.truncate_to));
+  if (writes.truncate_to && *writes.truncate_to < log_end_.index) {
+    TRY(truncate_to(*writes.truncate_to));
+    eraser().log(path("log"), EraseCause::leader);
+  }
   if (!writes.append.empty()) TRY(append(writes));
   if (writes.commit) commit_ = *writes.commit;
   return {};
@@ -181,7 +191,7 @@ Result<> Store::prepare_discard(raft::Index index) {
   const std::size_t limit = 2 * log_bytes_;
   const std::unique_ptr<File> log = TRY(env_.disk.open(path("log"), OpenMode::read, deadline()));
   copy.file = TRY(env_.disk.open(copy.path, OpenMode::create, deadline()));
-  TRY(copy.file->truncate(0, deadline()));
+  TRY(eraser().truncate(*copy.file, copy.path, 0, EraseCause::own_file));
 
   while (copy.generation == generation_ && copy.until + step <= std::min(log_bytes_, limit)) {
     const Slice bytes = TRY(log->read_at(copy.until, step, deadline()));
@@ -201,7 +211,7 @@ Result<> Store::discard_to(raft::Index index) {
   const std::size_t gone = first == records_.end() ? log_bytes_ : first->first;
   std::optional<LogCopy> copy = std::exchange(copy_, std::nullopt);
   if (copy && (copy->generation != generation_ || copy->from != gone)) {
-    TRY(env_.disk.remove(copy->path, deadline()));
+    TRY(eraser().remove(copy->path, EraseCause::own_file));
     copy.reset();
   }
 
@@ -239,10 +249,11 @@ Result<> Store::replace_log(LogCopy copy, const Slice& rest) {
   if (!rest.empty()) TRY(copy.file->write_at(copied, std::span(&rest, 1), deadline()));
   TRY(copy.file->sync(deadline()));
   // The old file is still open, so that the rename does not have to free its blocks.
-  TRY(env_.disk.rename(copy.path, path("log"), deadline()));
+  TRY(eraser().replace(copy.path, path("log"), EraseCause::own_file));
   TRY(env_.disk.sync_dir(options_.directory, deadline()));
-  tasks_.spawn("quorum old log",
-               [old = std::move(log_)] { static_cast<void>(free_in_steps(*old)); });
+  tasks_.spawn("quorum old log", [this, old = std::move(log_)] {
+    static_cast<void>(free_in_steps(env_, *old, path("log")));
+  });
   return reopen_log(copied + rest.size());
 }
 
@@ -262,7 +273,7 @@ Result<> Store::write_chunk(const raft::ChunkWrite& chunk) {
 Result<Store::SnapshotDraft> Store::begin_draft(std::string_view name) {
   SnapshotDraft draft{.path = path(name), .file = nullptr};
   draft.file = TRY(env_.disk.open(draft.path, OpenMode::create, deadline()));
-  TRY(draft.file->truncate(0, deadline()));
+  TRY(eraser().truncate(*draft.file, draft.path, 0, EraseCause::own_file));
   return draft;
 }
 
@@ -282,7 +293,7 @@ Result<> Store::finish_snapshot(SnapshotDraft draft, const raft::SnapshotMeta& s
   TRY(draft.file->write_at(draft.bytes, std::span(&end, 1), deadline()));
   TRY(draft.file->sync(deadline()));
   draft.file.reset();
-  TRY(env_.disk.rename(draft.path, snapshot_path(snapshot.last), deadline()));
+  TRY(eraser().replace(draft.path, snapshot_path(snapshot.last), EraseCause::own_file));
   return env_.disk.sync_dir(options_.directory, deadline());
 }
 
@@ -300,9 +311,9 @@ Result<> Store::remove_snapshots_but(std::span<const raft::Position> keep) {
     if (kept) continue;
     const std::unique_ptr<File> file =
         TRY(env_.disk.open(snapshot_path(last), OpenMode::write, deadline()));
-    TRY(env_.disk.remove(snapshot_path(last), deadline()));
+    TRY(eraser().remove(snapshot_path(last), EraseCause::snapshot));
     TRY(env_.disk.sync_dir(options_.directory, deadline()));
-    static_cast<void>(free_in_steps(*file));
+    static_cast<void>(free_in_steps(env_, *file, snapshot_path(last)));
   }
   return {};
 }

@@ -8,8 +8,9 @@
 //                                  overwritten in place
 //   snapshot-INDEX-TERM            data, then its description and checksum
 //   incoming                       a snapshot that is being received
-//   *.tmp                          unfinished: a snapshot that is being written, or a copy of the
-//                                  end of the log
+//   NAME.tmp                       unfinished: the draft of one of these files, of a snapshot, or
+//                                  of the end of the log
+//   NAME.damaged[.NUMBER]          a damaged log or snapshot, which is kept for an operator
 //
 // begin() queues the writes of a step and returns at once. One fiber performs all queued writes in
 // order, syncs the log once, and then reports the last sequence number as durable. A sync covers
@@ -38,6 +39,7 @@
 #include "quorum/raft/core.h"
 #include "quorum/store/files.h"
 #include "runtime/env.h"
+#include "runtime/erase.h"
 #include "runtime/sync.h"
 
 namespace faultline::quorum {
@@ -53,15 +55,21 @@ struct StoreOptions {
 class Store {
  public:
   /// Formats a directory with the initial state `first`. That state is Recovered::bootstrap, an
-  /// empty state, or a snapshot whose data is in `snapshot`. Suspends. Errors: any disk error.
+  /// empty state, or a snapshot whose data is in `snapshot`. Suspends. Errors: as
+  /// check_unused(); any disk error.
   static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first,
                          const Slice& snapshot = {});
+  /// Checks that the directory holds at most what an interrupted format() leaves. Changes nothing.
+  /// Suspends. Errors: incomplete (a node has used the directory); any disk error.
+  static Result<> check_unused(Env& env, const StoreOptions& options);
 
   struct Opened;
-  /// Suspends. Errors: not_found if the directory was never formatted; corrupt if durable data is
-  /// missing or damaged and cannot be recovered; any disk error. A corrupt directory must not be
-  /// used again under its id.
+  /// Suspends. Errors: not_found if the directory was never formatted; corrupt or incomplete if
+  /// durable data is damaged or missing and cannot be recovered; any disk error. Such a directory
+  /// must not be used again under its id.
   static Result<Opened> open(Env& env, const StoreOptions& options);
+  /// Returns the state that open() would recover, and changes nothing. Errors: as open().
+  static Result<raft::Recovered> inspect(Env& env, const StoreOptions& options);
 
   ~Store() = default;
   Store(const Store&) = delete;
@@ -112,10 +120,19 @@ class Store {
     std::size_t until = 0;
   };
 
+  /// What the files hold.
+  struct Found {
+    raft::Recovered recovered;
+    Slice snapshot_file;
+    Slice log_file;  // The log without its torn end.
+    bool has_damaged_entries = false;
+  };
+
   Store(Env& env, StoreOptions options)
       : env_(env), options_(std::move(options)), tasks_(env.tasks) {}
 
   Time deadline() const { return after(env_.clock.now(), options_.io_timeout); }
+  Eraser eraser() const { return {env_.disk, env_.trace, deadline()}; }
   std::string path(std::string_view name) const {
     return options_.directory + "/" + std::string(name);
   }
@@ -124,6 +141,7 @@ class Store {
   /// Has no size limit, because a node must be able to read back whatever it has written.
   Result<Slice> read_file(const std::string& name);
   Result<> remove_unfinished();
+  Result<Found> read_files();
   Result<raft::Recovered> recover();
   Result<std::optional<Promises>> read_promises();
   Result<raft::HardState> recover_vote(const std::optional<Promises>& promises);
@@ -160,6 +178,7 @@ class Store {
   raft::KnownCommit commit_;
   /// See raft::Recovered. This position is kept until the log has reached it again.
   raft::Position lost_end_;
+  bool has_torn_end_ = false;  // Whether the log had one when it was opened.
 
   // These members change, and exist only in memory.
   raft::Index durable_;

@@ -30,6 +30,8 @@ Errc file_code(int number) {
     case ENOSPC:
     case EDQUOT: return Errc::no_space;
     case EROFS: return Errc::read_only;
+    case EACCES:
+    case EPERM: return Errc::permission_denied;
     case EWOULDBLOCK: return Errc::locked;  // Only flock() can return this error.
     case EFBIG: return Errc::too_large;
     case EMFILE:

@@ -92,10 +92,20 @@ Result<std::vector<DirectoryEntry>> list_now(int root, const std::string& path) 
     if (entry == nullptr) break;
     const std::string_view name = entry->d_name;
     if (name == "." || name == "..") continue;
+    if (entry->d_type == DT_DIR || entry->d_type == DT_REG) {
+      entries.push_back({std::string(name), entry->d_type == DT_DIR});
+      continue;
+    }
+
+    // The entry is a link, or the file system does not report types.
     struct stat status{};
-    // Skip an entry that was removed in the meantime.
-    if (fstatat(number, entry->d_name, &status, 0) != 0) continue;
-    entries.push_back({std::string(name), S_ISDIR(status.st_mode)});
+    if (fstatat(number, entry->d_name, &status, AT_SYMLINK_NOFOLLOW) != 0) {
+      if (errno == ENOENT) continue;  // It was removed in the meantime.
+      return file_error(errno, "list", path);
+    }
+    const bool is_link = S_ISLNK(status.st_mode);
+    const bool resolves = !is_link || fstatat(number, entry->d_name, &status, 0) == 0;
+    entries.push_back({std::string(name), resolves && S_ISDIR(status.st_mode), is_link});
   }
   if (errno != 0) return file_error(errno, "list", path);
 
@@ -167,8 +177,10 @@ Result<std::string> RealDisk::checked(std::string_view path, bool may_be_root) c
 Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mode, Time deadline) {
   const auto work = [root = root_, name = TRY(checked(path)), directory = directory_, mode,
                      &lanes = lanes_]() -> Result<std::unique_ptr<File>> {
-    const int number = uninterrupted(
-        [&] { return openat(root, name.c_str(), flags_of(mode) | O_CLOEXEC, file_permissions); });
+    // Without O_NONBLOCK, opening a FIFO would wait for a writer. It has no effect on a file.
+    const int flags = flags_of(mode) | O_CLOEXEC | O_NONBLOCK;
+    const int number =
+        uninterrupted([&] { return openat(root, name.c_str(), flags, file_permissions); });
     if (number < 0) return file_error(errno, "open", name);
     auto descriptor = std::make_shared<Descriptor>(number, name, lanes.removals);
 

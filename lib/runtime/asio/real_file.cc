@@ -210,6 +210,11 @@ Result<> RealFile::check_in_place() {
                "'" + whole_path_ + "' was removed, moved or replaced while it was in use");
 }
 
+bool RealFile::has_other_name() {
+  struct stat status{};
+  return fstat(descriptor_->number(), &status) != 0 || status.st_nlink > 0;
+}
+
 Result<std::uint64_t> RealFile::size() {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);

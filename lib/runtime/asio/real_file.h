@@ -28,6 +28,7 @@ class RealFile final : public File {
   Result<> allocate(std::uint64_t size, Time deadline) override;
   Result<std::uint64_t> size() override;
   Result<> check_in_place() override;
+  bool has_other_name() override;
 
  private:
   // Shared with the tasks that this file has in the lanes, which may outlive it.

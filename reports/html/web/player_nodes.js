@@ -40,6 +40,8 @@ class NodesView {
     for (const link of cut) if (link.oneWay || link.from < link.to) this.drawCut(link);
     const nodes = [...this.places.values()].map(place => this.drawNode(place, now, logs));
     const labels = new Labels(0, STAGE.width);
+    for (const {x, y, width, height} of this.places.values())
+      labels.claim(x - width / 2, x + width / 2, y - height / 2, y + height / 2);
     for (const message of messages.filter(it => this.connects(it))) {
       const isHeld = cut.some(link => link.from === message.from && link.to === message.to);
       this.drawMessage(message, now, isHeld, labels);
@@ -119,6 +121,7 @@ class NodesView {
     });
     const fate = isLost ? "never arrives" : `arrives after ${durationText(arrived - sent)}`;
     explained(dart, sent, () => [`${kind} ${gist}`, `${from} → ${to}, ${fate}`, text]);
-    labels.centred(this.svg, kind, "minor", x, y - 9);
+    if (!labels.centred(this.svg, kind, "minor", x, y - 9))
+      labels.beside(this.svg, kind, "minor", x + 4, [y + 4, y + 10]);
   }
 }

@@ -29,6 +29,8 @@ constexpr TracePoint broker_gave_up{"broker.gave_up", TraceLevel::error};
 // The coordinators' logs are replayed at this interval, and once more at the end.
 constexpr Duration replay_interval = 3s;
 
+bool is_damage(const Error& error) { return error == Errc::corrupt || error == Errc::incomplete; }
+
 }  // namespace
 
 void BrokerHost::run(Env& env) {
@@ -58,9 +60,8 @@ void BrokerHost::run(Env& env) {
   if (!ended) {
     if (ended.error() == Errc::cancelled) return;
     check_end(ended.error());
-    if (ended.error() == Errc::corrupt)
-      env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
-    const bool did_not_start = ended.error() == Errc::corrupt && !opened_;
+    if (is_damage(ended.error())) env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
+    const bool did_not_start = is_damage(ended.error()) && !opened_;
     if (did_not_start && server_.config.process_roles == "controller") replace_disk();
   }
 
@@ -205,7 +206,7 @@ void BrokerHost::check_end(const Error& error) {
   };
   const bool damaged = !scenario.bugs.empty() || state_.damage.affected_quorum(node_id()) ||
                        std::ranges::any_of(scenario.faults, endangers);
-  if (error.injected || (damaged && error == Errc::corrupt)) return;
+  if (error.injected || (damaged && is_damage(error))) return;
   state_.unexpected_error(name(), "broker-ended/" + std::string(to_string(error.code)),
                           "the broker ended: " + to_string(error));
 }

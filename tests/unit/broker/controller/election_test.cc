@@ -146,6 +146,7 @@ TEST_CASE(
   REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{5, 70}}}).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 2);
+  CHECK(cluster.at(orders).leader_epoch == 6);  // It exceeds the epochs in the leader's log.
   CHECK(cluster.at(orders).isr == Ids{2});
   CHECK(cluster.at(orders).recovering);
   CHECK(cluster.at(orders).last_known_elr.empty());

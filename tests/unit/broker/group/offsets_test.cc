@@ -149,4 +149,21 @@ TEST_CASE_METHOD(Rig, "records: a load deletes those whose group is gone") {
   CHECK(machine->durable_state().empty());
 }
 
+TEST_CASE("offsets: they go with a deleted topic, and stay if the metadata merely lack the topic") {
+  Rig rig;
+  REQUIRE(rig.commit({}, 7) == ErrorCode::none);
+  const metadata::ClusterImage with_topic = rig.image;
+  const bool is_deleted = GENERATE(false, true);
+  // The metadata come from an old backup, or from a snapshot that follows the deletion.
+  rig.image = {};
+  if (is_deleted) rig.image.note_deletions_since(with_topic);
+  rig.fail_over();
+  rig.pass(1s);
+  CHECK(rig.offset() == -1);
+
+  rig.image = with_topic;
+  rig.fail_over();
+  CHECK(rig.offset() == (is_deleted ? -1 : 7));
+}
+
 }  // namespace faultline::group

@@ -32,7 +32,7 @@ struct RefusedLog : LogFixture {
       const std::function<void(const DamagedLog&, const SegmentInspection&)>& work) {
     REQUIRE(open(LogOpen::existing).error() == Errc::corrupt);
     in_fiber([&] {
-      const DamagedLog damaged = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value();
+      const DamagedLog damaged = DamagedLog::open(disk, trace, {clock, 1s}, "t-0", known).value();
       work(damaged, damaged.inspect(report.damaged_segment).value());
     });
   }
@@ -228,7 +228,7 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a stale batch that holds the log star
   constexpr std::size_t leader_epoch_at = 12;
   store_be<std::int32_t>(disk.bytes_of(second_segment).data() + batch_bytes + leader_epoch_at, 1);
   in_fiber([&] {
-    const DamagedLog damaged = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value();
+    const DamagedLog damaged = DamagedLog::open(disk, trace, {clock, 1s}, "t-0", known).value();
     const SegmentInspection inspection = damaged.inspect(9).value();
     REQUIRE(inspection.gaps.size() == 1);
     CHECK(inspection.gaps[0].begin == 8);
@@ -251,7 +251,8 @@ TEST_CASE_METHOD(RefusedLog,
   std::fill_n(disk.bytes_of(second_segment).begin(), batch_bytes, 0);
   known.reset();
   in_fiber([&] {
-    known = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value().extent_of_files().value();
+    known =
+        DamagedLog::open(disk, trace, {clock, 1s}, "t-0", known).value().extent_of_files().value();
   });
   CHECK(known->end == 18);
   CHECK(open(LogOpen::existing).error() == Errc::corrupt);

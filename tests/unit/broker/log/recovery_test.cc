@@ -350,7 +350,7 @@ TEST_CASE_METHOD(
     crash();
     disk.bytes_of(first_segment)[2 * one_batch_bytes + epoch_byte] = 7;
     disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
-    CHECK(lead(3, LogOpen::existing).error() == Errc::corrupt);
+    CHECK(lead(3, LogOpen::existing).error() == Errc::invalid_argument);
   }
 }
 
@@ -415,4 +415,44 @@ TEST_CASE_METHOD(LogFixture,
   REQUIRE(append_stable(make_batch()).has_value());
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(report.damaged);
+}
+
+TEST_CASE_METHOD(LogFixture, "recovery: segments after a missing one are set aside, not erased") {
+  config.segment_bytes = 81;
+  REQUIRE(open().has_value());
+  for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
+  crash();
+  in_fiber([&] { REQUIRE(disk.remove("t-0/" + segment_file_name(1), no_deadline).has_value()); });
+
+  REQUIRE(open(LogOpen::existing).has_value());
+  CHECK(log->log_end() == 1);
+  REQUIRE(report.strays.size() == 1);
+  CHECK(disk.bytes_of(report.strays.front()).size() == 81);
+}
+
+TEST_CASE_METHOD(LogFixture, "recovery: a new segment sets aside a file that has its name") {
+  REQUIRE(open().has_value());
+  in_fiber([&] {
+    REQUIRE(replace_file(disk, first_segment, Slice::copy_of("restored"), no_deadline).has_value());
+  });
+  REQUIRE(append_stable(make_batch()).has_value());
+  CHECK(disk.bytes_of("t-0/stray~" + segment_file_name(0) + "~1").size() == 8);
+  CHECK(offsets_from(0) == std::vector<std::int64_t>{0});
+}
+
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: another replica's compaction checkpoint does not reset a whole log") {
+  REQUIRE(open().has_value());
+  REQUIRE(append_stable(make_batch()).has_value());
+  crash();
+  known = DurableExtent{.end = 1};
+  in_fiber([&] {
+    CompactionCheckpoint further;
+    further.reach = 100;
+    REQUIRE(
+        replace_file(disk, "t-0/compaction-checkpoint", further.encode(), no_deadline).has_value());
+  });
+  CHECK(open(LogOpen::existing).error() == Errc::corrupt);
+  CHECK(verdict_text(report) == "incomplete");
+  CHECK(disk.bytes_of(first_segment).size() == 81);
 }

@@ -120,6 +120,44 @@ TEST_CASE_METHOD(TrimFixture, "retention: a wall clock that jumps ahead does not
 }
 
 TEST_CASE_METHOD(TrimFixture,
+                 "retention: a long gap before a start counts only after a day of running") {
+  config.retention_ms = GENERATE(3600 * 1000, 7 * 24 * 3600 * 1000);
+  const bool is_short = config.retention_ms < TrustedWall::trust_delay / 1ms;
+  LogCommons commons;
+  TrustedWall wall(clock.now(), clock.wall_now());
+  commons.wall = &wall;
+  context.commons = &commons;
+  fill();
+  const auto restart = [&](Duration gap) {
+    const TrustedWall::Reading last = wall.read(clock.now(), clock.wall_now());
+    crash();
+    clock.wall_at_start += gap;
+    wall = TrustedWall(clock.now(), clock.wall_now(), last);
+    REQUIRE(open(LogOpen::existing).has_value());
+  };
+
+  restart(24h * 365);
+  pass(59min);
+  CHECK(retain() == 0);
+  // What this process has kept for the whole retention time is old, whatever the clock says.
+  pass(12h);
+  CHECK(retain() == (is_short ? 5 : 0));
+  if (!is_short && GENERATE(false, true)) {
+    // Another long gap needs a day of its own.
+    restart(24h * 365);
+    pass(23h);
+    CHECK(retain() == 0);
+  } else if (!is_short) {
+    restart(8h);
+    pass(11h);
+    CHECK(retain() == 0);
+    pass(2min);
+    CHECK(retain() == 5);
+  }
+  crash();
+}
+
+TEST_CASE_METHOD(TrimFixture,
                  "retention: a clock that jumps back keeps data longer, and old timestamps are "
                  "kept for the grace time") {
   config.retention_ms = 60'000;

@@ -15,61 +15,82 @@ std::unique_ptr<DataDirectory> formatted(Env& env) {
   return DataDirectory::open(env, 1, 5s).value();
 }
 
+void create_log(DataDirectory& directory, const std::string& topic, const Uuid& id) {
+  REQUIRE(directory.partitions().create_log({topic, 0}, id, {}).value()->close().has_value());
+}
+
+bool has(Env& env, const std::string& path) { return exists(env.disk, path, no_deadline).value(); }
+
 }  // namespace
 
-TEST_CASE(
-    "data directory: unfinished logs are removed, and a log without a topic id is kept and "
-    "reported") {
+TEST_CASE("data directory: an empty folder is removed only if the broker had begun to create it") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     const std::unique_ptr<DataDirectory> directory = formatted(env);
-    REQUIRE(env.disk.create_directory("events-0", no_deadline).has_value());
-    CHECK(directory->partitions().find_logs()->empty());
-    CHECK(env.disk.list("events-0", no_deadline).error() == Errc::not_found);
-    REQUIRE(env.disk.create_directory("backup-20250101", no_deadline).has_value());
-    REQUIRE(env.disk.create_directory("backup-20250101/orders-0", no_deadline).has_value());
-    CHECK(directory->partitions().find_logs()->empty());
-    // This directory is not a log, so it is left alone.
-    CHECK(env.disk.list("backup-20250101/orders-0", no_deadline).has_value());
+    PartitionDirectories& partitions = directory->partitions();
+    partitions.inventory().add({Uuid::of(1, 1), 0}, "events");
+    REQUIRE(partitions.inventory().save().has_value());
+    for (const char* folder : {"events-0", "backup-20250101"})
+      REQUIRE(env.disk.create_directory(folder, no_deadline).has_value());
 
-    REQUIRE(directory->partitions()
-                .create_log({"orders", 0}, Uuid::of(1, 1), {})
-                .value()
-                ->close()
+    CHECK(partitions.find_logs()->empty());
+    CHECK(has(env, "events-0"));
+    CHECK(partitions.take_logs()->empty());
+    CHECK(!has(env, "events-0"));
+    CHECK(has(env, "backup-20250101"));
+  });
+}
+
+TEST_CASE("data directory: a log that has lost its checkpoint or its topic id is kept") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    const std::unique_ptr<DataDirectory> directory = formatted(env);
+    PartitionDirectories& partitions = directory->partitions();
+    create_log(*directory, "orders", Uuid::of(1, 1));
+    const std::string segment = segment_file_name(0);
+    REQUIRE(replace_file(env.disk, "orders-0/" + segment, Slice::copy_of("records"), no_deadline)
                 .has_value());
-    REQUIRE(directory->partitions().find_logs()->size() == 1);
-    // A non-empty log without a checkpoint is kept here, and rejected later.
-    const std::unique_ptr<File> segment =
-        env.disk.open("orders-0/" + segment_file_name(0), OpenMode::create, no_deadline).value();
-    const Slice records = Slice::copy_of("records");
-    REQUIRE(segment->write_at(0, std::span<const Slice>(&records, 1), no_deadline).has_value());
     REQUIRE(env.disk.remove("orders-0/log-checkpoint", no_deadline).has_value());
-    REQUIRE(directory->partitions().find_logs()->size() == 1);
-    REQUIRE(env.disk.remove("orders-0/partition.metadata", no_deadline).has_value());
+    REQUIRE(partitions.take_logs()->size() == 1);
+
     // The topic id is restored from its second copy.
-    CHECK(directory->partitions().find_logs()->front().topic_id == Uuid::of(1, 1));
+    REQUIRE(env.disk.remove("orders-0/partition.metadata", no_deadline).has_value());
+    CHECK(partitions.take_logs()->front().topic_id == Uuid::of(1, 1));
     for (const std::string& copy : {std::string(), "." + to_string(Uuid::of(1, 1))})
       REQUIRE(env.disk.remove("orders-0/partition.metadata" + copy, no_deadline).has_value());
-    CHECK(directory->partitions().find_logs().error() == Errc::corrupt);
-    CHECK(env.disk.list("orders-0", no_deadline).has_value());
+    CHECK(partitions.take_logs()->empty());
+    CHECK(has(env, "stray~orders-0~1/" + segment));
+    CHECK(partitions.strays().current().size() == 1);
   });
 }
 
 TEST_CASE(
-    "data directory: logs marked for deletion are removed at startup, and no topic name is "
+    "data directory: logs marked for deletion are removed at startup, and no other name is "
     "mistaken for that mark") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     const std::unique_ptr<DataDirectory> directory = formatted(env);
-    for (const std::string topic : {"deleted.orders", "deleted", "orders"}) {
-      REQUIRE(directory->partitions()
-                  .create_log({topic, 0}, Uuid::of(1, 1), {})
-                  .value()
-                  ->close()
-                  .has_value());
-    }
-    CHECK(directory->partitions().find_logs()->size() == 3);
-    REQUIRE(env.disk.rename("orders-0", "deleted~1", no_deadline).has_value());
-    CHECK(directory->partitions().find_logs()->size() == 2);
+    std::uint64_t ids = 0;
+    for (const std::string topic : {"deleted.orders", "deleted", "orders", "events"})
+      create_log(*directory, topic, Uuid::of(1, ++ids));
+    CHECK(directory->partitions().take_logs()->size() == 4);
+    const std::string marked = name_of_deleted_folder(Uuid::of(7, 7));
+    REQUIRE(env.disk.rename("orders-0", marked, no_deadline).has_value());
+    REQUIRE(env.disk.rename("events-0", "deleted~events", no_deadline).has_value());
+    CHECK(directory->partitions().take_logs()->size() == 2);
     wait(env, 1s);
-    CHECK(env.disk.list("deleted~1", no_deadline).error() == Errc::not_found);
+    CHECK(!has(env, marked));
+    CHECK(has(env, "deleted~events/log-checkpoint"));
+  });
+}
+
+TEST_CASE("data directory: a stray with the longest name gets a name of its own each time") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    const std::unique_ptr<DataDirectory> directory = formatted(env);
+    const std::string topic(249, 't');
+    for (std::uint64_t i = 1; i <= 3; ++i) {
+      create_log(*directory, topic, Uuid::of(1, i));
+      REQUIRE(
+          replace_file(env.disk, topic + "-0/notes", Slice::copy_of("x"), no_deadline).has_value());
+    }
+    CHECK(directory->partitions().strays().current().size() == 2);
+    CHECK(directory->partitions().strays().find({topic, 0}, Uuid::of(1, 2)).has_value());
   });
 }

@@ -280,6 +280,7 @@ TEST_CASE(
   wait_until_fenced(cluster, 1);
   REQUIRE(cluster.run_until(
       [&] { return cluster.at(name).isr.size() == 3 && leads(cluster, 2, name); }));
+  cluster.run_for(ReplicasConfig().fetch_timeout);  // Ends the fetches from before the power loss.
   cluster.cut_from_controller(1);
   REQUIRE(cluster.controller().elect_leader(name, controller::Election::preferred).has_value());
   cluster.commit();

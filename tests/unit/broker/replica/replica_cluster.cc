@@ -150,6 +150,12 @@ void ReplicaCluster::run_broker(BrokerId id, Env& env) {
   if (!directory) return;
   ReplicasConfig config = options_.replicas;
   config.broker_id = id;
+  // The test's metadata have one term, whose leader changes only with lose_history().
+  config.history = [this, &member] {
+    const raft::TermStart start{{raft::Term(1), raft::Index()}, raft::Incarnation::of(0, history_)};
+    return std::pair(std::make_shared<const raft::Lineage>(raft::Lineage{{}, {start}}),
+                     raft::Position{raft::Term(1), raft::Index(member.image.applied())});
+  };
   Result<std::unique_ptr<Replicas>> opened =
       Replicas::open(env, (*directory)->partitions(), config, peers_of(id, env));
   if (!opened) {

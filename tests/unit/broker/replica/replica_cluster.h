@@ -71,6 +71,8 @@ class ReplicaCluster {
   /// change. The first broker leads.
   TopicIdPartition topic(const std::string& name, std::vector<BrokerId> replicas,
                          std::vector<ConfigEdit> config = {});
+  /// From now on the metadata count as another history, as after a restore from a backup.
+  void lose_history() { ++history_; }
   void set_config(const std::string& topic, const std::string& key, const std::string& value);
 
   // --- brokers ---
@@ -155,6 +157,7 @@ class ReplicaCluster {
   std::vector<metadata::Record> records_;  // The committed records.
   std::map<BrokerId, Member> members_;
   std::set<std::pair<BrokerId, BrokerId>> cut_links_;
+  std::uint64_t history_ = 1;
   bool ending_ = false;
   sim::World world_;
 };

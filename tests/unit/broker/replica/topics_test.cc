@@ -70,6 +70,33 @@ TEST_CASE("topics: a returning broker drops deleted logs only once its metadata 
 }
 
 TEST_CASE(
+    "topics: a log that the metadata lack is erased only if they continue those that had it") {
+  const bool is_restored = GENERATE(false, true);
+  const bool is_disk_full = GENERATE(false, true);
+  ReplicaCluster cluster;
+  const TopicIdPartition gone = cluster.topic("gone", {1, 2});
+  CHECK(cluster.produce_now(1, gone, "precious") == ErrorCode::none);
+  cluster.world().crash(cluster.node(2));
+  REQUIRE(cluster.controller().delete_topic(gone.topic_id).has_value());
+  cluster.commit();
+  if (is_restored) cluster.lose_history();
+  cluster.cut_from_controller(2);
+  cluster.start(2);
+  REQUIRE(cluster.run_until([&] { return cluster.up(2); }));
+  cluster.run_for(1s);
+  if (is_disk_full) cluster.world().disk(cluster.node(2)).capacity_bytes = 1;
+  cluster.cut_from_controller(2, false);
+  cluster.run_for(30s);
+
+  CHECK(cluster.replicas(2).partitions().empty());
+  const auto has_record = [](const sim::DiskImage::Entry& file) {
+    return file.content && as_text(*file.content).find("precious") != std::string_view::npos;
+  };
+  CHECK(std::ranges::any_of(cluster.world().back_up(cluster.node(2)).entries, has_record) ==
+        is_restored);
+}
+
+TEST_CASE(
     "topics: a broker survives a power loss at any point while an active log is being deleted") {
   const Duration written_for = GENERATE(20us, 60us, 100us, 150us, 200us, 300us, 500us, 900us);
   for (Duration delay = 0us; delay < 2ms; delay += 20us) {
@@ -83,6 +110,9 @@ TEST_CASE(
     cluster.power_loss(1, 10ms);
     REQUIRE(cluster.run_until(
         [&] { return cluster.up(1) && cluster.replicas(1).partitions().empty(); }));
+    cluster.run_for(1s);
+    for (const DirectoryEntry& entry : cluster.world().peek_directory(cluster.node(1), ""))
+      CHECK(!entry.is_directory);
   }
 }
 
@@ -248,8 +278,8 @@ TEST_CASE(
   options.replicas.lag_time_max = 20s;
   options.replicas.follower_bytes_per_second = 200;
   ReplicaCluster cluster(options);
-  const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.cut_link(1, 2);
+  const TopicIdPartition name = cluster.topic("orders", {1, 2});
   REQUIRE(cluster.run_until(
       [&] { return cluster.at(name).isr.size() == 1 && !cluster.partition(2, name)->in_sync(); }));
   cluster.deafen(2);

@@ -92,7 +92,7 @@ void Cluster::live(std::size_t i, Env& env) {
   Result<std::unique_ptr<Node>> node = open(i, env, ledger);
   if (!node) {
     world_.restart(machine(i).sim, 100ms);
-    if (node.error() == Errc::corrupt)
+    if (node.error() == Errc::corrupt || node.error() == Errc::incomplete)
       FAIL("machine " << i << " is damaged: " << to_string(node.error()));
     machine(i).ends.push_back(node.error());
     return;

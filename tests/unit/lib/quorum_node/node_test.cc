@@ -137,12 +137,12 @@ TEST_CASE("quorum node: a file that a crash left half-written is gone after the 
   Cluster cluster({}, {.voters = 1});
   await_leader(cluster);
   cluster.call(0, [](Env& env, Node&) {
-    REQUIRE(env.disk.open("quorum/snapshot-1.tmp", OpenMode::create, no_deadline).has_value());
+    REQUIRE(env.disk.open("quorum/snapshot.tmp", OpenMode::create, no_deadline).has_value());
   });
   cluster.world().kill(cluster.machine(0).sim);
   cluster.world().restart(cluster.machine(0).sim, 1ms);
   cluster.call(0, [](Env& env, Node&) {
-    CHECK(env.disk.open("quorum/snapshot-1.tmp", OpenMode::read, no_deadline).error() ==
+    CHECK(env.disk.open("quorum/snapshot.tmp", OpenMode::read, no_deadline).error() ==
           Errc::not_found);
   });
   finish(cluster);

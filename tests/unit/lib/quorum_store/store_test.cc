@@ -68,6 +68,7 @@ class Life {
     if (!opened) {
       INFO(to_string(opened.error()));
       REQUIRE(opened.error().code != Errc::corrupt);
+      REQUIRE(opened.error().code != Errc::incomplete);
       return;
     }
     store_ = std::move(opened->store);
@@ -367,7 +368,7 @@ TEST_CASE("quorum store: damage to durable data is distinguished from a torn tai
                const std::uint64_t size = file->size().value();
                REQUIRE(file->truncate(size - 3, no_deadline).has_value());
                // The `promises` file records that the last entry was durable.
-               CHECK(opening(env) == Errc::corrupt);
+               CHECK(opening(env) == Errc::incomplete);
                REQUIRE(env.disk.remove("quorum/promises", no_deadline).has_value());
              },
              [](Env& env) {
@@ -395,7 +396,7 @@ TEST_CASE("quorum store: a missing snapshot is detected, even if the log after i
                  CHECK(opening(env) == Errc::none);
                  REQUIRE(env.disk.remove(snapshot_file, no_deadline).has_value());
                },
-               [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+               [](Env& env) { CHECK(opening(env) == Errc::incomplete); }});
   }
 }
 
@@ -415,7 +416,7 @@ TEST_CASE(
   const auto lose_promises = [](Env& env) { damage(env, "quorum/promises", 5); };
   run_lives({write_some, lose_promises,
              [](Env& env) { REQUIRE(env.disk.remove("quorum/vote", no_deadline).has_value()); },
-             [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+             [](Env& env) { CHECK(opening(env) == Errc::incomplete); }});
   run_lives({write_some, lose_promises, [](Env& env) { damage(env, "quorum/vote", 5); },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
   run_lives({write_some,
@@ -426,7 +427,7 @@ TEST_CASE(
                              std::move(writes));
                REQUIRE(env.disk.remove("quorum/log", no_deadline).has_value());
              },
-             [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+             [](Env& env) { CHECK(opening(env) == Errc::incomplete); }});
 }
 
 TEST_CASE("quorum store: either copy of the vote is restored from the other") {
@@ -466,6 +467,19 @@ TEST_CASE(
                  append(*opened.store, index);
              },
              [&](Env& env) { CHECK(open(env).recovered.lost_end == Position()); }});
+}
+
+TEST_CASE("quorum store: a log that is set aside does not replace one that was set aside earlier") {
+  const auto damage_and_open = [](Env& env) {
+    damage(env, "quorum/log", 10);
+    StoreOptions options = options_of_store();
+    options.has_peers = true;
+    CHECK(Store::open(env, options).has_value());
+  };
+  run_lives({write_some, damage_and_open, damage_and_open, [](Env& env) {
+               for (const char* kept : {"quorum/log.damaged", "quorum/log.damaged.2"})
+                 CHECK(exists(env.disk, kept, no_deadline).value());
+             }});
 }
 
 TEST_CASE("quorum store: throughout a truncation, the promises file covers the remaining entries") {

@@ -253,3 +253,35 @@ TEST_CASE(
   CHECK(!was_recovered_after(survivor.history(), survivor.history()));
   CHECK(compared(survivor.history(), log.append(1).commit().history()) == Divergence::commits);
 }
+
+TEST_CASE(
+    "history: a log contains an entry's id exactly if it has grown from the log that had it") {
+  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    RandomStream random(seed);
+    std::uint64_t processes = 0;
+    const auto grow = [&](GrowingLog& log) {
+      for (std::int64_t terms = random.between(1, 3); terms > 0; --terms) {
+        const auto term = static_cast<int>(log.last().term.value() + random.between(1, 2));
+        log.lead(term, ++processes, static_cast<int>(random.between(0, 3)));
+      }
+    };
+    GrowingLog original;
+    grow(original);
+    GrowingLog restored = original;
+    const Index backed_up = original.last().index;
+    original.append(static_cast<int>(random.between(0, 3)));
+    grow(original);
+    grow(restored);
+
+    const History mine = original.commit().history();
+    const History other = restored.commit().history();
+    for (const Entry& entry : original.disk.entries) {
+      if (entry.at.term == Term()) continue;
+      const EntryId id = identify(*mine.lineage, entry.at);
+      INFO("seed " << seed << ", entry " << to_string(entry.at));
+      REQUIRE(contains(*mine.lineage, mine.last, id));
+      REQUIRE(!contains(*mine.lineage, Index(entry.at.index.value() - 1), id));
+      REQUIRE(contains(*other.lineage, other.last, id) == (entry.at.index <= backed_up));
+    }
+  }
+}

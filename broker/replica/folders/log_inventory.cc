@@ -1,0 +1,194 @@
+#include "broker/replica/folders/log_inventory.h"
+
+#include <fmt/format.h>
+
+#include <vector>
+
+#include "broker/catalog/bugs.h"
+#include "broker/replica/folders/log_folders.h"
+#include "codec/text_checkpoint.h"
+#include "runtime/small_files.h"
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint inventory_lost{"node.inventory_lost", TraceLevel::warning};
+constexpr TracePoint metadata_went_back{"node.metadata_went_back", TraceLevel::warning};
+
+constexpr std::size_t inventory_bytes_max = 256 << 20;
+constexpr Duration inventory_retry_pause = 1s;
+// A lineage forgets old terms. The position is saved again after this many, so that nearly all of a
+// lineage is left for the time in which the broker is down.
+constexpr std::int32_t terms_between_saves = raft::lineage_terms_max / 20;
+
+std::vector<std::string_view> words_of(std::string_view text) {
+  std::vector<std::string_view> words;
+  for (std::size_t begin = 0; begin <= text.size();) {
+    const std::size_t end = std::min(text.find(' ', begin), text.size());
+    words.push_back(text.substr(begin, end - begin));
+    begin = end + 1;
+  }
+  return words;
+}
+
+Result<> read_line(const codec::CheckpointLine& line, Inventory& inventory) {
+  const auto unknown = [&] { return Error(Errc::corrupt, "inventory: bad line " + line.key); };
+  if (line.key == "owner") {
+    const Result<Uuid> owner = parse_uuid(line.value);
+    if (!owner) return unknown();
+    inventory.owner = *owner;
+    return {};
+  }
+  if (line.key == "position") {
+    const std::vector<std::int64_t>& numbers = line.numbers;
+    if (numbers.size() != 4 || numbers[0] < 0 || numbers[0] > INT32_MAX) return unknown();
+    inventory.position = {
+        {raft::Term(static_cast<std::int32_t>(numbers[0])), raft::Index(numbers[1])},
+        {static_cast<std::uint64_t>(numbers[2]), static_cast<std::uint64_t>(numbers[3])}};
+    return {};
+  }
+
+  const std::vector<std::string_view> words = words_of(line.value);
+  if (words.size() != (line.key == "log" ? 2 : 4)) return unknown();
+  const Result<Uuid> topic_id = parse_uuid(words[0]);
+  std::optional<TopicPartition> name = parse_partition_directory(words[1]);
+  if (!topic_id || !name) return unknown();
+  const TopicIdPartition log{*topic_id, name->partition};
+  if (line.key == "log") {
+    inventory.logs.emplace_hint(inventory.logs.end(), log, std::move(name->topic));
+    return {};
+  }
+
+  const Result<Uuid> directory = parse_uuid(words[2]);
+  if (line.key != "removed" || !directory) return unknown();
+  for (const EraseCause cause : {EraseCause::topic_deleted, EraseCause::replica_moved}) {
+    if (words[3] != to_string(cause)) continue;
+    inventory.removals[{log, *directory}] = {name->topic, cause};
+    return {};
+  }
+  return unknown();
+}
+
+}  // namespace
+
+Slice Inventory::encode() const {
+  std::string text =
+      fmt::format("position {} {} {} {}\n", position.at.term.value(), position.at.index.value(),
+                  static_cast<std::int64_t>(position.leader.high),
+                  static_cast<std::int64_t>(position.leader.low));
+  text += fmt::format("owner {}\n", to_string(owner));
+  for (const auto& [log, topic] : logs)
+    text += fmt::format("log {} {}-{}\n", to_string(log.topic_id), topic, log.partition);
+  for (const auto& [key, removal] : removals) {
+    const auto& [log, directory] = key;
+    text += fmt::format("removed {} {}-{} {} {}\n", to_string(log.topic_id), removal.topic,
+                        log.partition, to_string(directory), to_string(removal.cause));
+  }
+  return codec::seal_checkpoint(text);
+}
+
+Result<Inventory> Inventory::decode(Bytes bytes) {
+  Inventory inventory;
+  for (const codec::CheckpointLine& line : TRY(codec::open_checkpoint(bytes)))
+    TRY(read_line(line, inventory));
+  return inventory;
+}
+
+Result<> LogInventory::load() {
+  if (bug(bugs::inventory_not_read)) return {};
+  const Result<Slice> file =
+      read_with_retries(env_.disk, env_.clock, inventory_file, inventory_bytes_max, disk_timeout_);
+  Result<Inventory> read = file ? Inventory::decode(*file) : file.error();
+  if (read && read->owner != content_.owner)
+    read = Error(Errc::incomplete, "log-inventory was written for another data directory");
+  if (read) {
+    content_ = std::move(*read);
+    saved_term_ = content_.position.at.term;
+    return {};
+  }
+  if (!content_is_lost(read.error())) return read.error();
+  if (read.error() != Errc::not_found) {
+    env_.trace.emit(
+        inventory_lost,
+        {{"error", to_string(read.error())},
+         {"effect", "logs that were deleted while this broker was down become strays"}});
+  }
+  return {};
+}
+
+const std::string* LogInventory::name_of(const Uuid& topic_id) const {
+  const auto first = content_.logs.lower_bound({topic_id, 0});
+  const bool is_listed = first != content_.logs.end() && first->first.topic_id == topic_id;
+  return is_listed ? &first->second : nullptr;
+}
+
+bool LogInventory::lists(const TopicIdPartition& log, std::string_view topic) const {
+  const auto found = content_.logs.find(log);
+  return found != content_.logs.end() && found->second == topic;
+}
+
+void LogInventory::follow(const raft::Lineage& lineage, const raft::Position& applied) {
+  // The metadata of one process only go forward.
+  const bool is_first = !std::exchange(has_followed_, true);
+  if (is_first && !content_.logs.empty() &&
+      !raft::contains(lineage, applied.index, content_.position)) {
+    if (content_.position.leader.is_random()) {
+      env_.trace.emit(
+          metadata_went_back,
+          {{"why",
+            "the metadata are not known to continue those with which this broker last ran; "
+            "they may come from a backup"},
+           {"effect", "logs that they do not assign to this broker are set aside, not erased"}});
+    }
+    content_.logs.clear();
+    ++changes_;
+  }
+  content_.position = raft::identify(lineage, applied);
+  if (!content_.logs.empty() && applied.term.value() - saved_term_.value() >= terms_between_saves)
+    ++changes_;
+}
+
+void LogInventory::add(const TopicIdPartition& log, const std::string& topic) {
+  // A listed log needs the new position too, because it may have been moved away and back.
+  content_.logs.try_emplace(log, topic);
+  ++changes_;
+}
+
+void LogInventory::remove(const TopicIdPartition& log) { changes_ += content_.logs.erase(log); }
+
+void LogInventory::add_removal(const TopicIdPartition& log, const Uuid& directory,
+                               EraseCause cause) {
+  content_.removals[{log, directory}] = {content_.logs.at(log), cause};
+  ++changes_;
+}
+
+void LogInventory::forget_removal(const std::pair<TopicIdPartition, Uuid>& removal) {
+  changes_ += content_.removals.erase(removal);
+}
+
+Result<> LogInventory::save() {
+  const std::uint64_t wanted = changes_;
+  if (changes_saved_ >= wanted) return {};
+  const Mutex::Guard alone = TRY(saving_.lock());
+  if (changes_saved_ >= wanted) return {};
+
+  const std::uint64_t changes = changes_;
+  const raft::Term term = content_.position.at.term;
+  // The write has no deadline, because one that has timed out could overtake a later write.
+  TRY(replace_file(env_.disk, inventory_file, content_.encode(), no_deadline));
+  changes_saved_ = changes;
+  saved_term_ = term;
+  return {};
+}
+
+void LogInventory::save_soon() {
+  if (changes_saved_ == changes_ || std::exchange(saves_in_background_, true)) return;
+  tasks_.spawn("replicas.inventory", [this] {
+    while (changes_saved_ != changes_) {
+      if (!save() && !sleep_until(after(env_.clock.now(), inventory_retry_pause))) break;
+    }
+    saves_in_background_ = false;
+  });
+}
+
+}  // namespace faultline
