@@ -100,6 +100,7 @@ foreach(folder
     reports/html
     reports/capture
     harness
+    app
     cli
     examples
     tests/bench)

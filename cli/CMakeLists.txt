@@ -13,7 +13,11 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/cli SYMBOLIC)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "/cli/(common|testing)/[^/]*$")
 
-add_executable(faultline ${sources})
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/app ${root}/app SYMBOLIC)
+file(GLOB_RECURSE app_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/app/cli/*.cc)
+list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
+
+add_executable(faultline ${sources} ${app_sources})
 # Its names of ZooKeeper's wire would meet those of Kafka's.
 set_source_files_properties(zookeeper/znode.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(faultline PRIVATE ${root})

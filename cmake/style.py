@@ -48,8 +48,8 @@ CHECKED = (
 
 # `init` reads other people's Compose files, whose tools and start-up scripts belong to no server.
 # The readers of other tools' files and frameworks have to know their names for servers.
-NOT_APP_CORE = "/servers/|/project/(compose|images)|/init/task_queues"
-APP_CORE = rf"harness/(programs|app(?!{NOT_APP_CORE}))/.*\.(h|cc)"
+NOT_APP_CORE = "/cli/|/servers/|/project/(compose|images)|/init/task_queues"
+APP_CORE = rf"(harness/programs|app(?!{NOT_APP_CORE}))/.*\.(h|cc)"
 OTHER_SERVER_NAMES = {"amqp", "jet ?stream", "mysql", "mongo", "postgresql", "rabbit"}
 
 # The program prints these pages.
@@ -280,7 +280,7 @@ def unused_functions(tree):
 
 def servers_in_core(tree):
     """What `app` knows of a server belongs to that server's folder. A comment may name one."""
-    folders = {path.split("/")[3] for path in tree if re.match(r"harness/app/servers/.+/", path)}
+    folders = {path.split("/")[2] for path in tree if re.match(r"app/servers/.+/", path)}
     names = "|".join(sorted(folders - {"http", "tcp"} | OTHER_SERVER_NAMES)).replace("-", ".")
     for path, text in tree.items():
         if not re.fullmatch(APP_CORE, path):
@@ -361,8 +361,8 @@ def self_test():
         "lib/a.toml": f"a = {{ {long} = 1 }}\nb = '{long}'",
         "lib/a_test.cc": f'auto a = R"(\n{long})";',
         "docs/fences.md": "1. a\n   ```c++\n   a ~~~\n   ```\n````\n```sh\n````\n~~~\n```\n~~~\n",
-        "harness/app/servers/nats/a.cc": "// A.\nint nats;",
-        "harness/app/a.cc": "// NATS.\nint gnats;  // Of NATS.",
+        "app/servers/nats/a.cc": "// A.\nint nats;",
+        "app/a.cc": "// NATS.\nint gnats;  // Of NATS.",
         "lib/a.h": "// See docs/a.md.\nint used();\nclass A {\n  int industrial() const;\n};\n",
         "lib/a.cc": (
             "int used() { return A().industrial(); }\n"
@@ -393,7 +393,7 @@ def self_test():
                 "lib/b.cc": "int unused() { return 0; }",
             },
         ),
-        (servers_in_core, {"harness/app/check/b.cc": "// B.\nbool is_nats;"}),
+        (servers_in_core, {"app/check/b.cc": "// B.\nbool is_nats;"}),
         (servers_in_core, {"harness/programs/b.cc": '// B.\nauto b = "amqp://b";'}),
         (broken_references, {"docs/b.md": "[b](c.md)"}),
         (broken_references, {"docs/b.md": "[b](a.md#c)"}),

@@ -37,7 +37,7 @@ foreach(folder
     unit/checkers/messaging
     unit/checkers/formats
     unit/harness/kafka
-    unit/harness/app
+    unit/app
     unit/reports
     unit/harness/campaign
     unit/harness/outputs

@@ -151,16 +151,4 @@ int run_program(int argc, char** argv,
   return static_cast<int>(carry_out(line.command, app.get_name()));
 }
 
-void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name,
-                         const std::string& advice) {
-  CLI::App* sub = app.add_subcommand(name)->group("")->prefix_command();
-  sub->set_help_flag();
-  sub->callback([&line, message = app.get_name() + " " + name + ": " + advice] {
-    line.command = [message] {
-      std::fprintf(stderr, "%s\n", message.c_str());
-      return ExitCode::usage;
-    };
-  });
-}
-
 }  // namespace faultline::cli

@@ -49,8 +49,4 @@ class CommandLine {
 int run_program(int argc, char** argv,
                 const std::function<void(CLI::App&, CommandLine&)>& add_commands);
 
-/// Adds a hidden subcommand that always fails with `advice`, which says what to use instead.
-void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name,
-                         const std::string& advice);
-
 }  // namespace faultline::cli

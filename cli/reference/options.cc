@@ -4,7 +4,6 @@
 #include <CLI/CLI.hpp>
 
 #include "base/text.h"
-#include "cli/app/project.h"
 #include "cli/commands.h"
 #include "cli/reference/completion.h"
 #include "cli/reference/manual.h"
@@ -77,7 +76,8 @@ CommandDescription description_of(const CLI::App& app) {
 
 }  // namespace
 
-void add_reference_commands(CLI::App& app, CommandLine& line) {
+void add_reference_commands(CLI::App& app, CommandLine& line,
+                            std::string (*project_file_schema)()) {
   auto& argument = line.keep<std::string>();
   CLI::App* sub =
       app.add_subcommand("reference", "Print the settings reference, or write the man pages");
@@ -101,13 +101,17 @@ void add_reference_commands(CLI::App& app, CommandLine& line) {
         };
       });
 
-  sub->add_subcommand("schema", "Print the JSON Schema of faultline.toml, for an editor")
-      ->callback([&] {
-        line.command = [] {
-          fmt::print("{}\n", project_file_schema());
-          return ExitCode::ok;
-        };
-      });
+  const std::string schema = "Print the JSON Schema of faultline.toml, for an editor";
+  if (project_file_schema == nullptr) {
+    add_absent_command(*sub, line, "schema", schema);
+  } else {
+    sub->add_subcommand("schema", schema)->callback([&line, project_file_schema] {
+      line.command = [project_file_schema] {
+        fmt::print("{}\n", project_file_schema());
+        return ExitCode::ok;
+      };
+    });
+  }
 
   CLI::App* manual = sub->add_subcommand(
       "manual", "Write a manual page for each command, and one for the settings");

@@ -11,9 +11,7 @@
 namespace faultline::harness {
 namespace {
 
-constexpr ScenarioFile preset_files[] = {
-#include "presets.inc"
-};
+constinit std::span<const ScenarioFile> preset_files;
 
 struct ProgramsFile {
   std::vector<Program> programs;
@@ -42,6 +40,10 @@ Result<ProgramsFile> read_programs_file(std::string_view text, std::string_view 
 }
 
 Result<Program> preset_named(std::string_view name) {
+  if (preset_files.empty())
+    return Error(Errc::invalid_argument,
+                 "the built-in servers are a part of `app`. " + std::string(how_to_get_app));
+
   std::vector<std::string_view> known;
   for (const ScenarioFile& file : preset_files) {
     const ProgramsFile preset = TRY(read_programs_file(file.text, file.path, true));
@@ -67,6 +69,8 @@ std::string name_of_mock_server(const Endpoint& address) {
 }
 
 }  // namespace
+
+void set_presets(std::span<const ScenarioFile> files) noexcept { preset_files = files; }
 
 Result<Program> preset_for(std::string_view word) {
   if (const std::size_t equals = word.find('='); equals < word.find(':')) {

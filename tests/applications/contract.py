@@ -1,7 +1,7 @@
 """What `faultline app` must do with each server: it finds an early ack and names it, its report
 replays, and the correct program holds. usage: contract.py FAULTLINE SERVER...
 
-A server without a folder in harness/app/servers is skipped, and a folder without a row fails."""
+A server without a folder in app/servers is skipped, and a folder without a row fails."""
 
 import os
 import pathlib
@@ -17,7 +17,7 @@ else:
 
 WORKER = pathlib.Path(__file__).resolve().with_name("contract_worker.py")
 FOLDERS = {
-    one.name for one in (WORKER.parents[2] / "harness/app/servers").iterdir() if one.is_dir()
+    one.name for one in (WORKER.parents[2] / "app/servers").iterdir() if one.is_dir()
 }
 ECHO = """[[program]]
 name = "echo"

@@ -1,16 +1,16 @@
 // Treats arbitrary bytes as a line of a program's input, as a line or a record of its output, and
 // as its requests in each protocol.
+#include "app/protocols/debugger_wire.h"
+#include "app/protocols/http2_holder.h"
+#include "app/protocols/wire_protocol.h"
+#include "app/queues/queue_log.h"
+#include "app/records/comparison.h"
+#include "app/records/input_line.h"
+#include "app/records/rows.h"
+#include "app/servers/kafka/wire_log.h"
+#include "app/servers/schema-registry/schema_registry.h"
 #include "base/bytes.h"
 #include "broker/protocol/frame.h"
-#include "harness/app/protocols/debugger_wire.h"
-#include "harness/app/protocols/http2_holder.h"
-#include "harness/app/protocols/wire_protocol.h"
-#include "harness/app/queues/queue_log.h"
-#include "harness/app/records/comparison.h"
-#include "harness/app/records/input_line.h"
-#include "harness/app/records/rows.h"
-#include "harness/app/servers/kafka/wire_log.h"
-#include "harness/app/servers/schema-registry/schema_registry.h"
 #include "harness/campaign/secret_mask.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

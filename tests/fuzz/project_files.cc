@@ -1,11 +1,11 @@
 // Feeds the same bytes to the readers of faultline.toml, and of all that `init` reads.
-#include "harness/app/init/api_documents.h"
-#include "harness/app/init/complaints.h"
-#include "harness/app/init/sample_search.h"
-#include "harness/app/init/samples.h"
-#include "harness/app/project/compose.h"
-#include "harness/app/project/dockerfile.h"
-#include "harness/app/project/project_file.h"
+#include "app/init/api_documents.h"
+#include "app/init/complaints.h"
+#include "app/init/sample_search.h"
+#include "app/init/samples.h"
+#include "app/project/compose.h"
+#include "app/project/dockerfile.h"
+#include "app/project/project_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline::harness;

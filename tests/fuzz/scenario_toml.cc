@@ -2,9 +2,9 @@
 // problems. A valid scenario must be unchanged after it is written and read back.
 #include <string>
 
+#include "app/system.h"
 #include "base/bytes.h"
 #include "base/check.h"
-#include "harness/app/system.h"
 #include "harness/scenario/scenario_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -21,7 +21,7 @@ import tempfile
 
 # What a folder must not see, by the start of the other folder's path. The longest start that fits a
 # folder counts for it, together with what PURE adds.
-ABOVE = ["admin", "checkers", "harness", "reports", "cli", "tests"]
+ABOVE = ["admin", "app", "checkers", "harness", "reports", "cli", "tests"]
 SERVICES = ["broker", "zookeeper"]
 MUST_NOT_SEE = {
     "base": ["codec", "runtime", "sim", "quorum", *SERVICES, *ABOVE],
@@ -60,9 +60,9 @@ MUST_NOT_SEE = {
     "reports": ["runtime/asio", "sim", "quorum", *SERVICES, "harness", "cli", "tests"],
     "reports/capture": ["runtime/asio", "quorum", *SERVICES, "harness", "cli", "tests"],
     "harness": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "cli", "tests"],
-    "harness/app": ["runtime/asio", "cli", "tests"],
-    "harness/app/init": ["runtime/asio", "cli", "tests"],
-    "harness/app/project": ["runtime/asio", "cli", "tests"],
+    "app": ["runtime/asio", "cli", "tests"],
+    "app/init": ["runtime/asio", "cli", "tests"],
+    "app/project": ["runtime/asio", "cli", "tests"],
     "harness/systems": ["runtime/asio", "cli", "tests"],
     "harness/systems/kafka": [
         "runtime/asio",

@@ -28,14 +28,14 @@ EXEMPT = {
     "harness/property",
     "cli/common",
     # It reads the user's repository before a run begins.
-    "harness/app/project",
+    "app/project",
     # It does that between its runs, and limits their real time. No verdict comes from those.
-    "harness/app/init",
+    "app/init",
 }
 # These clients run as supervised processes, whose system calls the supervisor simulates.
 EXEMPT_OBJECTS = {
-    ("harness/app/queues", "queue_client.cc.o"),
-    ("harness/app/servers", "client.cc.o"),
+    ("app/queues", "queue_client.cc.o"),
+    ("app/servers", "client.cc.o"),
 }
 
 # What is forbidden, by kind. C functions are whole symbols; C++ names are prefixes of demangled

@@ -4,6 +4,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
+#include "harness/programs/presets.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/spec/group_checks.h"
@@ -353,7 +354,8 @@ class SpecChecker {
 void KafkaSystem::check(const Scenario& scenario, Problems& problems) const {
   SpecChecker(scenario, problems).run();
   if (!spec_of(scenario).programs.empty() && scenario.system == this)
-    problems.add("program", "only the program `faultline` runs applications");
+    problems.add("program",
+                 "only a `faultline` with `app` runs applications. " + std::string(how_to_get_app));
 }
 
 }  // namespace faultline::harness

@@ -1,1 +1,1 @@
-faultline_test(campaign DEPS application app_servers campaign kafka)
+faultline_test(campaign DEPS campaign kafka)

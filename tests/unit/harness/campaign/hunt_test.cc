@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "catch2.h"
-#include "harness/app/system.h"
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
@@ -34,20 +33,16 @@ Cause cause_with(std::vector<std::string> symptoms) {
   return cause;
 }
 
-TEST_CASE("hunt: the plain Kafka system has only the profiles that it can run") {
-  CHECK(built_in_profiles(kafka_system()).size() < built_in_profiles(application_system()).size());
-}
-
 TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every profile") {
   RandomStream random(1);
   const std::vector<std::string> probes{"isr_grows"};
-  for (const harness::Scenario& profile : built_in_profiles(application_system())) {
+  for (const harness::Scenario& profile : built_in_profiles(kafka_system())) {
     for (const auto sample : {sample_random, sample_swarm}) {
       Attempt attempt = sample(profile, random.next());
       for (int i = 0; i < 5; ++i)
         attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
-      CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario),
-                                   application_system()) == attempt.scenario);
+      CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario), kafka_system()) ==
+            attempt.scenario);
     }
   }
 }

@@ -1,1 +1,1 @@
-faultline_test(outputs DEPS application app_servers campaign operations zookeeper_system)
+faultline_test(outputs DEPS kafka campaign operations zookeeper_system)

@@ -1,0 +1,39 @@
+#include "app/explain/run_result.h"
+
+#include <nlohmann/json.hpp>
+
+namespace faultline::sim::process {
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartCounts, copied, cold)
+}  // namespace faultline::sim::process
+
+namespace faultline::harness {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, at, previous,
+                                   is_recovery)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProvokedRow, name, application, server, probes, blocks,
+                                   is_one_way, delay)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix,
+                                   error_line, check)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
+                                   dead_letters, failed_requests)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
+                                   doubts, needs_option, has_settled, has_stalled_until_healing,
+                                   is_partial, excuses, has_changed_value, behaviours,
+                                   premature_commits, longest_hold, first_exit, last_restores,
+                                   assertions, injected, starts, hash, was_preempted, diverges,
+                                   difference, diverges_from_copy, took_shortcut, was_batched,
+                                   was_coalesced, warnings_before_rest, alone_because,
+                                   failing_batch, hit_rows, provoked, has_kept_bad_input, checks,
+                                   has_unconfirmed_failure)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
+
+// A program's own lines may be quoted in the sentences, and need not be UTF-8.
+std::string encode(const WorkerMessage& message) {
+  return nlohmann::json(message).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+WorkerMessage decode_worker_message(const std::string& text) {
+  return nlohmann::json::parse(text).get<WorkerMessage>();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,147 @@
+#include "app/explain/thread_dump.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace faultline::harness {
+namespace {
+
+using Frames = std::vector<reports::StackFrame>;
+
+constexpr std::size_t frames_per_thread_max = 200;
+
+/// Returns the frame that ends with this line. Go has the function in the line before it.
+std::optional<reports::StackFrame> frame_in(const std::string& line, const std::string& previous) {
+  static const RE2 python(R"re(\s+File "(.*)", line (\d+) in (.*))re");
+  static const RE2 jvm(R"(\s+at (?:\S*/)?((?:[\w$]+\.)*)([\w$]+\.[^.(]+)\(([\w$]+\.\w+):(\d+)\))");
+  static const RE2 go(R"(\t(\S+\.\w+):(\d+)(?: .*)?)");
+
+  reports::StackFrame frame;
+  if (RE2::FullMatch(line, python, &frame.file, &frame.line, &frame.function)) return frame;
+  if (std::string package;
+      RE2::FullMatch(line, jvm, &package, &frame.function, &frame.file, &frame.line)) {
+    std::ranges::replace(package, '.', '/');
+    frame.file = package + frame.file;
+    return frame;
+  }
+  if (!RE2::FullMatch(line, go, &frame.file, &frame.line) || previous.starts_with("created by "))
+    return std::nullopt;
+  frame.function = previous.substr(0, previous.rfind('('));
+  return frame;
+}
+
+/// Returns the folder of Go's standard library, which the runtime's own frames show.
+std::string go_root_in(const ThreadDump& dump) {
+  for (const Frames& frames : dump.threads) {
+    for (const reports::StackFrame& frame : frames) {
+      const std::size_t at = frame.file.rfind("/runtime/");
+      if (frame.function.starts_with("runtime.") && at != std::string::npos)
+        return frame.file.substr(0, at + 1);
+    }
+  }
+  return {};
+}
+
+/// Returns the place of a thread in the user's code, or an empty string if it has none.
+std::string own_place_of(const Frames& frames) {
+  std::string place;
+  for (const reports::StackFrame& frame : frames) {
+    if (frame.is_own) place += fmt::format("{}:{} ", frame.file, frame.line);
+  }
+  return place;
+}
+
+}  // namespace
+
+bool is_installed(const std::string& file) {
+  static const RE2 folders(
+      R"(/(site-packages|dist-packages|python\d\.\d+|node_modules|pkg/mod|vendor)/)");
+  return RE2::PartialMatch(file, folders);
+}
+
+ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source) {
+  static const RE2 heading(R"(Thread |Current thread |Handler of |goroutine \d|")");
+  ThreadDump dump;
+  std::string previous;
+  std::optional<std::size_t> handler;
+  for (const std::string& line : lines) {
+    re2::StringPiece rest(line);
+    if (RE2::Consume(&rest, heading)) dump.threads.emplace_back();
+    if (line.starts_with("Handler of ")) handler = dump.threads.size() - 1;
+
+    std::optional<reports::StackFrame> frame = frame_in(line, std::exchange(previous, line));
+    if (frame && !dump.threads.empty() && dump.threads.back().size() < frames_per_thread_max)
+      dump.threads.back().push_back(*std::move(frame));
+  }
+
+  const std::string go_root = go_root_in(dump);
+  for (Frames& frames : dump.threads) {
+    for (reports::StackFrame& frame : frames) {
+      const bool is_foreign =
+          is_installed(frame.file) || (!go_root.empty() && frame.file.starts_with(go_root));
+      const auto source = is_foreign ? std::nullopt : find_source(frame.file, frame.line);
+      frame.is_own = source.has_value();
+      if (source) std::tie(frame.file, frame.source) = *source;
+    }
+  }
+  if (handler) dump.handler = std::exchange(dump.threads[*handler], {});
+  return dump;
+}
+
+reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& released,
+                                  const std::string& request) {
+  if (held.threads.empty())
+    return {
+        "There is none, because the program printed no thread dump. Python, the JVM, Go and "
+        "Node can print one."};
+  const auto has_own_frame = [](const Frames& frames) { return !own_place_of(frames).empty(); };
+  if (std::ranges::none_of(held.threads, has_own_frame))
+    return {
+        fmt::format("No line is blamed, because no thread was in a source file of the project at "
+                    "{}. The client may send it in the background.",
+                    request)};
+  if (released.threads.empty())
+    return {"There is none, because the program exited before its threads could be dumped."};
+
+  std::map<std::string, std::size_t> there_anyway;
+  for (const Frames& frames : released.threads) ++there_anyway[own_place_of(frames)];
+  for (const Frames& frames : held.threads) {
+    if (!has_own_frame(frames)) continue;
+    if (std::size_t& count = there_anyway[own_place_of(frames)]; count > 0) {
+      --count;
+      continue;
+    }
+    return {fmt::format("The program waits here for {}.", request), frames};
+  }
+  return {
+      fmt::format("No line is blamed, because no thread of yours was seen to wait for {}. The "
+                  "client may send it in the background.",
+                  request)};
+}
+
+std::optional<reports::StackTrace> handling_stack(const ThreadDump& held,
+                                                  const ThreadDump& released,
+                                                  const TracedRequest& write) {
+  const Frames waiting = write.is_one_way ? Frames() : waiting_stack(held, released, "").frames;
+  const Frames& frames = waiting.empty() ? held.handler : waiting;
+  if (own_place_of(frames).empty()) return std::nullopt;
+
+  const std::string record = write.id.empty() ? "the record" : write.id;
+  const char* action = waiting.empty() ? "passes the record to a library" : "waits for the write";
+  if (write.role == TracedRequest::Role::usual_write)
+    return {
+        {fmt::format(
+             "The program received {}, and sent no write of it. Without faults, your code {} here.",
+             record, action),
+         frames}};
+  return {{fmt::format("Your code last handled {} with {}. At the first attempt it {} here, and "
+                       "the mistake may be in what follows.",
+                       record, write.text, action),
+           frames}};
+}
+
+}  // namespace faultline::harness

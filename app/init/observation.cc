@@ -1,0 +1,146 @@
+#include "app/init/observation.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+#include <ranges>
+#include "app/explain/code_leads.h"
+#include "app/records/text.h"
+#include "base/text.h"
+
+namespace faultline::harness {
+namespace {
+
+std::string server_on_node(const std::string& node) { return node.substr(0, node.rfind('-')); }
+
+/// Returns the text after "SERVER:" that reads what the call writes, or an empty one.
+std::string query_for_call(const ServerCall& call, const InputIds& ids) {
+  const std::vector<std::string_view> words = list_items(call.text, " ");
+  if (words.size() < 2 || call.server_kind->query_for == nullptr) return {};
+  return call.server_kind->query_for(call, std::string(words[0]), std::string(words[1]), ids);
+}
+
+using InputsByOutput = std::map<std::string, std::set<std::size_t>>;
+
+/// Returns the inputs that were sent to each output.
+InputsByOutput add_calls(const AppTrace& trace, Observation& seen) {
+  InputsByOutput sent;
+  std::set<std::size_t> written;
+  for (const ServerCall& call : trace.calls) {
+    if (call.kind == nullptr) continue;
+    seen.used_servers.insert(server_on_node(call.server));
+    // What the program writes before its input, as a migration does, is no output.
+    const bool is_at_work =
+        !call.inputs.empty() || trace.input.empty() || call.sent >= trace.input.front().written;
+    if (!call.is_write() || !is_at_work || !call.responded || !call.error.empty()) continue;
+    written.insert(call.inputs.begin(), call.inputs.end());
+    const std::string query = query_for_call(call, trace.identity.input_ids());
+    if (query.empty()) continue;
+    const std::string output = server_on_node(call.server) + ":" + query;
+    (call.inputs.empty() ? seen.other_outputs : seen.outputs).insert(output);
+    sent[output].insert(call.inputs.begin(), call.inputs.end());
+  }
+  seen.keeps_one_input = seen.keeps_one_input || (written.size() == 1 && trace.input.size() > 1);
+  return sent;
+}
+
+void add_states(const AppTrace& trace, InputsByOutput sent, Observation& seen) {
+  InputsByOutput stored;
+  std::map<std::pair<std::string, std::string>, std::string> last;
+  std::map<std::string, std::set<std::string>> values;
+  for (WrittenRecord record : trace.written) {
+    if (record.output.empty()) record.output = standard_output;
+    const std::string value = without_times(record.value, std::nullopt);
+    if (record.is_row || !record.key.empty())
+      last[{record.output, record.is_row ? value : record.key}] = value;
+    for (const std::size_t input :
+         trace.identity.input_ids().distinct_in(record.key + " " + record.value))
+      stored[record.output].insert(input);
+    values[record.output].insert(value);
+  }
+  for (const auto& [output, inputs] : stored) {
+    seen.stored_outputs.insert(output);
+    if (inputs.size() < sent[output].size()) seen.overwritten_outputs.insert(output);
+  }
+  for (const auto& [place, value] : last)
+    seen.states[place.first].insert(place.second + " " + value);
+  for (const auto& [output, own] : values) seen.record_counts[output] = own.size();
+}
+
+void add_last_words(const std::string& name, const AppTrace& trace, Observation& seen) {
+  constexpr std::size_t errors_max = 3;
+  const auto crashed = std::ranges::find_if(trace.starts, &ProgramStart::has_crashed);
+  const bool has_crashed = crashed != trace.starts.end();
+  if (trace.starts.empty() || !seen.crash.empty() || (!has_crashed && !seen.last_words.empty()))
+    return;
+  if (has_crashed) seen.crash = name + " " + how_it_ended(*crashed);
+
+  const auto& lines = (has_crashed ? *crashed : trace.starts.back()).last_lines;
+  seen.last_words.clear();
+  for (const ErrorLine& error : trace.error_lines | std::views::reverse |
+                                    std::views::take(errors_max) | std::views::reverse) {
+    if (std::ranges::count(lines, error.text) == 0) seen.last_words.push_back(error.text);
+  }
+  std::ranges::remove_copy_if(
+      lines, std::back_inserter(seen.last_words),
+      [](const std::string& line) { return without_blanks(line).starts_with("at "); });
+}
+
+}  // namespace
+
+Observation observe(std::span<const TracedApp> applications) {
+  Observation seen;
+  const bool is_alone = applications.size() == 1;
+  for (const auto& [trace, expectation] : applications) {
+    const std::string& name = expectation.program.name;
+    for (const std::shared_ptr<ServerLog>& log : trace.logs) log->add_use(trace, seen);
+    for (const std::string& input : seen.inputs) seen.readers.try_emplace(input, name);
+    for (const std::uint16_t port : trace.ports)
+      seen.origins.insert(fmt::format("http://{}:{}", is_alone ? "localhost" : name, port));
+    seen.libraries.insert(trace.libraries.begin(), trace.libraries.end());
+    seen.opened_files.merge(own_files_opened_in(trace));
+    seen.missing_addresses.insert(trace.missing_addresses.begin(), trace.missing_addresses.end());
+    seen.default_responses.merge(std::set(trace.interference.default_responses));
+    if (seen.server_error.empty()) seen.server_error = trace.last_server_error;
+    if (trace.client.first_delivery && !trace.client.unread_queues.empty() &&
+        trace.starts.size() == 1)
+      seen.skips_partitions = true;
+    add_states(trace, add_calls(trace, seen), seen);
+    add_last_words(is_alone ? "The program" : name, trace, seen);
+  }
+  std::erase_if(seen.other_outputs,
+                [&](const std::string& one) { return seen.outputs.contains(one); });
+
+  const SystemTrace& system = *applications.front().trace.system;
+  for (const ClientRequest& one : system.requests) {
+    // A broker confirms a message, whatever the program makes of it.
+    const bool is_message =
+        one.outcome == ClientRequest::Outcome::confirmed && one.http_status == 0;
+    if (!one.text.empty() && !is_message)
+      seen.responses.push_back({one.text, one.http_status, one.response});
+  }
+  seen.has_checked = system.has_confirmed_request() && !system.checks.empty();
+
+  return seen;
+}
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ObservedResponse, request, status, body)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, inputs, outputs, other_outputs, missing_topics,
+                                   missing_steps, script_keys, origins, readers, libraries,
+                                   opened_files, missing_addresses, used_servers, default_responses,
+                                   server_error, responses, reactions, prints_ids, keeps_one_input,
+                                   skips_partitions, states, record_counts, stored_outputs,
+                                   overwritten_outputs, has_checked, is_out_of_time, crash,
+                                   last_words)
+
+std::string encode(const Observation& seen) {
+  return nlohmann::json(seen).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+Observation decode_observation(const std::string& text) {
+  return nlohmann::json::parse(text).get<Observation>();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,3 @@
+faultline_component(project app/project COLD
+  DEPS application assess
+  PRIVATE_LIBS fmt::fmt nlohmann_json::nlohmann_json re2::re2)

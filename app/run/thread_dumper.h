@@ -1,0 +1,54 @@
+// ThreadDumper holds one request of a program back, and asks the program's runtime for a dump of
+// its threads. It is used only in extra replays, which it ends once it has the dump.
+//
+// The JVM and Go print a dump on SIGQUIT. Python and Node get code that does the same on SIGPWR,
+// because servers such as Gunicorn and Celery take SIGQUIT for themselves.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "app/protocols/interceptor.h"
+#include "harness/programs/program_node.h"
+#include "harness/run/program_evidence.h"
+
+namespace faultline::harness {
+
+class ThreadDumper {
+ public:
+  /// If `releases` is set, the request goes on some time before the dump. The dump is taken at the
+  /// same instant either way, so two dumps differ only in the threads that wait for the request.
+  ThreadDumper(TracedRequest request, bool releases)
+      : request_(std::move(request)), releases_(releases) {}
+
+  /// Adds the files and the variables that make a runtime respond to the signal.
+  void prepare(sim::process::MachineOptions& options) const;
+  /// See Interception::hold_until.
+  std::optional<Time> hold_until(const Probe& probe, const Reached& reached,
+                                 const ProgramStart& sender);
+  /// Call this ten times a second, for each instance.
+  void tick(Time now, const ProgramNode& node);
+  /// Returns whether the line belongs to the dump.
+  bool take_line(const ProgramNode& node, std::string_view line);
+
+  bool is_done() const { return is_done_; }
+  bool has_held_request() const { return sender_ != nullptr; }
+  /// Empty if the process has ended before the dump, or has no handler for the signal.
+  const std::vector<std::string>& lines() const { return lines_; }
+
+ private:
+  bool is_target(const Probe& probe, const Reached& reached, const ProgramStart& sender) const;
+
+  const TracedRequest request_;
+  const bool releases_;
+
+  const ProgramStart* sender_ = nullptr;
+  Time dump_at_ = no_deadline;
+  bool is_requested_ = false;
+  bool has_sent_quit_ = false;
+  bool is_done_ = false;
+  std::vector<std::string> lines_;
+};
+
+}  // namespace faultline::harness

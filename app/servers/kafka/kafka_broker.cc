@@ -1,0 +1,182 @@
+#include "app/servers/kafka/kafka_broker.h"
+
+#include <algorithm>
+
+#include "app/servers/kafka/exchanges.h"
+#include "app/servers/kafka/input_offsets.h"
+#include "app/servers/kafka/request_probes.h"
+#include "app/servers/kafka/request_proxy.h"
+#include "app/servers/kafka/topic_clients.h"
+#include "app/servers/kafka/unclean_election.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration fetch_poll_time = 50ms;
+constexpr Duration first_fetch_timeout = 60s;
+// This wait is shorter because the program may fail to read some of the partitions.
+constexpr Duration other_fetches_timeout = 10s;
+
+/// What the clients of all applications share.
+struct SharedCluster {
+  const Run& run;
+  ClusterHealth health;
+  std::vector<LastingFault> lasting_faults{};
+};
+
+class KafkaClient final : public BrokerClient {
+ public:
+  KafkaClient(SharedCluster& cluster, const Program& program, AppTrace& trace)
+      : cluster_(cluster),
+        program_(program),
+        trace_(trace),
+        wire_(std::make_shared<WireLog>(trace.identity)),
+        offsets_(trace, *wire_) {
+    trace.logs.push_back(wire_);
+    if (may_lose_input_) trace.idle_faults.emplace(unclean_election_id);
+  }
+
+  bool carries(const IoChannel& channel) const override { return channel.is_topic(); }
+
+  Result<> await_reader(Env& env) const override {
+    const std::vector<TopicPartition> partitions =
+        partitions_in(cluster_.run.scenario, program_.reads);
+    const auto is_fetched = [&](const TopicPartition& partition) {
+      return wire_->has_fetched_from(to_string(partition));
+    };
+    Time deadline = env.clock.now() + first_fetch_timeout;
+    while (env.clock.now() < deadline && !std::ranges::all_of(partitions, is_fetched)) {
+      if (std::ranges::any_of(partitions, is_fetched))
+        deadline = std::min(deadline, env.clock.now() + other_fetches_timeout);
+      TRY(sleep_until(env.clock.now() + fetch_poll_time));
+    }
+    return {};
+  }
+
+  std::unique_ptr<InputWriter> open(Env& env) override {
+    return topic_writer(env, cluster_.run.scenario, program_);
+  }
+
+  InputProgress progress() override {
+    if (may_lose_input_) note_truncations();
+    return offsets_.progress();
+  }
+
+  bool is_acknowledged(const Receipt& receipt) const override {
+    return receipt.is_offset && receipt.position < offsets_.acknowledged_offset(receipt.queue);
+  }
+
+  std::unique_ptr<OutputStream> output(const Channels& channels) override {
+    return topic_reader(cluster_.run, cluster_.health, channels);
+  }
+
+  std::unique_ptr<BrokerProxy> proxy(Interceptor& interceptor) override {
+    return std::make_unique<RequestProxy>(interceptor, *wire_, cluster_.lasting_faults,
+                                          [this](const Exchange& commit) { note_commit(commit); });
+  }
+
+  Duration room_for_skip(Time now) const override {
+    // After its timeout the coordinator has aborted a transaction, with or without a skip.
+    for (const auto& [start, begun] : wire_->transactions_begun) {
+      if (!trace_.starts[start].ended && now - begun < wire_->timeouts.transaction) return {};
+    }
+
+    // A client leaves its group when it sees that its last heartbeat is too old.
+    constexpr Duration heartbeat_time = 500ms;
+    Duration room = Duration::max();
+    for (const auto& [member, session] : wire_->sessions) {
+      if (now - session.last_heartbeat > session.timeout) continue;  // The broker has dropped it.
+
+      // A heartbeat at the time of a skip has followed it, because a request would prevent it.
+      const Duration age = trace_.skipped.between(session.last_heartbeat + 1ns, now);
+      room = std::min(room, session.timeout - age - heartbeat_time);
+    }
+    return room;
+  }
+
+  void sum_up(bool is_over) override {
+    ClientFacts& facts = trace_.client;
+    facts.timeouts = wire_->timeouts;
+    facts.first_delivery = wire_->first_delivery;
+    facts.last_transfer = wire_->last_transfer;
+    facts.may_send_again = std::ranges::any_of(wire_->unacknowledged, [this](const auto& sent) {
+      return !sent.second.empty() && !trace_.starts[sent.first].ended;
+    });
+    if (!is_over) return;
+
+    wire_->note_libraries(trace_.libraries);
+    facts.unread_queues = offsets_.unread_partitions();
+    for (const FailedSend& send : abandoned_sends(trace_))
+      facts.abandoned_sends.push_back(send.exchange->sent);
+    for (const Rewind& rewind : wire_->rewinds) facts.rewinds.push_back(rewind.at);
+    facts.reads_aborted = wire_->reads_uncommitted;
+    facts.begins_at_end = offsets_.begins_at_end();
+    // This is librdkafka's issue 5586. As a failure it would end the test of each of its consumers
+    // before the program's own mistakes are found.
+    facts.is_stopped_by_library =
+        wire_->uses_librdkafka() && forgotten_offset_fetch(trace_) != nullptr;
+    facts.library_bug =
+        "librdkafka stopped the consumer, because it does not retry a failed OffsetFetch (its "
+        "issue 5586)";
+  }
+
+ private:
+  void note_truncations() {
+    for (const std::size_t index : truncated_among(trace_.input, cluster_.health.log_ends())) {
+      FedRecord& record = trace_.input[index];
+      if (std::exchange(record.is_truncated, true)) continue;
+      offsets_.read_anew();
+
+      const auto has_it = [&](const OffsetSpan& span) {
+        return span.partition == record.receipt.queue && span.end > record.receipt.position;
+      };
+      const auto delivers_it = [&](const Exchange& one) {
+        return one.api == protocol::ApiKey::fetch && one.responded &&
+               std::ranges::any_of(one.offsets, has_it);
+      };
+      if (std::ranges::any_of(wire_->exchanges, delivers_it))
+        trace_.idle_faults.erase(std::string(unclean_election_id));
+    }
+  }
+
+  void note_commit(const Exchange& commit) {
+    for (const OffsetSpan& span : commit.offsets) {
+      if (commit.api == protocol::ApiKey::offset_commit) sent_offsets_[span.partition] = span.end;
+    }
+    trace_.commits.push_back(
+        {commit.sent, commit.start, offsets_.records_before(sent_offsets_), probes_of(commit.api)});
+  }
+
+  SharedCluster& cluster_;
+  const Program& program_;
+  AppTrace& trace_;
+  const std::shared_ptr<WireLog> wire_;
+  const bool may_lose_input_ = std::ranges::any_of(program_.reads, [this](const IoChannel& input) {
+    return allows_unclean_election(cluster_.run.scenario, input);
+  });
+  InputOffsets offsets_;
+  std::map<std::string, std::int64_t> sent_offsets_;  // Of the last OffsetCommit, by partition.
+};
+
+class KafkaBroker final : public MessageBroker {
+ public:
+  KafkaBroker(const Run& run, const KafkaDeployment& cluster) : cluster_{run, {run, cluster}} {}
+
+  std::unique_ptr<BrokerClient> client(const Program& program, AppTrace& trace) override {
+    return std::make_unique<KafkaClient>(cluster_, program, trace);
+  }
+
+  bool can_serve() override { return cluster_.health.can_serve(); }
+  bool has_recovered() override { return cluster_.health.has_all_replicas(); }
+
+ private:
+  SharedCluster cluster_;
+};
+
+}  // namespace
+
+std::unique_ptr<MessageBroker> kafka_broker(const Run& run, const KafkaDeployment& cluster) {
+  return std::make_unique<KafkaBroker>(run, cluster);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,339 @@
+// The steps that a program's requests to the brokers show (trace/server_log.h).
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include "app/servers/kafka/exchanges.h"
+#include "app/servers/kafka/library_errors.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::OutputRecord;
+using protocol::ApiKey;
+using protocol::ErrorCode;
+using Action = Step::Action;
+
+// Each search for a record's input scans the whole input.
+constexpr std::size_t records_examined_max = 1000;
+
+/// Returns whether the error is fatal for a client. A retry or a rebalance resolves the other
+/// errors.
+bool ends_client(ErrorCode code) {
+  using enum ErrorCode;
+  const auto ending = {fenced_instance_id,          producer_fenced,
+                       invalid_producer_epoch,      invalid_txn_state,
+                       invalid_producer_id_mapping, topic_authorization_failed,
+                       group_authorization_failed,  transactional_id_authorization_failed};
+  return std::ranges::count(ending, code) > 0;
+}
+
+/// Returns false if the program sends records, but each only after it has committed its input.
+bool writes_before_commits(const AppTrace& trace) {
+  std::map<std::string, std::int64_t> committed;
+  std::size_t examined = 0;
+  for (const Exchange& exchange : wire_of(trace).exchanges) {
+    for (const OffsetSpan& span : exchange.offsets) {
+      if (exchange.is_commit()) committed[span.partition] = span.end;
+    }
+    for (const ProducedBatch& batch : exchange.batches) {
+      if (batch.records.empty() || ++examined > records_examined_max) continue;
+      const FedRecord* source = trace.source_of(batch.records.front());
+      if (source != nullptr && source->receipt.position >= committed[source->receipt.queue])
+        return true;
+    }
+  }
+  return examined == 0;
+}
+
+Step step_of(Action action, const Exchange& exchange, std::string text, Traits traits = {}) {
+  return {.action = action,
+          .at = exchange.sent,
+          .start = exchange.start,
+          .text = std::move(text),
+          .traits = traits,
+          .responded = exchange.responded,
+          .request = &exchange,
+          .kind = &kafka_kind()};
+}
+
+/// Gives the step the outcome of `exchange`, or of one batch of it.
+Step with_outcome(Step step, const Exchange& exchange, ErrorCode error) {
+  const auto [outcome, suffix] =
+      outcome_of(exchange.has_left, exchange.responded || (exchange.has_left && exchange.acks == 0),
+                 error == ErrorCode::none ? "" : to_string(error));
+  step.outcome = outcome;
+  step.text += suffix;
+  return step;
+}
+
+void add_violation(const std::optional<Explanation>& found, Time at, Traits traits, Steps& steps) {
+  if (!found) return;
+  steps.push_back({.action = Action::violated,
+                   .at = at,
+                   .text = found->text,
+                   .traits = traits,
+                   .request = found->witness.back(),
+                   .kind = &kafka_kind(),
+                   .fix = found->fix});
+}
+
+class KafkaSteps {
+ public:
+  KafkaSteps(const AppTrace& trace, const FollowedRecord& followed, const FedRecord* source,
+             Steps& steps)
+      : trace_(trace),
+        wire_(wire_of(trace)),
+        record_(followed.record),
+        input_(followed.input),
+        source_(source),
+        steps_(steps) {}
+
+  void add_all() {
+    for (const Exchange& exchange : wire_.exchanges) {
+      if (exchange.api == ApiKey::produce) add_send(exchange);
+      if (exchange.api == ApiKey::end_txn) add_end_of_transaction(exchange);
+      const OffsetSpan* span = source_ == nullptr ? nullptr : span_past(exchange, *source_);
+      if (span != nullptr && exchange.api == ApiKey::fetch && exchange.is_acknowledged())
+        add_fetch(exchange);
+      if (span != nullptr && exchange.is_commit()) add_commit(exchange, *span);
+    }
+
+    for (const OffsetReset& reset : wire_.resets) {
+      if (source_ != nullptr && reset.partition == source_->receipt.queue &&
+          reset.offset > source_->receipt.position)
+        steps_.push_back(step_of(Action::skipped, *reset.lookup,
+                                 fmt::format("found no offset, and began at {}", reset.offset)));
+    }
+
+    if (sends_.empty()) return;
+    add_violation(find_library_error(trace_), {}, {}, steps_);
+    add_violation(find_error_in_send(trace_, *sends_.back(), record_, "{it}"), {},
+                  {Trait::of_record}, steps_);
+  }
+
+ private:
+  void add_fetch(const Exchange& fetch) {
+    Step& step =
+        steps_.emplace_back(step_of(Action::received, fetch, "fetched it", {Trait::offset}));
+    step.at = *fetch.responded;
+    if (last_fetch_ != nullptr) {
+      step.traits
+          .add(Trait::reassigned, last_fetch_->start != fetch.start ||
+                                      find_rejoin(trace_, *last_fetch_, fetch) != nullptr)
+          .add(Trait::new_group, has_changed_group(last_fetch_->start, fetch.start));
+    }
+    last_fetch_ = &fetch;
+    is_committed_ = false;
+  }
+
+  bool has_changed_group(std::size_t first, std::size_t second) const {
+    if (!wire_.groups.contains(first) || !wire_.groups.contains(second)) return false;
+    return std::ranges::none_of(wire_.groups.at(first), [&](const std::string& group) {
+      return wire_.groups.at(second).contains(group);
+    });
+  }
+
+  static bool may_have_taken_effect(const Exchange& exchange) {
+    return exchange.was_carried_out || (exchange.has_left && !exchange.responded);
+  }
+
+  void add_commit(const Exchange& commit, const OffsetSpan& span) {
+    // Later commits pass the record too, and say nothing new.
+    if (is_committed_ || !may_have_taken_effect(commit)) return;
+    // Offsets in a transaction count only if it commits.
+    const bool is_alone = commit.api == ApiKey::offset_commit;
+    const Exchange* decides = is_alone ? &commit : end_of_transaction(trace_, commit);
+    if (decides == nullptr || (!is_alone && !decides->commits) || !may_have_taken_effect(*decides))
+      return;
+    is_committed_ = decides->was_carried_out;
+
+    Step& step = steps_.emplace_back(
+        with_outcome(step_of(Action::committed, commit,
+                             fmt::format("committed offset {}", span.end), {Trait::offset}),
+                     *decides, decides->error));
+    step.at = decides->sent + (is_alone ? 0ns : 1ns);
+    step.phrase = "committed " + offsets_text({span});
+
+    const auto next = std::ranges::find_if(wire_.exchanges, [&](const Exchange& one) {
+      return one.start == commit.start && one.sent > step.at && one.api != ApiKey::fetch;
+    });
+    const auto is_followed_by = [&](ApiKey api) {
+      return next != wire_.exchanges.end() && next->api == api;
+    };
+    // The run has measured a period of the commits, and there are far fewer than records.
+    const bool is_timed =
+        trace_.timing.commit_lead && 2 * trace_.commits.size() < trace_.input.size();
+    step.traits.add(Trait::transactional, !is_alone)
+        .add(Trait::closing, is_followed_by(ApiKey::leave_group))
+        .add(Trait::at_rebalance, is_followed_by(ApiKey::join_group))
+        .add(Trait::overtaken, has_written_later_record(commit))
+        .add(Trait::on_timer, is_timed && writes_before_commits(trace_));
+  }
+
+  /// Returns whether the commit covers a later record of the partition that was finished by then.
+  bool has_written_later_record(const Exchange& commit) const {
+    const auto is_done = [&](const auto& request) {
+      return request.responded && *request.responded <= commit.sent;
+    };
+    for (std::size_t index = 0; index < std::min(trace_.output.size(), records_examined_max);
+         ++index) {
+      const OutputRecord& other = trace_.output[index];
+      const FedRecord* later = trace_.source_of(other);
+      if (later == nullptr || later->receipt.queue != source_->receipt.queue ||
+          later->receipt.position <= source_->receipt.position ||
+          span_past(commit, *later) == nullptr)
+        continue;
+
+      // A client has a queue for each partition, so records that it holds may leave in any order.
+      const auto writes_it = [&](const ServerCall& call) {
+        return call.has_taken_effect && call.inputs == other.inputs && is_done(call);
+      };
+      if (other.topic.empty() ? trace_.output_times[index] <= commit.sent
+                              : std::ranges::any_of(sends_of(trace_, other),
+                                                    [&](auto* send) { return is_done(*send); }) ||
+                                    std::ranges::any_of(trace_.calls, writes_it))
+        return true;
+    }
+    return false;
+  }
+
+  bool has_input(const OutputRecord& sent) const {
+    return input_ && std::ranges::count(sent.inputs, *input_) > 0;
+  }
+
+  bool is_own(const OutputRecord& sent) const {
+    if (!record_.topic.empty() && sent.topic != record_.topic) return false;
+    if (is_sent_in_other_form_) return has_input(sent);
+    // Under last-value the id is only the value, which other keys may have too.
+    return sent.id == record_.id && (!trace_.identity.is_last_value() || sent.key == record_.key);
+  }
+
+  void add_send(const Exchange& send) {
+    const auto own = std::ranges::find_if(send.batches, [this](const ProducedBatch& batch) {
+      return std::ranges::any_of(batch.records, [this](const auto& one) { return is_own(one); });
+    });
+    if (own != send.batches.end()) return add_own_send(send, *own);
+
+    const auto other = std::ranges::find_if(send.batches, [&](const ProducedBatch& batch) {
+      return topic_in(batch.partition) != record_.topic && send.has_acknowledged(batch) &&
+             std::ranges::any_of(batch.records, [this](const auto& one) { return has_input(one); });
+    });
+    if (other == send.batches.end()) return;
+    steps_.emplace_back(step_of(Action::stored, send, "sent it to " + other->partition)).phrase =
+        "wrote {it} to another topic";
+  }
+
+  void add_own_send(const Exchange& send, const ProducedBatch& batch) {
+    Step& step = steps_.emplace_back(
+        with_outcome(step_of(send.traits.is_transactional ? Action::staged : Action::written, send,
+                             "sent it to " + batch.partition, {Trait::buffered}),
+                     send, batch.error));
+    if (step.outcome != Step::Outcome::succeeded && !send.was_carried_out)
+      step.action = Action::failed;
+    if (send.traits.is_transactional) in_transaction_[send.start] = step.action;
+
+    step.phrase = fmt::format("sent {} to {} with acks={}", quoted_bytes(record_.id),
+                              batch.partition, send.acks);
+    if (batch.producer_id >= 0)
+      step.identity = fmt::format("{} {} {}", batch.producer_id, batch.epoch, batch.sequence);
+    step.traits.add(Trait::unreplicated, send.acks != -1)
+        .add(Trait::anonymous, batch.producer_id < 0)
+        .add(Trait::new_session, was_epoch_raised(send, batch));
+    if (batch_with(send, record_) != nullptr) sends_.push_back(&send);
+  }
+
+  /// Returns whether the client library sends the record again with a new epoch, because a broker
+  /// has rejected a batch as out of order.
+  bool was_epoch_raised(const Exchange& send, const ProducedBatch& batch) const {
+    return std::ranges::any_of(sends_, [&](const Exchange* first) {
+      const ProducedBatch& earlier = *batch_with(*first, record_);
+      return earlier.producer_id == batch.producer_id && earlier.epoch != batch.epoch &&
+             std::ranges::any_of(wire_.exchanges, [&](const Exchange& one) {
+               return one.start == send.start && one.responded >= first->sent &&
+                      one.responded <= send.sent &&
+                      one.error == ErrorCode::out_of_order_sequence_number;
+             });
+    });
+  }
+
+  void add_end_of_transaction(const Exchange& end) {
+    // A transaction can be aborted before the record's send has left the client.
+    const auto open = in_transaction_.find(end.start);
+    const bool holds_input =
+        last_fetch_ != nullptr && last_fetch_->start == end.start && !is_committed_;
+    if (open == in_transaction_.end() && (end.commits || !holds_input)) return;
+
+    // The commit of a transaction does not write a record whose send has failed.
+    Action action = end.commits ? Action::failed : Action::aborted;
+    if (end.commits && end.was_carried_out && open->second == Action::staged)
+      action = Action::written;
+    const auto lacks_generation = [](const Exchange& one) {
+      return one.api == ApiKey::txn_offset_commit && !one.has_generation;
+    };
+    const Traits traits =
+        Traits{Trait::transactional}
+            .add(Trait::with_input, wire_.traits.contains(ApiKey::txn_offset_commit))
+            .add(Trait::unfenced, std::ranges::any_of(wire_.exchanges, lacks_generation));
+    steps_.push_back(with_outcome(
+        step_of(action, end, end.commits ? "committed the transaction" : "aborted the transaction",
+                traits),
+        end, end.error));
+    if (end.was_carried_out) in_transaction_.erase(end.start);
+  }
+
+  const AppTrace& trace_;
+  const WireLog& wire_;
+  const OutputRecord& record_;
+  const std::optional<std::size_t> input_;
+  const FedRecord* const source_;
+  // A baseline logs its sends before it is known which of their parts change from run to run.
+  const bool is_sent_in_other_form_ = std::ranges::count(trace_.output, record_) > 0 &&
+                                      sends_of(trace_, record_).empty();
+
+  Steps& steps_;
+  const Exchange* last_fetch_ = nullptr;
+  Exchanges sends_;
+  bool is_committed_ = false;
+  std::map<std::size_t, Action> in_transaction_;  // The step of each process's last send.
+};
+
+}  // namespace
+
+void WireLog::add_steps(const AppTrace& trace, const FollowedRecord& followed,
+                        const FedRecord* source, Steps& steps) const {
+  KafkaSteps(trace, followed, source, steps).add_all();
+}
+
+void WireLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) const {
+  const Exchange* evicted = nullptr;
+  const Exchange* last_turn = nullptr;
+  const Exchange* last_failed = nullptr;
+  for (const Exchange& one : exchanges) {
+    if (one.api == ApiKey::end_txn || one.api == ApiKey::fetch) last_turn = &one;
+    if (one.error != ErrorCode::none) last_failed = &one;
+    if (one.sent <= since) continue;
+
+    if (one.api == ApiKey::leave_group)
+      steps.push_back(step_of(Action::left, one, "left its group"));
+    if (one.api != ApiKey::offset_commit || one.error != ErrorCode::unknown_member_id) continue;
+    const bool has_rejoined = evicted != nullptr && find_rejoin(trace, *evicted, one) != nullptr;
+    steps.push_back(
+        step_of(Action::evicted, one, "", Traits().add(Trait::reassigned, has_rejoined)));
+    evicted = &one;
+  }
+
+  add_violation(find_library_error(trace), {}, {}, steps);
+  add_violation(find_forgotten_offset_fetch(trace), {}, {Trait::of_input}, steps);
+  if (last_turn != nullptr && last_turn->api == ApiKey::end_txn && !last_turn->commits &&
+      last_turn->is_acknowledged())
+    steps.push_back(step_of(Action::aborted, *last_turn, ""));
+  if (last_failed != nullptr && ends_client(last_failed->error))
+    steps.push_back(
+        step_of(Action::refused, *last_failed, std::string(to_string(last_failed->error))));
+  if (std::ranges::count(trace.client.unread_queues, trace.disturbance.new_partition) > 0)
+    steps.push_back(
+        {.action = Action::unread, .text = trace.disturbance.new_partition, .kind = &kafka_kind()});
+}
+
+}  // namespace faultline::harness

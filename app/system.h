@@ -1,0 +1,84 @@
+// The system of `faultline app`: the programs of the [[program]] tables, beside a cluster
+// (model/cluster.h). A scenario without programs is the cluster's alone.
+//
+// A test is a straight line: prepare.h, plan/, run/, check/, explain/. search/ follows it for all
+// runs of `faultline app`. README.md in this folder says what each part may include.
+#pragma once
+
+#include "app/model/applications.h"
+#include "harness/why/violation.h"
+
+namespace faultline::harness {
+
+class ApplicationSystem : public System {
+ public:
+  ApplicationSystem();
+
+  Topology topology(const Scenario& scenario) const override;
+  std::unique_ptr<Deployment> deploy(Run& run) const override;
+  void check(const Scenario& scenario, Problems& problems) const override;
+  bool can_reach(const Probe& probe, const Scenario& scenario) const override;
+  void copy_unwritten(const Scenario& original, Scenario& copy) const override;
+  Result<> prepare(const Scenario& scenario) const override;
+  std::vector<Scenario> retargeted(const Scenario& saved) const override;
+  std::vector<Scenario> variants_of(const Scenario& profile) const override;
+  std::string missing_program(const Scenario& profile) const override;
+  std::vector<std::string> settings_in_words(const Scenario& sampled) const override;
+  const Explainer* explainer() const override;
+
+  // The cluster has the other tables of a scenario.
+  Spec default_spec() const override { return cluster_.default_spec(); }
+  void resolve_paths(Scenario& scenario, const std::string& folder) const override {
+    cluster_.resolve_paths(scenario, folder);
+  }
+  void sample(SampledScenario& drawn) const override { cluster_.sample(drawn); }
+  std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
+    return cluster_.external_programs(scenario);
+  }
+  bool is_forkable(const Scenario& scenario) const override {
+    return cluster_.is_forkable(scenario);
+  }
+  std::vector<std::string_view> request_names(const Scenario& scenario) const override {
+    return cluster_.request_names(scenario);
+  }
+  std::string_view request_in(Bytes head) const override { return cluster_.request_in(head); }
+  Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const override {
+    return cluster_.fit_to_real_servers(scenario);
+  }
+  std::vector<Division> divisions() const override { return cluster_.divisions(); }
+  std::vector<std::string> needs(const Scenario& drawn) const override {
+    return cluster_.needs(drawn);
+  }
+  bool may_shrink_to(const Scenario& smaller, const Scenario& scenario,
+                     std::string_view rule) const override {
+    return cluster_.may_shrink_to(smaller, scenario, rule);
+  }
+  void drop_requirements(Scenario& scenario) const override {
+    cluster_.drop_requirements(scenario);
+  }
+  void forbid_loss(Scenario& scenario) const override { cluster_.forbid_loss(scenario); }
+  bool promises_timing(const Scenario& scenario) const override {
+    return cluster_.promises_timing(scenario);
+  }
+  std::uint64_t event_cost(const Scenario& scenario) const override {
+    return cluster_.event_cost(scenario);
+  }
+  void add_usual_faults(Scenario& scenario) const override { cluster_.add_usual_faults(scenario); }
+  std::vector<reports::Row> conditions(const Scenario& scenario) const override {
+    return cluster_.conditions(scenario);
+  }
+  std::vector<reports::Row> setup_rows(const Scenario& drawn) const override {
+    return cluster_.setup_rows(drawn);
+  }
+
+ private:
+  const System& cluster_ = cluster().system();
+};
+
+const ApplicationSystem& application_system();
+
+/// Masks the secrets of all programs in the output of this process (campaign/masked_output.h). A
+/// value is no secret if the test also has it as a name, such as a user, a topic or a guarantee.
+void mask_secrets_of(const Scenario& scenario);
+
+}  // namespace faultline::harness

@@ -1,0 +1,207 @@
+// Tests how the bytes of AMQP, Redis and NATS move a message through a QueueLog.
+#include <fmt/format.h>
+#include <rapidcheck.h>
+
+#include "app/protocols/wire_protocol.h"
+#include "app/queues/queue_log.h"
+#include "base/text.h"
+#include "catch2.h"
+#include "traces.h"
+
+namespace faultline::harness {
+namespace {
+
+using namespace std::string_literals;
+
+Program program_of(std::string_view server) {
+  Program program;
+  program.name = server;
+  program.protocol = kind_named(server)->protocol;
+  return program;
+}
+
+/// One connection to a server whose queue "in" has the messages id0000 to id0002.
+class QueueConversation {
+ public:
+  explicit QueueConversation(std::string_view server, const std::string& tag_format = "")
+      : log(program_of(server), {"in"}, trace.identity), wire_(wire_of(server, true)) {
+    for (std::size_t input = 0; input < 3; ++input)
+      log.add(
+          {"in", id_of_input(input), fmt::format(fmt::runtime(tag_format), input + 1), {input}});
+  }
+
+  // The bytes arrive one by one, so that each test also splits its messages everywhere.
+  void send(std::string_view bytes) {
+    for (const char& byte : bytes) follow(wire_->read_requests({&byte, 1}));
+  }
+  void receive(std::string_view bytes) {
+    for (const char& byte : bytes) follow(wire_->read_responses({&byte, 1}));
+  }
+
+  /// Returns a letter for each message: waiting, held or acknowledged.
+  std::string states() const {
+    std::string letters;
+    for (const TrackedMessage& message : log.messages)
+      letters += log.is_acknowledged(message) ? 'a' : message.holds.empty() ? 'w' : 'h';
+    return letters;
+  }
+
+  AppTrace trace = trace_with(program_with(), {});
+  QueueLog log;
+
+ private:
+  void follow(const auto& messages) {
+    for (const auto& message : messages) {
+      for (const QueueEvent& event : message.events) log.take(event, {});
+    }
+  }
+
+  const std::unique_ptr<WireProtocol> wire_;
+};
+
+std::string resp(std::string_view words) {
+  const std::vector<std::string_view> items = list_items(words, " ");
+  std::string bytes = fmt::format("*{}\r\n", items.size());
+  for (const std::string_view item : items)
+    bytes += fmt::format("${}\r\n{}\r\n", item.size(), item);
+  return bytes;
+}
+
+std::string amqp_frame(char type, const std::string& payload) {
+  return type + "\0\1\0\0\0"s + static_cast<char>(payload.size()) + payload + '\xce';
+}
+std::string basic_method(char method, const std::string& arguments) {
+  return amqp_frame(1, "\0\x3c\0"s + method + arguments);
+}
+std::string amqp_tag(int tag) { return std::string(7, '\0') + static_cast<char>(tag); }
+std::string amqp_consume(bool needs_no_ack) {
+  return "AMQP\0\0\x09\1"s + basic_method(20, "\0\0\2in\1c"s + (needs_no_ack ? '\2' : '\0'));
+}
+std::string amqp_delivery(int tag, std::size_t input) {
+  return basic_method(60, "\1c" + amqp_tag(tag) + "\0\0\2in"s) +
+         amqp_frame(2, "\0\x3c\0\0"s + amqp_tag(6) + "\0\0"s) + amqp_frame(3, id_of_input(input));
+}
+
+}  // namespace
+
+TEST_CASE("queues: RabbitMQ takes back what a closed connection has not acknowledged") {
+  QueueConversation with("rabbitmq");
+  with.send(amqp_consume(false));
+  with.receive(amqp_delivery(1, 0) + amqp_delivery(2, 1) + amqp_delivery(3, 2));
+  CHECK(with.states() == "hhh");
+  with.send(basic_method(80, amqp_tag(2) + '\1'));
+  CHECK(with.states() == "aah");
+  CHECK(with.log.messages[0].moves.back().event.is_cumulative);
+  with.log.end_connection({});
+  CHECK(with.states() == "aaw");
+  CHECK(with.log.cancellation.has_value());
+}
+
+TEST_CASE("queues: a client of Redis stops reading with the connection of its last request") {
+  QueueConversation with("redis");
+  const QueueEvent asks{QueueEvent::Kind::subscribed, "in", "BLMOVE"};
+  for (const std::size_t connection : {0u, 1u, 2u}) with.log.take(asks, {.connection = connection});
+  with.log.end_connection({.connection = 1});
+  CHECK(!with.log.cancellation);
+  with.log.end_connection({.connection = 2});
+  CHECK(with.log.cancellation.has_value());
+}
+
+TEST_CASE("queues: a delivery with auto-ack is acknowledged at once") {
+  QueueConversation with("rabbitmq");
+  with.send(amqp_consume(true));
+  with.receive(amqp_delivery(1, 0));
+  CHECK(with.states() == "aww");
+}
+
+TEST_CASE("queues: an entry of a stream is pending until its XACK, which MULTI delays") {
+  QueueConversation with("redis", "in {}-0");
+  with.send(resp("xreadgroup group g c block 5000 streams in >"));
+  with.receive("*1\r\n*2\r\n$2\r\nin\r\n*1\r\n*2\r\n$3\r\n2-0\r\n" + resp("id 7-7"));
+  CHECK(with.states() == "whw");
+  CHECK(with.log.subscription_for("in")->timeout == 5s);
+  with.send(resp("MULTI") + resp("XACK in g 2-0"));
+  CHECK(with.states() == "whw");
+  with.send(resp("EXEC"));
+  CHECK(with.states() == "waw");
+}
+
+TEST_CASE("queues: a processing list holds a message until LREM, or until it is moved back") {
+  QueueConversation with("redis");
+  for (const std::size_t input : {0U, 1U}) {
+    with.send(resp("BLMOVE in work LEFT RIGHT 1"));
+    with.receive("$6\r\n" + id_of_input(input) + "\r\n");
+  }
+  with.send(resp("LREM work 1 id0000") + resp("LMOVE work in LEFT LEFT"));
+  CHECK(with.states() == "ahw");
+  with.receive(":1\r\n$6\r\nid0001\r\n");
+  CHECK(with.states() == "aww");
+}
+
+TEST_CASE("queues: a hash holds popped messages only if the program also removes them from it") {
+  QueueConversation with("redis");
+  for (const std::size_t input : {0U, 1U}) {
+    with.send(resp("BRPOP in 1"));
+    with.receive(resp("in " + id_of_input(input)));
+    with.send(resp(fmt::format("HSET unacked {} [{}]", input, id_of_input(input))));
+    with.receive(":1\r\n");
+  }
+  CHECK(with.states() == "aaw");
+  with.send(resp("HDEL unacked 0"));
+  CHECK(with.states() == "ahw");
+
+  // The server says that the request which was to keep the message has never arrived.
+  with.log.forget_parking(with.log.parkings().at(0).event.tag);
+  CHECK(with.states() == "aaw");
+}
+
+TEST_CASE(
+    "queues: JetStream redelivers after Nak, and only the server can say that a message is gone") {
+  if (kind_named("nats") == nullptr) return;  // The build may lack any server.
+  QueueConversation with("nats", "S {}");
+  with.receive("MSG in 1 $JS.ACK.S.c.1.1.1.0.2 6\r\nid0000\r\n");
+  with.receive("HMSG in 1 $JS.ACK._.account.S.c.1.2.2.0.1.x 12 18\r\nNATS/1.0\r\n\r\nid0001\r\n");
+  with.send(
+      "PUB $JS.ACK.S.c.1.1.1.0.2 4\r\n-NAK\r\nPUB $JS.ACK._.account.S.c.1.2.2.0.1.x 0\r\n\r\n");
+  CHECK(with.states() == "waw");
+  with.log.note_count("in", /*is_empty=*/true, {});
+  CHECK(with.states() == "aaa");
+  with.log.note_count("in", /*is_empty=*/false, {});
+  CHECK(with.states() == "waw");
+}
+
+TEST_CASE(
+    "queues: a message counts as acknowledged exactly if RabbitMQ would not deliver it again") {
+  CHECK(rc::check([] {
+    QueueConversation with("rabbitmq");
+    with.send(amqp_consume(false));
+    std::string expected = "www";
+    std::array<int, 3> tags{};
+    int last_tag = 0;
+    for (int step = 0; step < 40; ++step) {
+      const std::size_t input = *rc::gen::inRange<std::size_t>(0, 3);
+      const int action = *rc::gen::inRange(0, 4);
+      if (expected[input] == 'w') {
+        with.receive(amqp_delivery(tags[input] = ++last_tag, input));
+        expected[input] = 'h';
+      } else if (expected[input] == 'h' && action == 0) {
+        with.send(basic_method(80, amqp_tag(tags[input]) + '\0'));
+        expected[input] = 'a';
+      } else if (expected[input] == 'h') {
+        const bool is_multiple = action == 1;
+        with.send(basic_method(120, amqp_tag(tags[input]) + (is_multiple ? '\3' : '\2')));
+        for (std::size_t other = 0; other < 3; ++other) {
+          const bool is_covered = other == input || (is_multiple && tags[other] < tags[input]);
+          if (is_covered && expected[other] == 'h') expected[other] = 'w';
+        }
+      }
+
+      RC_ASSERT(with.states() == expected);
+      const InputProgress progress = with.log.progress(with.trace);
+      RC_ASSERT(progress.acknowledged <= progress.delivered &&
+                progress.delivered <= progress.queued);
+    }
+  }));
+}
+
+}  // namespace faultline::harness

@@ -1,1 +1,0 @@
-faultline_test(application DEPS application app_servers app_init LIBS rapidcheck)
