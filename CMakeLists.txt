@@ -55,6 +55,7 @@ foreach(folder
     lib/quorum/store
     lib/quorum/auth
     lib/quorum/node
+    lib/health
     broker/catalog
     broker/protocol
     broker/security/sasl
@@ -79,6 +80,7 @@ foreach(folder
     broker/node
     broker/monitor
     broker/health
+    broker/admin
     broker/server/handlers
     broker/server/handlers/groups
     broker/server
@@ -87,7 +89,7 @@ foreach(folder
     zookeeper/tree
     zookeeper/server
     zookeeper/client
-    admin
+    zookeeper/health
     checkers
     checkers/invariants
     checkers/linearizability

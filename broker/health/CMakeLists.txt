@@ -1,1 +1,3 @@
-faultline_component(health broker/health COLD DEPS client replication raft PRIVATE_LIBS fmt::fmt)
+faultline_component(health broker/health COLD
+  DEPS health_problems client replication raft
+  PRIVATE_LIBS fmt::fmt)

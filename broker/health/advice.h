@@ -5,20 +5,12 @@
 // broker.rack.
 #pragma once
 
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "broker/health/observation.h"
+#include "health/problem.h"
 
 namespace faultline::health {
-
-struct Advice {
-  std::string_view id;  // A stable identifier for scripts, such as "one_replica".
-  std::string what;
-  std::string fix;
-  std::vector<std::string> topics;  // All affected topics, including internal topics.
-};
 
 /// Skips a rule for a topic whose settings could not be read. Observation::not_checked reports such
 /// cases.

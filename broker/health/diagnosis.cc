@@ -512,10 +512,6 @@ void check_access(const Observation& seen, Problems& problems) {
 
 }  // namespace
 
-Problem other_history(const std::string& what) {
-  return {"other_history", Severity::critical, what, std::string(raft::history_fix), {}, {}};
-}
-
 std::vector<Problem> diagnose(const Observation& seen) {
   Problems problems;
   check_access(seen, problems);

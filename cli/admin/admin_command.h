@@ -6,7 +6,7 @@
 #include <set>
 #include <string_view>
 
-#include "admin/administration.h"
+#include "broker/admin/administration.h"
 #include "cli/client/client_session.h"
 
 namespace faultline::cli {

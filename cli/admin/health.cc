@@ -6,11 +6,11 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
-#include "admin/ensemble_health.h"
 #include "broker/health/advice.h"
 #include "broker/health/diagnosis.h"
 #include "broker/health/left_out.h"
 #include "reports/json_text.h"
+#include "zookeeper/health/ensemble_health.h"
 
 namespace faultline::cli {
 namespace {
@@ -165,7 +165,7 @@ ExitCode check_cluster_health(const HealthOptions& options, ClientSession& sessi
 
 ExitCode check_ensemble_health(const HealthOptions& options, ClientSession& session, Env& env) {
   const std::vector<Endpoint>& servers = session.cluster().bootstrap;
-  admin::EnsembleHealth seen = admin::check_ensemble(env, servers, session.deadline(env));
+  health::EnsembleHealth seen = health::check_ensemble(env, servers, session.deadline(env));
   if (seen.reached == 0) return health_is_unknown(options, seen.problems.back().what);
   return conclude_health(
       options, {{{"servers", servers.size()}, {"serving", seen.serving}},

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "admin/membership.h"
+#include "broker/admin/membership.h"
 #include "cli/admin/admin_command.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"

@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "admin/membership.h"
+#include "broker/admin/membership.h"
 #include "broker/controller/move_plan.h"
 #include "cli/admin/admin_command.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "admin/membership.h"
+#include "broker/admin/membership.h"
 
 namespace faultline::cli {
 

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "admin/membership.h"
+#include "broker/admin/membership.h"
 #include "broker/protocol/error_code.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/unregister.h"

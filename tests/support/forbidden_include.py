@@ -21,7 +21,7 @@ import tempfile
 
 # What a folder must not see, by the start of the other folder's path. The longest start that fits a
 # folder counts for it, together with what PURE adds.
-ABOVE = ["admin", "app", "checkers", "harness", "reports", "cli", "tests"]
+ABOVE = ["app", "checkers", "harness", "reports", "cli", "tests"]
 SERVICES = ["broker", "zookeeper"]
 MUST_NOT_SEE = {
     "base": ["codec", "runtime", "sim", "quorum", *SERVICES, *ABOVE],
@@ -45,7 +45,8 @@ MUST_NOT_SEE = {
         *ABOVE,
     ],
     "zookeeper/server": ["runtime/asio", "sim", "broker", "zookeeper/client", *ABOVE],
-    "admin": ["runtime/asio", "sim", "zookeeper/server", *ABOVE],
+    "zookeeper/health": ["runtime/asio", "sim", "broker", "zookeeper/server", *ABOVE],
+    "health": ["runtime", "sim", *SERVICES, *ABOVE],
     "checkers": [
         "runtime/asio",
         "sim",

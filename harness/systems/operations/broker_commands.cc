@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "admin/membership.h"
+#include "broker/admin/membership.h"
 #include "broker/client/admin/admin_groups.h"
 #include "broker/client/admin/admin_quotas.h"
 #include "broker/client/admin/admin_transactions.h"

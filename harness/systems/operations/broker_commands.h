@@ -2,7 +2,7 @@
 // them.
 #pragma once
 
-#include "admin/administration.h"
+#include "broker/admin/administration.h"
 #include "harness/systems/operations/site.h"
 #include "harness/systems/operations/spec.h"
 

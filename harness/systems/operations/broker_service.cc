@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "admin/membership.h"
 #include "base/text.h"
+#include "broker/admin/membership.h"
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "broker/health/diagnosis.h"

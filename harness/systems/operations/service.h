@@ -1,5 +1,6 @@
 // Service is what the operator and the clients can do with one kind of cluster: start a server, run
-// a command, write and read. The commands call the same code as the real program (admin/).
+// a command, write and read. The commands call the same code as the real program
+// (broker/admin/, and health/ of each server).
 #pragma once
 
 #include <cstdint>

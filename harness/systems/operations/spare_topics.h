@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "admin/administration.h"
+#include "broker/admin/administration.h"
 #include "harness/systems/operations/site.h"
 
 namespace faultline::harness::operations {

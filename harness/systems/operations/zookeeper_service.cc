@@ -1,7 +1,6 @@
 // The Service of a ZooKeeper ensemble with a cluster key.
 #include <fmt/format.h>
 
-#include "admin/ensemble_health.h"
 #include "base/endian.h"
 #include "base/text.h"
 #include "harness/systems/operations/service.h"
@@ -9,6 +8,7 @@
 #include "harness/systems/operations/zookeeper_settings.h"
 #include "quorum/node/recovery.h"
 #include "zookeeper/client/client.h"
+#include "zookeeper/health/ensemble_health.h"
 #include "zookeeper/protocol/path.h"
 #include "zookeeper/server/directory.h"
 #include "zookeeper/server/run_server.h"
@@ -54,7 +54,7 @@ class ZooKeeperService final : public Service {
   }
 
   Result<> check_health(Env& env, const Site& site) override {
-    const admin::EnsembleHealth seen = admin::check_ensemble(
+    const health::EnsembleHealth seen = health::check_ensemble(
         env, site.client_addresses(), after(env.clock.now(), command_timeout));
     return seen.problems.empty() ? Result<>() : Error(Errc::closed, seen.problems.front().what);
   }

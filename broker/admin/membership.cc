@@ -1,4 +1,4 @@
-#include "admin/membership.h"
+#include "broker/admin/membership.h"
 
 #include <fmt/format.h>
 

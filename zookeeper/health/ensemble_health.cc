@@ -1,4 +1,4 @@
-#include "admin/ensemble_health.h"
+#include "zookeeper/health/ensemble_health.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 
 #include "base/text.h"
 
-namespace faultline::admin {
+namespace faultline::health {
 namespace {
 
 /// Sends `srvr`, and returns at most the first 16 KiB of the response. A normal response has a few
@@ -41,35 +41,34 @@ std::optional<std::string> line_of(const std::string& summary, const std::string
 
 struct ReportedProblem {
   std::string_view id;
-  health::Severity severity;
+  Severity severity;
   std::string_view fix;
 };
 
 // The problems that a Faultline server reports in lines such as "Problem: ID SENTENCE".
 constexpr auto reported_problems = std::to_array<ReportedProblem>({
-    {"server_not_ready", health::Severity::warning, "wait for it, and stop no other server"},
-    {"lagging_voter", health::Severity::warning,
+    {"server_not_ready", Severity::warning, "wait for it, and stop no other server"},
+    {"lagging_voter", Severity::warning,
      "wait for it if it runs, or else start it; stop no other server"},
-    {"stale_address", health::Severity::warning,
+    {"stale_address", Severity::warning,
      "check DNS, the firewall, and the server's line in zoo.cfg"},
-    {"second_process", health::Severity::warning,
-     "stop the process that is a copy or has a wrong myid"},
-    {"unconfirmed_move", health::Severity::warning,
+    {"second_process", Severity::warning, "stop the process that is a copy or has a wrong myid"},
+    {"unconfirmed_move", Severity::warning,
      "if it is a copy, stop it; if the server has moved, change its line in each zoo.cfg, or use "
      "`reconfig`"},
-    {"sole_voter", health::Severity::warning,
+    {"sole_voter", Severity::warning,
      "start the other participants, and give all servers the same `server.N` lines"},
-    {"unresolved_name", health::Severity::warning,
+    {"unresolved_name", Severity::warning,
      "put the name back into DNS; or give the server its new name, in each zoo.cfg or with "
      "`reconfig`"},
-    {"no_quorum_in_settings", health::Severity::warning,
+    {"no_quorum_in_settings", Severity::warning,
      "put the `server.N` lines back into that file; the server needs no restart"},
-    {"unusable_settings", health::Severity::warning,
+    {"unusable_settings", Severity::warning,
      "correct these files, which need valid values and the server's own `server.N` line; the "
      "server needs no restart"},
-    {"full_limit", health::Severity::critical,
+    {"full_limit", Severity::critical,
      "delete znodes or close sessions, add space, or raise the limit"},
-    {"unusable_store", health::Severity::warning,
+    {"unusable_store", Severity::warning,
      "repair these files before you stop that server; it needs no restart"},
 });
 
@@ -99,9 +98,9 @@ std::vector<std::pair<std::string_view, std::string>> reports_in(const std::stri
   return reports;
 }
 
-void add_reported_risks(const std::string& summary, std::vector<health::Advice>& advice) {
+void add_reported_risks(const std::string& summary, std::vector<Advice>& advice) {
   for (const auto& [id, what] : reports_in(summary, "Risk: ")) {
-    health::Advice risk{"server_risk", what, "read the server's log", {}};
+    Advice risk{"server_risk", what, "read the server's log", {}};
     for (const auto& [known, fix] : reported_risks) {
       if (known == id) risk = {known, what, std::string(fix), {}};
     }
@@ -109,20 +108,20 @@ void add_reported_risks(const std::string& summary, std::vector<health::Advice>&
   }
 }
 
-void add_reported_problems(const std::string& summary, std::vector<health::Problem>& problems) {
+void add_reported_problems(const std::string& summary, std::vector<Problem>& problems) {
   for (const auto& [id, what] : reports_in(summary, "Problem: ")) {
     const auto known = std::ranges::find(reported_problems, id, &ReportedProblem::id);
     const ReportedProblem kind =
         known != reported_problems.end()
             ? *known
-            : ReportedProblem{"server_problem", health::Severity::warning, "read the server's log"};
-    if (std::ranges::count(problems, what, &health::Problem::what) == 0)
+            : ReportedProblem{"server_problem", Severity::warning, "read the server's log"};
+    if (std::ranges::count(problems, what, &Problem::what) == 0)
       problems.push_back({kind.id, kind.severity, what, std::string(kind.fix), {}, {}});
   }
 }
 
-health::Problem server_problem(std::string_view id, std::string what, std::string fix) {
-  return {id, health::Severity::warning, std::move(what), std::move(fix), {}, {}};
+Problem server_problem(std::string_view id, std::string what, std::string fix) {
+  return {id, Severity::warning, std::move(what), std::move(fix), {}, {}};
 }
 
 }  // namespace
@@ -137,7 +136,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
   EnsembleHealth seen;
   std::vector<std::string> leaders;
   std::map<std::string, std::string> server_of_history;
-  std::vector<health::Problem> reported;
+  std::vector<Problem> reported;
   std::optional<std::string> voters;  // Apache ZooKeeper does not report their number.
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const std::string address = to_string(servers[i]);
@@ -156,7 +155,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
       server_of_history.try_emplace(*id, address);
     if (mode) ++seen.serving;
     if (mode == "leader" || mode == "standalone") leaders.push_back(address);
-    if (conflict) seen.problems.push_back(health::other_history(*conflict));
+    if (conflict) seen.problems.push_back(other_history(*conflict));
     if (const auto count = line_of(*summaries[i], "Voters: ");
         count && (!voters || mode == "leader"))
       voters = count;
@@ -170,7 +169,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
   if (server_of_history.size() > 1) {
     seen.problems.push_back(
         {"several_ensembles",
-         health::Severity::critical,
+         Severity::critical,
          fmt::format("{} and {} belong to different ensembles", server_of_history.begin()->second,
                      server_of_history.rbegin()->second),
          "give the clients the addresses of one ensemble only",
@@ -178,7 +177,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
          {}});
   } else if (leaders.size() > 1) {
     seen.problems.push_back({"several_leaders",
-                             health::Severity::critical,
+                             Severity::critical,
                              fmt::format("{} all lead", fmt::join(leaders, ", ")),
                              "try again; if this persists, these servers are not one ensemble",
                              {},
@@ -188,7 +187,7 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
   if (seen.serving == 0) {
     seen.problems.push_back(
         {"no_server_serves",
-         health::Severity::critical,
+         Severity::critical,
          "none of these servers serves clients",
          "start a majority of the servers; if it is lost for good, see `faultline recover --help`",
          {},
@@ -205,11 +204,11 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
         "add a third server, or wait until it votes"));
   }
 
-  for (const health::Severity severity : {health::Severity::critical, health::Severity::warning}) {
+  for (const Severity severity : {Severity::critical, Severity::warning}) {
     std::ranges::copy_if(reported, std::back_inserter(seen.problems),
-                         [&](const health::Problem& each) { return each.severity == severity; });
+                         [&](const Problem& each) { return each.severity == severity; });
   }
   return seen;
 }
 
-}  // namespace faultline::admin
+}  // namespace faultline::health

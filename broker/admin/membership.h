@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "admin/administration.h"
+#include "broker/admin/administration.h"
 #include "broker/controller/move_plan.h"
 
 namespace faultline::admin {

@@ -1,0 +1,1 @@
+faultline_component(health_problems health DEPS raft base)
