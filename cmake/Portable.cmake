@@ -2,7 +2,7 @@
 # glibc 2.34. It is a second link of the objects of `faultline`, with Debian 12's static libraries:
 # docs/internals/decisions/0040-portable-program.md.
 function(faultline_portable)
-  set(here ${PROJECT_SOURCE_DIR}/cmake/portable)
+  set(here ${PROJECT_SOURCE_DIR}/packaging/portable)
   set(output ${CMAKE_BINARY_DIR}/portable)
 
   if(CMAKE_CROSSCOMPILING)

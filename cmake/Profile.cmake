@@ -1,6 +1,6 @@
 # What the program spends its time in, for the compiler: docs/internals/decisions/0013-profile.md.
 #
-# cmake/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that
+# tools/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that
 # function is changed; for the rest the compiler guesses, as it does without a profile. A local
 # function is known by the name of the file that was compiled, without its folder, which is another
 # one in every clone; with FAULTLINE_UNITY=OFF these files have other names, and the profile speaks
@@ -11,7 +11,7 @@ if(FAULTLINE_PROFILE STREQUAL "record")
   set(FAULTLINE_PROFILE_OPTIONS -fprofile-generate ${names})
   add_link_options(-fprofile-generate)
 elseif(FAULTLINE_PROFILE STREQUAL "use")
-  set(archive ${PROJECT_SOURCE_DIR}/cmake/profile.tar.xz)
+  set(archive ${PROJECT_SOURCE_DIR}/tools/profile.tar.xz)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${archive})
   file(SHA256 ${archive} hash)
   string(SUBSTRING ${hash} 0 8 hash)

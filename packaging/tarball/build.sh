@@ -43,7 +43,7 @@ stage_licences() {
     >"$stage/licenses/NOTICE"
   for folder in "${packages[@]/#/$sysroot/usr/share/doc/}" /usr/share/doc/libjs-dygraphs; do
     source=$(source_of "$folder")
-    [[ $source != nats.c=* ]] || source=nats.c=3.10.1  # See cmake/portable/nats.sh.
+    [[ $source != nats.c=* ]] || source=nats.c=3.10.1  # See packaging/portable/nats.sh.
     cp "$folder/copyright" "$stage/licenses/${source%=*}"
     printf '  %-16s %s\n' "${source%=*}" "${source#*=}"
   done | sort -u >>"$stage/licenses/NOTICE"
@@ -63,7 +63,7 @@ pack_lgpl_sources() {
   if ! grep -qsxF "${sources[*]}" "$folder/VERSIONS"; then
     rm -rf "$folder"
     mkdir "$folder"
-    (cd "$folder" && "$ROOT/cmake/portable/debian_source.sh" "${sources[@]}")
+    (cd "$folder" && "$ROOT/packaging/portable/debian_source.sh" "${sources[@]}")
     printf '%s\n' "${sources[*]}" >"$folder/VERSIONS"
   fi
   pack "faultline-$version-lgpl-sources-$arch" -C "$folder" .

@@ -1,4 +1,4 @@
-"""Tests what cmake/packages.sh, the set-up of ./dev, does on systems other than this machine's."""
+"""Tests what tools/packages.sh, the set-up of ./dev, does on systems other than this machine's."""
 
 import pathlib
 import shutil
@@ -23,7 +23,7 @@ class Setup(unittest.TestCase):
             (folder / name).chmod(0o755)
 
         script = f"""set -euo pipefail; say() {{ echo "$*" >&2; }}
-            . "$ROOT/cmake/packages.sh"; SYSTEM={system}; {command}"""
+            . "$ROOT/tools/packages.sh"; SYSTEM={system}; {command}"""
         return subprocess.run(
             [BASH, "-c", script], env={"PATH": folder, "ROOT": ROOT}, capture_output=True, text=True
         )

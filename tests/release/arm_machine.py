@@ -54,7 +54,7 @@ def append(image, folder):
 
 
 def prepare():
-    subprocess.run([ROOT / "cmake/sysroot.sh", GUEST, KERNEL, *PACKAGES.split()], check=True)
+    subprocess.run([ROOT / "tools/sysroot.sh", GUEST, KERNEL, *PACKAGES.split()], check=True)
     # Otherwise each start of Python would compile its modules in the emulator.
     modules = GUEST.glob("usr/lib/python3*")
     subprocess.run([sys.executable, "-m", "compileall", "-q", *modules], check=True)

@@ -83,7 +83,7 @@ class Files(unittest.TestCase):
             self.assertLessEqual({"malloc", "calloc", "realloc", "free"}, defined)
 
     def test_each_library_of_the_build_has_its_licence(self):
-        script = 'ROOT=$0; . "$ROOT/cmake/packages.sh"; local_names $(library_packages program)'
+        script = 'ROOT=$0; . "$ROOT/tools/packages.sh"; local_names $(library_packages program)'
         libraries = run("bash", "-c", script, ROOT).split()
         sources = run("dpkg-query", "--show", "--showformat=${source:Package} ", *libraries).split()
         for top in unpacked.values():

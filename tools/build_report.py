@@ -1,7 +1,7 @@
 """Says what the builds have cost, component by component, and how much of the compiler's profile
 still fits the program.
 
-It reads the notes that cmake/timed leaves beside each object file. An object that came from ccache
+It reads the notes that tools/timed leaves beside each object file. An object that came from ccache
 has cost almost nothing, so only a build with an empty cache gives measurements that can be
 compared.
 """

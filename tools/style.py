@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks the rules of docs/internals/style.md that need no compiler. `./dev lint` runs it.
 
-usage: cmake/style.py [PATH...]     prints the findings below these paths (default: all), and exits
+usage: tools/style.py [PATH...]     prints the findings below these paths (default: all), and exits
                                     with 1 if there are any
 
 Each check is a function from the tree, a dictionary of path and text, to findings. Before the
@@ -104,7 +104,7 @@ RETIRED_WORDS = {
 }
 # Files that name old words on purpose, and which words.
 LEGITIMATE_USES = {
-    "cmake/style.py": ".*",
+    "tools/style.py": ".*",
     "docs/internals/style.md": ".*",
     # The name of a random stream. Another name would change the run of every seed.
     "harness/systems/kafka/spec/sampling.cc": "controllers apart",
