@@ -1,5 +1,7 @@
 #include "sim/disk/disk_image.h"
 
+#include <algorithm>
+
 #include "sim/disk/disk.h"
 
 namespace faultline::sim {
@@ -37,7 +39,17 @@ DiskImage SimDisk::image() const {
 std::optional<Slice> SimDisk::peek(std::string_view path) const {
   const Result<std::shared_ptr<Inode>> found = names_->find(path);
   if (!found || (*found)->is_directory) return std::nullopt;
-  return (*found)->cache.read(0, (*found)->cache.size());
+  const PageCache& cache = (*found)->cache;
+  Slice content = cache.read(0, cache.size());
+  if (!cache.is_unreadable(0, content.size())) return content;
+
+  // No node can get the bytes of an unreadable page, so they are shown as zeros.
+  std::string readable(as_text(content));
+  for (std::size_t at = 0; at < readable.size(); at += page_bytes) {
+    const std::size_t count = std::min(page_bytes, readable.size() - at);
+    if (cache.is_unreadable(at, count)) readable.replace(at, count, count, '\0');
+  }
+  return Slice::copy_of(readable);
 }
 
 std::vector<DirectoryEntry> SimDisk::peek_directory(std::string_view path) const {

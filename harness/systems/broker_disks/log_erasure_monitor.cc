@@ -45,6 +45,17 @@ IntactBatches intact_batches(const Slice& file) {
   }
 }
 
+/// The checksum of a batch does not cover its offset. So the offset of a file's first batch is
+/// intact only if the file's name or the next batch confirms it.
+bool has_damaged_offset(std::string_view path, const std::vector<BatchHeader>& batches) {
+  const std::optional<SegmentName> segment = SegmentName::parse(name_in(path));
+  if (!segment || batches.size() != 1) return false;
+  const std::int64_t offset = batches.front().base_offset;
+  const bool is_compacted = segment->next_offset != 0;
+  return is_compacted ? offset < segment->base_offset || offset >= segment->next_offset
+                      : offset != segment->base_offset;
+}
+
 template <class Event>
 std::optional<Event> read(const sim::TraceEvent& traced) {
   return read_event<Event>(traced.point, traced.fields);
@@ -146,7 +157,7 @@ std::optional<std::int64_t> LogErasureMonitor::first_unexplained(sim::NodeId nod
   const std::optional<Slice> file = run_.world.peek(node, path);
   if (!file) return std::nullopt;
   std::vector<BatchHeader> batches = intact_batches(*file).headers;
-  if (batches.empty()) return std::nullopt;
+  if (batches.empty() || has_damaged_offset(path, batches)) return std::nullopt;
 
   const std::string_view folder = parent_path(path);
   const std::int64_t log_start = log_start_of(node, folder);

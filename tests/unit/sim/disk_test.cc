@@ -330,6 +330,7 @@ TEST_CASE(
       [&] { lives.world.crash(lives.id); },
       [&](Env& env) {
         seen.push_back(content(env.disk, "a"));
+        CHECK(as_text(*lives.world.peek(lives.id, "a")) == std::string(4, '\0'));
         auto file = env.disk.open("a", OpenMode::write, no_deadline).value();
         REQUIRE(write(*file, 0, std::string(4096, 'n')).has_value());
         seen.push_back(content(env.disk, "a").substr(0, 3));
