@@ -18,6 +18,7 @@
 #include "cli/cluster/ensemble_view.h"
 #include "cli/node/format.h"
 #include "cli/node/key_file.h"
+#include "sim/process/command.h"
 #include "sim/process/network/loopback.h"
 #include "zookeeper/server/config.h"
 
@@ -399,7 +400,7 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   TRY(give_key_if_new(path + "/data"));
   std::vector<std::string> command =
       TRY(node.is_zookeeper ? prepare_zookeeper(node) : prepare_broker(node));
-  command.insert(command.begin(), TRY(own_program()));
+  command.insert(command.begin(), sim::process::own_executable());
 
   keep_room_in_log(log_of(node.id));
   std::error_code no_log_yet;
@@ -618,9 +619,9 @@ Result<> LocalCluster::update_proxy() {
   state_.revision = std::max(state_.revision, applied_revision(directory_)) + 1;
   TRY(save());
   if (state_of(state_.proxy) == ProcessState::gone) {
-    state_.proxy = TRY(start_process(
-        {TRY(own_program()), "cluster", "proxy", "--dir", std::filesystem::absolute(directory_)},
-        log));
+    state_.proxy = TRY(start_process({sim::process::own_executable(), "cluster", "proxy", "--dir",
+                                      std::filesystem::absolute(directory_)},
+                                     log));
     TRY(save());
   }
 

@@ -22,7 +22,8 @@ struct Process {
 
 enum class ProcessState : std::uint8_t { gone, running, paused };
 
-/// Starts a program without a terminal; what it prints is appended to `log`. Errors: io_error.
+/// Starts a program without a terminal; what it prints is appended to `log`.
+/// Errors: io_error; not_found; resource_exhausted.
 Result<Process> start_process(const std::vector<std::string>& command, const std::string& log);
 
 /// Returns `gone` if the process has ended, even if its parent has not noticed yet or another
@@ -31,8 +32,5 @@ ProcessState state_of(const Process& process);
 
 /// Errors: not_found if the process is gone; io_error.
 Result<> send_signal(const Process& process, int signal);
-
-/// Returns the path of the running program. Errors: io_error.
-Result<std::string> own_program();
 
 }  // namespace faultline::cli

@@ -1,11 +1,10 @@
 #include "harness/real/server_process.h"
 
-#include <sys/prctl.h>
 #include <sys/wait.h>
 
 #include <csignal>
-#include <cstdio>
 
+#include "sim/process/child.h"
 #include "sim/process/command.h"
 
 namespace faultline::harness {
@@ -14,28 +13,16 @@ Result<std::unique_ptr<ServerProcess>> ServerProcess::start(const RealSite& site
                                                             const std::string& directory,
                                                             std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), sim::process::own_executable());
-  std::vector<char*> words;
-  for (std::string& argument : arguments) words.push_back(argument.data());
-  words.push_back(nullptr);
-
   sim::process::Pipe output = sim::process::Pipe::open();
-  const pid_t parent = ::getpid();
-  const pid_t child = output.reading ? ::fork() : -1;
-  if (child < 0) return Error(Errc::resource_exhausted, "no process could be started");
-  if (child > 0)
-    return std::unique_ptr<ServerProcess>(new ServerProcess(child, std::move(output.reading)));
+  if (!output.reading) return Error(Errc::resource_exhausted, "no pipe could be opened");
 
-  ::setpgid(0, site.process_group);
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != parent) ::_exit(1);
-
-  ::dup2(site.lifeline, STDIN_FILENO);  // A server reads no input.
-  ::dup2(output.writing.number(), STDOUT_FILENO);
-  ::dup2(output.writing.number(), STDERR_FILENO);
-  ::close_range(3, ~0u, 0);
-  if (::chdir(directory.c_str()) == 0) ::execv(words[0], words.data());
-  std::perror(words[0]);
-  ::_exit(1);
+  // A server reads no input, so it holds the lifeline as its stdin.
+  const pid_t child = TRY(sim::process::start_command({std::move(arguments), {}, directory},
+                                                      {.output = output.writing.number(),
+                                                       .input = site.lifeline,
+                                                       .group = site.process_group,
+                                                       .orphan_signal = SIGKILL}));
+  return std::unique_ptr<ServerProcess>(new ServerProcess(child, std::move(output.reading)));
 }
 
 ServerProcess::~ServerProcess() {

@@ -5,29 +5,13 @@
 #include <sys/wait.h>
 
 #include <cerrno>
-#include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
-#include "sim/process/descriptor.h"
+#include "sim/process/child.h"
 
 namespace faultline::harness {
-namespace {
-
-[[noreturn]] void run_janitor(int lifeline, const std::string& folder) {
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) std::signal(signal, SIG_IGN);
-  ::dup2(lifeline, STDIN_FILENO);
-  ::close_range(1, ~0u, 0);
-
-  char byte = 0;
-  TEMP_FAILURE_RETRY(::read(STDIN_FILENO, &byte, 1));
-  std::error_code ignored;
-  std::filesystem::remove_all(folder, ignored);
-  ::_exit(0);
-}
-
-}  // namespace
 
 Result<std::unique_ptr<SiteOwner>> SiteOwner::open() {
   const char* const stated = std::getenv("TMPDIR");
@@ -39,20 +23,18 @@ Result<std::unique_ptr<SiteOwner>> SiteOwner::open() {
     return Error(Errc::io_error, "cannot make a folder for the servers in " + parent + ": " +
                                      std::strerror(errno) + "; set TMPDIR to another place");
 
-  const sim::process::Pipe lifeline = sim::process::Pipe::open();
-  const pid_t janitor = lifeline.reading ? ::fork() : -1;
-  if (janitor == 0) run_janitor(lifeline.reading.number(), folder);
-  if (janitor < 0) {
-    std::filesystem::remove(folder, ignored);
-    return Error(Errc::resource_exhausted, "no process could be started");
+  const auto remove_folder = [&] { std::filesystem::remove_all(folder, ignored); };
+  const Result<sim::process::Watcher> janitor = sim::process::Watcher::start(remove_folder);
+  if (!janitor) {
+    remove_folder();
+    return janitor.error();
   }
 
-  // In a group of their own, the servers do not get the terminal's signals. If their worker is
+  // In the janitor's group, the servers do not get the terminal's signals. If their worker is
   // killed, they become children of this process, which can then wait for them.
-  ::setpgid(janitor, janitor);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  return std::unique_ptr<SiteOwner>(
-      new SiteOwner({folder, ::fcntl(lifeline.writing.number(), F_DUPFD_CLOEXEC, 3), janitor}));
+  const int lifeline = ::fcntl(janitor->lifeline.number(), F_DUPFD_CLOEXEC, 3);
+  return std::unique_ptr<SiteOwner>(new SiteOwner({folder, lifeline, janitor->id}));
 }
 
 SiteOwner::~SiteOwner() {

@@ -39,23 +39,28 @@ Exit wait_for_exit(pid_t child) {
 
 void execute(const Command& command, int output, int errors, void (*last_step)(), int input) {
   ::setsid();  // Ctrl-C should reach only Faultline.
+  const rlimit no_core{0, 0};
+  ::setrlimit(RLIMIT_CORE, &no_core);
+
+  // The program writes to a terminal, so that its output is not buffered. The output should still
+  // be plain text.
+  ::setenv("TERM", "dumb", 1);
+  ::setenv("NO_COLOR", "1", 1);
+  ::_exit(replace_process(command, input, output, errors, last_step));
+}
+
+int replace_process(const Command& command, int input, int output, int errors,
+                    void (*last_step)()) {
   for (int signal = 1; signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
-
-  const rlimit no_core{0, 0};
-  ::setrlimit(RLIMIT_CORE, &no_core);
 
   ::dup2(output, STDOUT_FILENO);
   ::dup2(errors, STDERR_FILENO);
   ::dup2(input >= 0 ? input : ::open("/dev/null", O_RDONLY), STDIN_FILENO);
   ::close_range(3, ~0u, 0);
 
-  // The program writes to a terminal, so that its output is not buffered. The output should still
-  // be plain text.
-  ::setenv("TERM", "dumb", 1);
-  ::setenv("NO_COLOR", "1", 1);
   for (const std::string& variable : command.environment) {
     if (variable.find('=') == std::string::npos) {
       ::unsetenv(variable.c_str());
@@ -63,7 +68,7 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
       ::putenv(const_cast<char*>(variable.c_str()));
     }
   }
-  if (!command.directory.empty() && ::chdir(command.directory.c_str()) != 0) ::_exit(errno);
+  if (!command.directory.empty() && ::chdir(command.directory.c_str()) != 0) return errno;
 
   std::vector<char*> arguments;
   arguments.reserve(command.arguments.size() + 1);
@@ -75,7 +80,7 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
   ::execvp(arguments[0], arguments.data());
   // execvp() also reports EACCES if it merely could not search one of the directories in PATH.
   const int error = errno;
-  ::_exit(error == EACCES && !may_exist(command.arguments.front()) ? ENOENT : error);
+  return error == EACCES && !may_exist(command.arguments.front()) ? ENOENT : error;
 }
 
 void normalize_environment() {

@@ -15,6 +15,10 @@ namespace faultline::sim::process {
 [[noreturn]] void execute(const Command& command, int output, int errors, void (*last_step)(),
                           int input = -1);
 
+/// Like execute(), but keeps the session, the limit of core dumps and the terminal's variables.
+/// Returns: the value of errno, and only if the command cannot be started.
+int replace_process(const Command& command, int input, int output, int errors, void (*last_step)());
+
 /// Blocks until the child has ended, and reaps it.
 Exit wait_for_exit(pid_t child);
 

@@ -8,7 +8,7 @@
 
 #include <functional>
 
-#include "sim/process/descriptor.h"
+#include "sim/process/child.h"
 
 namespace faultline::sim::process {
 
@@ -22,15 +22,14 @@ class GroupWatcher {
   GroupWatcher(const GroupWatcher&) = delete;
   GroupWatcher& operator=(const GroupWatcher&) = delete;
 
-  bool has_started() const { return watcher_ > 0; }
+  bool has_started() const { return watcher_.id > 0; }
   /// Returns -1 if it could not be forked.
   pid_t leader() const { return leader_; }
   void signal_all(int signal) const;
 
  private:
   pid_t leader_ = -1;
-  pid_t watcher_ = -1;
-  Descriptor lifeline_;  // The watcher waits for the end of this pipe.
+  Watcher watcher_;
 };
 
 }  // namespace faultline::sim::process

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -17,6 +16,7 @@
 #include "harness/programs/passed_environment.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "reports/json_text.h"
+#include "sim/process/child.h"
 
 namespace faultline::cli {
 namespace {
@@ -143,17 +143,14 @@ ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& n
 /// of its own. With --json, `output` gets what it prints.
 ExitCode in_child_process(const std::function<ExitCode()>& run, std::string* output) {
   const int captured = output != nullptr ? ::memfd_create("result", MFD_CLOEXEC) : -1;
-  static_cast<void>(std::fflush(nullptr));
-  const pid_t child = ::fork();
-  if (child < 0) return ExitCode::internal;
-  if (child == 0) {
-    ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  const auto run_captured = [&] {
     if (captured >= 0) ::dup2(captured, STDOUT_FILENO);
-    const ExitCode code = run();
-    static_cast<void>(std::fflush(nullptr));
-    ::_exit(static_cast<int>(code));
-  }
+    return static_cast<int>(run());
+  };
+  const Result<pid_t> started = sim::process::start_child(run_captured, SIGTERM);
+  if (!started) return ExitCode::internal;
 
+  const pid_t child = *started;
   const Interruption interruption;
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) ::kill(child, SIGINT);

@@ -13,13 +13,13 @@
 #include "app/project/compose_draft.h"
 #include "app/project/compose_search.h"
 #include "app/project/repository.h"
-#include "base/shell_quote.h"
 #include "base/text.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
+#include "sim/process/filter_command.h"
 
 namespace faultline::cli {
 namespace {
@@ -27,16 +27,11 @@ namespace {
 using Lack = harness::WatchResult::Lack;
 
 std::optional<int> installed_major(const harness::Program& server) {
-  const std::string command =
-      fmt::format("export {}; exec 2>/dev/null; {}",
-                  shell_quote(*harness::path_with(server.package)), server.package.version);
-  // NOLINTNEXTLINE(cert-env33-c): the command is that of a built-in server file.
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> output(::popen(command.c_str(), "r"),
-                                                               ::pclose);
-  std::string text(256, '\0');
-  text.resize(output != nullptr ? std::fread(text.data(), 1, text.size(), output.get()) : 0);
+  const Result<sim::process::Filtered> version = sim::process::run_filter(
+      {{"/bin/sh", "-c", server.package.version}, {*harness::path_with(server.package)}}, "", 1min);
   int major = 0;
-  return RE2::PartialMatch(text, R"((\d+)\.\d)", &major) ? std::optional(major) : std::nullopt;
+  const bool is_known = version && RE2::PartialMatch(version->output, R"((\d+)\.\d)", &major);
+  return is_known ? std::optional(major) : std::nullopt;
 }
 
 Result<> add_compose_files(const InitOptions& options, harness::Draft& draft) {
