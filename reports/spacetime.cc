@@ -81,9 +81,9 @@ std::vector<Box> boxes_of(const LogHistory& history, const Finding& finding, con
 
 // Writes the boxes as DOT with fixed coordinates. Graphviz's neato does not move a node whose "pos"
 // ends with '!'.
-class Diagram {
+class TextDiagram {
  public:
-  explicit Diagram(std::vector<Box> boxes) : grid_(lay_out(std::move(boxes))) {}
+  explicit TextDiagram(std::vector<Box> boxes) : grid_(lay_out(std::move(boxes))) {}
 
   std::string run(std::string_view title, std::size_t left_out) {
     text_ =
@@ -153,7 +153,7 @@ class Diagram {
 std::string spacetime_dot(const LogHistory& history, const Finding& finding,
                           std::span<const RunEvent> events, const SceneLimits& limits) {
   const Scene scene = scene_of(history, finding, events, limits);
-  return Diagram(boxes_of(history, finding, scene))
+  return TextDiagram(boxes_of(history, finding, scene))
       .run(finding.anomaly + ": " + finding_text(finding, &history),
            scene.faults_left_out + scene.events_left_out);
 }

@@ -12,7 +12,6 @@ namespace {
 
 using checkers::Guarantee;
 using checkers::OutputRecord;
-using Kind = Mismatch::Kind;
 using OutputNames = std::set<std::pair<std::string_view, std::string_view>>;
 
 OutputNames names_in(const std::vector<OutputRecord>& records) {
@@ -141,7 +140,7 @@ class Excuser {
 
   // A request that has failed may leave a row in any state, but must not be processed twice.
   std::optional<Excuse> by_own_input(Mismatch& one) {
-    if (one.kind == Kind::duplicated) return std::nullopt;
+    if (one.kind == Mismatch::Kind::duplicated) return std::nullopt;
     for (const std::size_t input : one.record().inputs) {
       if (failed_.inputs.contains(input)) return failed_.inputs.at(input);
     }
@@ -151,7 +150,8 @@ class Excuser {
   // Records and dead letters without an id are matched by their number. A number cannot tell which
   // last value has changed.
   std::optional<Excuse> by_count(Mismatch& one) {
-    if (one.kind != Kind::absent || guarantee_ == Guarantee::last_value || failed_.count() == 0)
+    if (one.kind != Mismatch::Kind::absent || guarantee_ == Guarantee::last_value ||
+        failed_.count() == 0)
       return std::nullopt;
     const OutputRecord& record = *one.expected;
     Excuse excuse = failed_.dead_letters > 0 ? Excuse::dead_letter : Excuse::failed_request;
@@ -192,7 +192,7 @@ class Excuser {
   // A time that only a fault sets can be harmless, as `updated_at` is after a repeated upsert, or
   // wrong, as `cancelled_at` would be. No run shows which.
   std::optional<Excuse> by_unset_time(Mismatch& one) {
-    if (one.kind != Kind::changed) return std::nullopt;
+    if (one.kind != Mismatch::Kind::changed) return std::nullopt;
     std::map<std::string, std::string> usual = members_of(*one.expected);
     std::map<std::string, std::string> now = members_of(*one.written);
     const auto is_set_now = [&](const std::string& member) {
@@ -209,13 +209,13 @@ class Excuser {
     const bool may_lack_input =
         guarantee_ == Guarantee::last_value
             ? one.record().inputs.empty() || failed_.dead_letters_without_id > 0
-            : one.kind == Kind::changed;
+            : one.kind == Mismatch::Kind::changed;
     return failed_.count() > 0 && may_lack_input ? std::optional(Excuse::failed_input)
                                                  : std::nullopt;
   }
 
   std::optional<Excuse> by_aborted_input(Mismatch& one) {
-    const bool is_loss = one.kind == Kind::absent && !expectation_.depends_on_positions;
+    const bool is_loss = one.kind == Mismatch::Kind::absent && !expectation_.depends_on_positions;
     return expectation_.output_from_aborted.empty() || is_loss
                ? std::nullopt
                : std::optional(Excuse::aborted_input);
@@ -237,7 +237,7 @@ FailedInputs failed_inputs_of(std::span<const TracedApp> applications, std::size
   return collect_failed(applications, index, DeadLetters::all);
 }
 
-std::vector<const Mismatch*> Difference::failures(Kind kind) const {
+std::vector<const Mismatch*> Difference::failures(Mismatch::Kind kind) const {
   std::vector<const Mismatch*> found;
   for (const Mismatch& one : mismatches) {
     if (one.kind == kind && !one.excuse) found.push_back(&one);
@@ -255,7 +255,7 @@ std::size_t Difference::count(Excuse excuse) const {
 
 std::size_t Difference::duplicates() const {
   return static_cast<std::size_t>(std::ranges::count_if(mismatches, [](const Mismatch& one) {
-    return one.kind == Kind::duplicated &&
+    return one.kind == Mismatch::Kind::duplicated &&
            one.excuse.value_or(Excuse::at_least_once) == Excuse::at_least_once;
   }));
 }

@@ -11,7 +11,6 @@ namespace {
 
 using checkers::Guarantee;
 using checkers::OutputRecord;
-using Kind = Mismatch::Kind;
 
 // An input with more unexpected records than this is matched with one of the first.
 constexpr std::size_t candidates_max = 16;
@@ -125,7 +124,7 @@ std::set<const OutputRecord*> find_replacements(std::vector<Mismatch>& absent,
       std::set<std::string> members = changed_members(*one.expected, *other);
       const bool is_closer = one.written == nullptr || members.size() < one.members.size();
       if (is_closer && !replacements.contains(other) && may_replace(one, *other, members))
-        one = {Kind::changed, one.expected, other, std::move(members)};
+        one = {Mismatch::Kind::changed, one.expected, other, std::move(members)};
     }
     if (one.written != nullptr) replacements.insert(one.written);
   }
@@ -183,7 +182,7 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
 
   std::vector<Mismatch> all;
   for (const std::size_t index : records.lost)
-    all.push_back({Kind::absent, required_records[index]});
+    all.push_back({Mismatch::Kind::absent, required_records[index]});
   const std::set<const OutputRecord*> replacements =
       find_replacements(all, trace, records.unexpected);
 
@@ -207,14 +206,15 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
   for (const std::size_t index : records.wrong_last) {
     const OutputRecord& written = trace.output[index];
     const OutputRecord& expected = *last_of_key.at({written.topic, written.key});
-    all.push_back({Kind::changed, expected, &written, changed_members(expected, written)});
+    all.push_back(
+        {Mismatch::Kind::changed, expected, &written, changed_members(expected, written)});
   }
 
-  for (const auto& [kind, indices] : {std::pair(Kind::duplicated, &records.duplicated),
-                                      {Kind::unexpected, &records.unexpected},
-                                      {Kind::reordered, &records.reordered}}) {
+  for (const auto& [kind, indices] : {std::pair(Mismatch::Kind::duplicated, &records.duplicated),
+                                      {Mismatch::Kind::unexpected, &records.unexpected},
+                                      {Mismatch::Kind::reordered, &records.reordered}}) {
     for (const std::size_t index : *indices) {
-      if (kind != Kind::unexpected || !replacements.contains(&trace.output[index]))
+      if (kind != Mismatch::Kind::unexpected || !replacements.contains(&trace.output[index]))
         all.push_back({kind, {}, &trace.output[index]});
     }
   }

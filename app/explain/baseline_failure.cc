@@ -14,8 +14,6 @@
 namespace faultline::harness {
 namespace {
 
-using Reason = BaselineFailure::Kind;
-
 std::string last_words_of(const ProgramStart& start) {
   const std::string refused =
       start.refused_calls.empty() ? "" : " " + refused_calls_text(start.refused_calls) + ".";
@@ -175,7 +173,7 @@ BaselineCheck check_traceable(const Program& program, const AppTrace& seen) {
 
   const auto has_id = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
   if (seen.output.empty() || std::ranges::any_of(seen.output, has_id)) return {};
-  return BaselineFailure(Reason::cannot_test,
+  return BaselineFailure(BaselineFailure::Kind::cannot_test,
                          "no record of the output has the id of its request, as " +
                              quoted_bytes(seen.output.front().id) +
                              " shows. Put {{id}}, {{uuid}} or {{number}} into a part of "
@@ -204,13 +202,13 @@ BaselineCheck check_confirmations(const AppTrace& seen) {
   const auto has_usual_form = [&](const std::string& id) { return forms.contains(form_of(id)); };
   if (const auto lost = std::ranges::find_if(missing, has_usual_form); lost != missing.end())
     return BaselineFailure(
-        Reason::loses_records,
+        BaselineFailure::Kind::loses_records,
         fmt::format(
             "without any fault, {} of {} confirmed records never reached the output, such as {}.{}",
             std::ranges::count_if(missing, has_usual_form), seen.confirmed.size(),
             quoted_bytes(*lost), last_words_of(seen.starts.back())));
   return BaselineFailure(
-      Reason::cannot_test,
+      BaselineFailure::Kind::cannot_test,
       fmt::format("in the fault-free baseline, the program confirms {}, and no record has that id: "
                   "the first one has {}. Let the group of --confirms and --id find the same text",
                   quoted_bytes(missing.front()), quoted_bytes(seen.output.front().id)));
@@ -238,7 +236,7 @@ BaselineCheck check_same_inputs(const Program& program, const AppTrace& first,
                                   std::back_inserter(lost));
     if (lost.empty()) continue;
     return BaselineFailure(
-        Reason::loses_records,
+        BaselineFailure::Kind::loses_records,
         fmt::format(
             "without any fault, the program loses records. One fault-free run has output for "
             "{} that another has none for, such as {}. The two runs differ only in timing.{}",
@@ -259,7 +257,7 @@ BaselineCheck check_same_output(const Program& program, const AppTrace& first,
   if (!difference.breaks(strictest)) return {};
   for (const AppTrace* seen : {&first, &second}) {
     if (const std::string crashes = crashes_in(*seen); !crashes.empty())
-      return BaselineFailure(Reason::crashed, crashes);
+      return BaselineFailure(BaselineFailure::Kind::crashed, crashes);
   }
 
   TRY(check_same_inputs(program, first, second));
@@ -274,13 +272,14 @@ BaselineCheck check_same_output(const Program& program, const AppTrace& first,
     const checkers::OutputRecord& copy = with->output[copies.duplicated.front()];
     if (copy.inputs.empty() || program.guarantee != strictest) continue;
     return BaselineFailure(
-        Reason::duplicates_records,
+        BaselineFailure::Kind::duplicates_records,
         fmt::format("without any fault, the program duplicates records. One fault-free run has {} "
                     "more often than another. The two runs differ only in timing",
                     quoted_bytes(copy.id)));
   }
 
-  BaselineFailure failure(Reason::cannot_test, "two fault-free runs give different output: ");
+  BaselineFailure failure(BaselineFailure::Kind::cannot_test,
+                          "two fault-free runs give different output: ");
   failure.advice = advice_on_difference(program);
   if (!difference.wrong_last.empty()) {
     const checkers::OutputRecord& last = second.output[difference.wrong_last.front()];
@@ -314,7 +313,7 @@ BaselineCheck check_same_output(const Program& program, const AppTrace& first,
 BaselineFailure with_variations(BaselineFailure failure, const Variations& found,
                                 bool is_steady_alone) {
   if (is_steady_alone)
-    return {Reason::possible_race,
+    return {BaselineFailure::Kind::possible_race,
             failure.text +
                 ". With one instance they agree, and neither the date nor the program's random "
                 "numbers change the result. So it depends on the schedule of the instances. If "
@@ -346,7 +345,7 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
 
   if (const std::set<std::string>& unreadable = seen.interference.unreadable; !unreadable.empty())
     return BaselineFailure(
-        Reason::cannot_test,
+        BaselineFailure::Kind::cannot_test,
         fmt::format(
             "the program talks to {}, which Faultline cannot read. docs/applications/reference.md "
             "lists the protocols that it reads, all without TLS",
@@ -366,9 +365,10 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
     const bool got_plain_input =
         is_empty && program.input.empty() && program.input_template.empty() && !seen.input.empty();
     if (!obstacles.empty() || !seen.last_server_error.empty())
-      return BaselineFailure(Reason::crashed, evidence_and_advice(seen, crashes, obstacles));
+      return BaselineFailure(BaselineFailure::Kind::crashed,
+                             evidence_and_advice(seen, crashes, obstacles));
     return BaselineFailure(
-        Reason::crashed,
+        BaselineFailure::Kind::crashed,
         crashes + (got_plain_input
                        ? "\nIf it needs JSON or another format, use --input or --input-template."
                        : ""));
@@ -377,29 +377,29 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   const std::string last_words = last_words_of(seen.starts.back());
   const std::string details = evidence_and_advice(seen, last_words, obstacles);
   if (fails_requests)
-    return BaselineFailure(Reason::cannot_test,
+    return BaselineFailure(BaselineFailure::Kind::cannot_test,
                            fmt::format("in the fault-free baseline, the input {}.{}",
                                        seen.requests.last_failure, details));
   if (seen.unreadable_output)
-    return BaselineFailure(Reason::cannot_test,
+    return BaselineFailure(BaselineFailure::Kind::cannot_test,
                            evidence_and_advice(seen, seen.unreadable_output->detail, obstacles));
   if (const std::string hint = is_empty ? hint_from_logs(program, seen, true) : ""; !hint.empty())
     return BaselineFailure(
-        Reason::cannot_test,
+        BaselineFailure::Kind::cannot_test,
         fmt::format("in the fault-free baseline, the program wrote nothing to {}. {}{}",
                     channels_text(program.writes), hint, details));
   if (is_empty) {
     const std::string guess =
         seen.interference.refused_versions.empty() ? " " + why_nothing(program, seen) : "";
     return BaselineFailure(
-        Reason::tested_nothing,
+        BaselineFailure::Kind::tested_nothing,
         fmt::format("in the fault-free baseline, the program wrote nothing to {}.{}",
                     channels_text(program.writes),
                     evidence_and_advice(seen, last_words, obstacles + guess)));
   }
   if (!seen.client.unread_queues.empty()) {
     return BaselineFailure(
-        Reason::cannot_test,
+        BaselineFailure::Kind::cannot_test,
         fmt::format(
             "in the fault-free baseline, the program never fetched from {}, so it loses the "
             "input there. If that is intended, change --reads or --partitions.{}",
@@ -407,19 +407,20 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   }
   if (work_left.empty()) return {};
   return BaselineFailure(
-      Reason::cannot_test,
+      BaselineFailure::Kind::cannot_test,
       fmt::format("in the fault-free baseline, the program {}.{}", work_left, details));
 }
 
 BaselineCheck check_commands(const SystemTrace& seen) {
   const std::string where = "in the fault-free baseline, ";
   for (const std::string& failure : {seen.prepare_failure, seen.client_failure}) {
-    if (!failure.empty()) return BaselineFailure(Reason::cannot_test, where + failure);
+    if (!failure.empty())
+      return BaselineFailure(BaselineFailure::Kind::cannot_test, where + failure);
   }
   for (const auto& [name, result] : seen.checks) {
     if (!result.failure.empty())
       return BaselineFailure(
-          Reason::cannot_test,
+          BaselineFailure::Kind::cannot_test,
           fmt::format("{}the check '{}' could not run: it {}", where, name, result.failure));
   }
   if (!seen.has_checks || seen.has_confirmed_request()) return {};
@@ -432,7 +433,7 @@ BaselineCheck check_commands(const SystemTrace& seen) {
     example = fmt::format(". {} got {} {}", quoted_bytes(failed->text),
                           failed->status.empty() ? "no confirmation" : failed->status,
                           one_line(failed->response, 200));
-  return BaselineFailure(Reason::tested_nothing,
+  return BaselineFailure(BaselineFailure::Kind::tested_nothing,
                          where + "no request of a client succeeded" + example);
 }
 
@@ -444,7 +445,7 @@ BaselineCheck check_identities(const Program& program, const AppTrace& seen) {
       !program.id.empty() && program.guarantee != checkers::Guarantee::last_value;
   if (counts_ids && seen.output.size() > 1 && std::ranges::all_of(seen.output, has_first_id)) {
     return BaselineFailure(
-        Reason::cannot_test,
+        BaselineFailure::Kind::cannot_test,
         "--id gives all records the identity " + quoted_bytes(seen.output.front().id) +
             ". A JSON pointer begins with /, and a pattern needs a group around what differs");
   }

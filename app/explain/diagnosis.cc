@@ -25,7 +25,6 @@ namespace {
 
 using checkers::Guarantee;
 using checkers::OutputRecord;
-using Kind = Mismatch::Kind;
 using Failures = std::vector<const Mismatch*>;
 
 constexpr std::size_t changed_bytes_shown = 120;
@@ -95,7 +94,7 @@ class VerdictReporter {
   }
 
  private:
-  std::size_t count_of(Kind kind) const { return difference_.failures(kind).size(); }
+  std::size_t count_of(Mismatch::Kind kind) const { return difference_.failures(kind).size(); }
   bool is_last_value() const { return program_.guarantee == Guarantee::last_value; }
   std::string where() const { return is_one_of_several_ ? "in " + program_.name + ", " : ""; }
 
@@ -106,12 +105,12 @@ class VerdictReporter {
     };
     RecordCounts& counts = result_.counts;
     add(counts.expected, {"records_expected", "records expected", expected_});
-    add(counts.lost, {"records_lost", "lost", count_of(Kind::absent)});
+    add(counts.lost, {"records_lost", "lost", count_of(Mismatch::Kind::absent)});
     add(counts.duplicated, {"records_duplicated", "duplicated", difference_.duplicates()});
-    add(counts.wrong,
-        {"records_wrong", "wrong", count_of(Kind::changed) + count_of(Kind::unexpected)});
-    add(counts.reordered, {"records_reordered", "reordered", count_of(Kind::reordered)});
-    result_.has_changed_value = result_.has_changed_value || count_of(Kind::changed) > 0;
+    add(counts.wrong, {"records_wrong", "wrong",
+                       count_of(Mismatch::Kind::changed) + count_of(Mismatch::Kind::unexpected)});
+    add(counts.reordered, {"records_reordered", "reordered", count_of(Mismatch::Kind::reordered)});
+    result_.has_changed_value = result_.has_changed_value || count_of(Mismatch::Kind::changed) > 0;
     for (const Mismatch& one : difference_.mismatches) {
       const bool names_members = one.excuse == Excuse::delay || one.excuse == Excuse::redelivery;
       if (one.excuse)
@@ -141,7 +140,7 @@ class VerdictReporter {
   }
 
   void report_disorder() {
-    const Failures late = difference_.failures(Kind::reordered);
+    const Failures late = difference_.failures(Mismatch::Kind::reordered);
     if (late.empty()) return;
     report(program_rules::reordered,
            share_of(late.size()) + " came after later records of their keys",
@@ -157,7 +156,7 @@ class VerdictReporter {
 
     std::string impact = standstill_text(seen_.skipped.between(seen_.last_progress, seen_.ended));
     const auto is_missing = [](const Mismatch& one) {
-      return one.kind == Kind::absent &&
+      return one.kind == Mismatch::Kind::absent &&
              (!one.excuse || one.excuse == Excuse::late || one.excuse == Excuse::untraced);
     };
     if (const auto missing =
@@ -167,7 +166,7 @@ class VerdictReporter {
   }
 
   void report_missing() {
-    const Failures lost = difference_.failures(Kind::absent);
+    const Failures lost = difference_.failures(Mismatch::Kind::absent);
     if (lost.empty()) return;
     const OutputRecord& first = *lost[0]->expected;
     Explanation explanation = follower().explain_loss(first);
@@ -175,7 +174,7 @@ class VerdictReporter {
     // A record without an id may be there in another form. Unexpected printed lines are often just
     // log messages.
     const auto other = std::ranges::find_if(difference_.mismatches, [&](const Mismatch& one) {
-      return one.kind == Kind::unexpected && one.written->topic == first.topic;
+      return one.kind == Mismatch::Kind::unexpected && one.written->topic == first.topic;
     });
     if (explanation.fix == nullptr && other != difference_.mismatches.end() &&
         first.inputs.empty() && !first.topic.empty() && !is_last_value())
@@ -192,7 +191,7 @@ class VerdictReporter {
   }
 
   void report_changed() {
-    const Failures changed = difference_.failures(Kind::changed);
+    const Failures changed = difference_.failures(Mismatch::Kind::changed);
     if (changed.empty()) return;
     const Mismatch& first = *changed[0];
     std::vector<std::string> wrong;
@@ -219,12 +218,12 @@ class VerdictReporter {
   }
 
   void report_surplus() {
-    if (const Failures copies = difference_.failures(Kind::duplicated); !copies.empty())
+    if (const Failures copies = difference_.failures(Mismatch::Kind::duplicated); !copies.empty())
       report(program_rules::duplicated,
              fmt::format("{} reached {} twice", share_of(copies.size()), outputs_text(copies)),
              explained(copies[0]->written, follower().explain_duplicate(*copies[0]->written)));
 
-    const Failures unexpected = difference_.failures(Kind::unexpected);
+    const Failures unexpected = difference_.failures(Mismatch::Kind::unexpected);
     if (unexpected.empty()) return;
     const OutputRecord& extra = *unexpected[0]->written;
     const bool is_row = std::ranges::any_of(seen_.written, [&](const WrittenRecord& one) {

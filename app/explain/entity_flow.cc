@@ -16,15 +16,16 @@ constexpr std::size_t entity_ids_max = 3;
 constexpr std::size_t sequence_steps_max = 80;
 constexpr std::size_t step_bytes_shown = 300;
 
-bool is_decimal(char letter) { return letter >= '0' && letter <= '9'; }
+bool is_ascii_digit(char letter) { return letter >= '0' && letter <= '9'; }
 
 // A binary format may put any byte next to a string.
 bool mentions(const FlowStep& step, const std::string& id) {
   if (!is_distinctive(id)) return std::ranges::count(words_in(step.transfer.content), id) > 0;
   const std::string content = in_lower_case(step.transfer.content);
   for (std::size_t at = content.find(id); at != std::string::npos; at = content.find(id, at + 1)) {
-    const bool continues_number = at > 0 && is_decimal(content[at - 1]) && is_decimal(id.front());
-    if (!continues_number && !is_decimal(content[at + id.size()])) return true;
+    const bool continues_number =
+        at > 0 && is_ascii_digit(content[at - 1]) && is_ascii_digit(id.front());
+    if (!continues_number && !is_ascii_digit(content[at + id.size()])) return true;
   }
   return false;
 }
@@ -34,8 +35,8 @@ std::string program_of_node(const std::string& node) { return node.substr(0, nod
 }  // namespace
 
 bool is_distinctive(std::string_view word) {
-  return std::ranges::any_of(word, is_decimal) &&
-         word.size() >= (std::ranges::all_of(word, is_decimal) ? 6 : 4);
+  return std::ranges::any_of(word, is_ascii_digit) &&
+         word.size() >= (std::ranges::all_of(word, is_ascii_digit) ? 6 : 4);
 }
 
 Time FlowStep::at() const {
@@ -118,7 +119,7 @@ EntityIds SystemSteps::ids_in(std::string_view text) const {
   const std::vector<std::string> words =
       words_in(masked_for_output(std::string(text)).substr(0, text_bytes_max));
   const auto numbers = std::ranges::count_if(
-      words, [](const std::string& word) { return is_decimal(word.front()); });
+      words, [](const std::string& word) { return is_ascii_digit(word.front()); });
   for (const std::string& word : words) {
     std::map<std::string, std::pair<std::size_t, std::size_t>> counts;  // With it, and without.
     bool is_of_client = false;
@@ -138,7 +139,7 @@ EntityIds SystemSteps::ids_in(std::string_view text) const {
 
     if (is_distinctive(word) && std::ranges::count(distinctive, word) == 0)
       distinctive.push_back(word);
-    const bool stands_out = word == words.front() || (numbers == 1 && is_decimal(word.front()));
+    const bool stands_out = word == words.front() || (numbers == 1 && is_ascii_digit(word.front()));
     if (is_of_client && stands_out && plain.empty()) plain.push_back(word);
     if (distinctive.size() == entity_ids_max) break;
   }

@@ -8,7 +8,7 @@ namespace faultline::harness {
 namespace {
 
 constexpr std::size_t id_bytes_min = 3;
-constexpr std::size_t id_bytes_max = 63;
+constexpr std::size_t input_id_bytes_max = 63;
 // A shorter number could also be an amount or an offset.
 constexpr std::size_t numeric_id_bytes_min = 7;
 constexpr std::size_t ids_per_input_max = 4;
@@ -27,7 +27,7 @@ std::size_t first_two_bytes(std::string_view text) {
 }
 
 bool looks_like_id(std::string_view word) {
-  if (word.size() < id_bytes_min || word.size() > id_bytes_max ||
+  if (word.size() < id_bytes_min || word.size() > input_id_bytes_max ||
       !std::ranges::all_of(word, is_id_character))
     return false;
   return std::ranges::all_of(word, is_decimal) ? word.size() >= numeric_id_bytes_min

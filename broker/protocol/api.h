@@ -17,6 +17,7 @@ namespace faultline::protocol {
 
 // Kafka's messages use the schema and the codecs of codec/.
 using namespace codec;
+using codec::Reader;  // It hides the Reader of a partition, which is in the namespace around.
 
 enum class ApiKey : std::int16_t {
   produce = 0,

@@ -106,18 +106,21 @@ class ZnodeCommand {
 
   /// Sends an operation, and turns an error response into an `Error` with a hint. The code
   /// `tolerated` counts as success.
-  Result<Response> call(const Operation& operation, ErrorCode tolerated = ErrorCode::ok) {
+  Result<Response> call(const Operation& operation,
+                        zookeeper::ErrorCode tolerated = zookeeper::ErrorCode::ok) {
     Response response = client_.call(operation, deadline());
-    if (response.error == ErrorCode::ok || response.error == tolerated) return response;
+    if (response.error == zookeeper::ErrorCode::ok || response.error == tolerated) return response;
 
-    static const std::map<ErrorCode, std::string_view> hints{
-        {ErrorCode::connection_loss, "no response came, so it is not known whether it took effect"},
-        {ErrorCode::no_auth, "its ACL does not allow that; --auth gives credentials"},
-        {ErrorCode::not_empty, "it has children; --recursive deletes them too"},
-        {ErrorCode::quota_exceeded, "the server's tree or disk is full; its log says which"}};
+    static const std::map<zookeeper::ErrorCode, std::string_view> hints{
+        {zookeeper::ErrorCode::connection_loss,
+         "no response came, so it is not known whether it took effect"},
+        {zookeeper::ErrorCode::no_auth, "its ACL does not allow that; --auth gives credentials"},
+        {zookeeper::ErrorCode::not_empty, "it has children; --recursive deletes them too"},
+        {zookeeper::ErrorCode::quota_exceeded,
+         "the server's tree or disk is full; its log says which"}};
     std::string hint =
         hints.contains(response.error) ? ": " + std::string(hints.at(response.error)) : "";
-    if (response.error == ErrorCode::no_node && is_create(operation.code))
+    if (response.error == zookeeper::ErrorCode::no_node && is_create(operation.code))
       hint = ": its parent is missing; --parents creates it";
     return Error(Errc::closed, fmt::format("{} {}: {}{}", name_of(operation.code),
                                            shown(operation.path), to_string(response.error), hint));
@@ -137,7 +140,8 @@ class ZnodeCommand {
       left.pop_back();
       if (path != path_) found.push_back(path);
       if (path != path_ && !recursive) continue;
-      const ErrorCode tolerated = path == path_ ? ErrorCode::ok : ErrorCode::no_node;
+      const zookeeper::ErrorCode tolerated =
+          path == path_ ? zookeeper::ErrorCode::ok : zookeeper::ErrorCode::no_node;
       std::vector<std::string> names =
           TRY(call({.code = OpCode::get_children, .path = path}, tolerated)).names;
       std::ranges::sort(names, std::greater());
@@ -154,8 +158,8 @@ class ZnodeCommand {
     const std::vector<std::string> paths = TRY(paths_below(options_.recursive));
     for (const std::string& path : paths) {
       const Response found = client_.call({.code = OpCode::exists, .path = path}, deadline());
-      if (found.error == ErrorCode::no_node) continue;
-      if (found.error != ErrorCode::ok) {
+      if (found.error == zookeeper::ErrorCode::no_node) continue;
+      if (found.error != zookeeper::ErrorCode::ok) {
         json.push_back({{"path", shown(path)}, {"error", to_string(found.error)}});
         table.add({shown(path), "-", "-", "-", to_string(found.error), "-"});
         continue;
@@ -218,7 +222,8 @@ class ZnodeCommand {
       for (std::size_t slash = path_.find('/', 1); slash != std::string::npos;
            slash = path_.find('/', slash + 1)) {
         creation.path = path_.substr(0, slash);
-        if (creation.path.size() >= chroot_.size()) TRY(call(creation, ErrorCode::node_exists));
+        if (creation.path.size() >= chroot_.size())
+          TRY(call(creation, zookeeper::ErrorCode::node_exists));
       }
     }
 
@@ -242,7 +247,7 @@ class ZnodeCommand {
         options_.recursive ? TRY(paths_below(true)) : std::vector<std::string>();
     std::ranges::reverse(below);
     for (const std::string& path : below)
-      TRY(call({.code = OpCode::remove, .path = path}, ErrorCode::no_node));
+      TRY(call({.code = OpCode::remove, .path = path}, zookeeper::ErrorCode::no_node));
     TRY(call({.code = OpCode::remove, .path = path_, .version = options_.version}));
 
     print({{"deleted", below.size() + 1}},

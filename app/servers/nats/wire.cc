@@ -45,7 +45,7 @@ std::int64_t number_in(const JsonValue& json, const char* member) {
              : 0;
 }
 
-std::string text_in(const JsonValue& json, const char* member) {
+std::string text_member(const JsonValue& json, const char* member) {
   return json.contains(member) ? plain_text_of(json[member]) : "";
 }
 
@@ -58,26 +58,26 @@ std::vector<QueueEvent> events_in_info(const JsonValue& info) {
   const std::string first_subject = has_subjects ? plain_text_of(config["subjects"].front()) : "";
   if (!info.contains("stream_name"))
     return {{.kind = Kind::declared,
-             .name = text_in(config, "name"),
+             .name = text_member(config, "name"),
              .verb = "stored in memory",
-             .is_transient = text_in(config, "storage") == "memory",
+             .is_transient = text_member(config, "storage") == "memory",
              .subject = first_subject}};
 
   std::vector<QueueEvent> events{
       {.kind = Kind::configured,
-       .name = text_in(info, "stream_name") + " " + text_in(info, "name"),
+       .name = text_member(info, "stream_name") + " " + text_member(info, "name"),
        .verb = "AckNone",
        .is_transient = !config.contains("durable_name"),
-       .is_cumulative = text_in(config, "ack_policy") == "all",
-       .needs_no_ack = text_in(config, "ack_policy") == "none",
-       .begins_at_end = text_in(config, "deliver_policy") != "all",
+       .is_cumulative = text_member(config, "ack_policy") == "all",
+       .needs_no_ack = text_member(config, "ack_policy") == "none",
+       .begins_at_end = text_member(config, "deliver_policy") != "all",
        .timeout = Duration(number_in(config, "ack_wait")),
        .heartbeat = Duration(number_in(config, "idle_heartbeat")),
        .limit = number_in(config, "max_deliver"),
-       .subject = text_in(config, "filter_subject")}};
+       .subject = text_member(config, "filter_subject")}};
   // The server pushes the messages of such a consumer without a further request.
   if (config.contains("deliver_subject"))
-    events.push_back({Kind::subscribed, text_in(info, "stream_name"), "a push consumer"});
+    events.push_back({Kind::subscribed, text_member(info, "stream_name"), "a push consumer"});
   return events;
 }
 
@@ -92,9 +92,9 @@ std::optional<QueueEvent> missed_in(const NatsOperation& request, const JsonValu
   };
   const JsonValue asked = parse_json(request.body);
   if (response.contains("streams") && response["streams"].empty() && asked.contains("subject")) {
-    std::string name = in_capitals(text_in(asked, "subject"));
+    std::string name = in_capitals(text_member(asked, "subject"));
     RE2::GlobalReplace(&name, R"(\W)", "_");
-    return missed("", fmt::format("stream {} {}", name, text_in(asked, "subject")));
+    return missed("", fmt::format("stream {} {}", name, text_member(asked, "subject")));
   }
 
   static const RE2 names(R"(\.(?:INFO|CREATE)\.([^.]+)\.?([^.]*))");
@@ -107,7 +107,7 @@ std::optional<QueueEvent> missed_in(const NatsOperation& request, const JsonValu
     return missed(stream + " " + consumer, fmt::format("consumer {} {}", stream, consumer));
   if (code != stream_not_found && code != filter_not_in_stream) return std::nullopt;
   const std::string filter =
-      asked.contains("config") ? text_in(asked["config"], "filter_subject") : "";
+      asked.contains("config") ? text_member(asked["config"], "filter_subject") : "";
   return missed(stream, fmt::format("stream {} {}", stream,
                                     filter.empty() ? in_lower_case(stream) + ".>" : filter));
 }
@@ -214,7 +214,7 @@ class NatsProtocol final : public WireProtocol {
                             .is_error = !status.empty() || json.contains("error"),
                             .key = message.subject};
       response.has_changed_data = !response.is_error && !json.contains("duplicate");
-      if (json.contains("error")) response.text = text_in(json["error"], "description");
+      if (json.contains("error")) response.text = text_member(json["error"], "description");
       if (!asked.mapped().subject.starts_with(api_prefix)) return response;
       response.events = events_in_info(json);
       if (const auto missed = missed_in(asked.mapped(), json)) response.events.push_back(*missed);

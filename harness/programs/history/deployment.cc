@@ -13,7 +13,7 @@ namespace {
 class ProgramsDeployment final : public Deployment {
  public:
   explicit ProgramsDeployment(Run& run)
-      : run_(run), spec_(spec_of(run.scenario)), history_(run), servers_(run) {
+      : run_(run), spec_(programs_spec_of(run.scenario)), history_(run), servers_(run) {
     for (const Program& one : spec_.programs) {
       if (one.role() == Role::server) servers_.add(one, template_names(spec_.programs, one));
     }

@@ -19,7 +19,7 @@ inline void describe(Fields& fields, ProgramsSpec& spec) {
   fields.add("program", spec.programs, fixed);
 }
 
-inline const ProgramsSpec& spec_of(const Scenario& scenario) {
+inline const ProgramsSpec& programs_spec_of(const Scenario& scenario) {
   return scenario.spec.as<ProgramsSpec>();
 }
 

@@ -25,18 +25,19 @@ class ProgramsSystem final : public System {
 
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     std::vector<ExternalProgram> programs;
-    for (const Program& one : spec_of(scenario).programs) programs.push_back(external_program(one));
+    for (const Program& one : programs_spec_of(scenario).programs)
+      programs.push_back(external_program(one));
     return programs;
   }
 
   Topology topology(const Scenario& scenario) const override {
     Topology topology{.servers = {}, .own_faults = {FaultKind::stop}};
-    add_programs(topology, spec_of(scenario).programs);
+    add_programs(topology, programs_spec_of(scenario).programs);
     return topology;
   }
 
   void check(const Scenario& scenario, Problems& problems) const override {
-    const ProgramsSpec& spec = spec_of(scenario);
+    const ProgramsSpec& spec = programs_spec_of(scenario);
     const auto has = [&](Role role) {
       return std::ranges::count(spec.programs, role, &Program::role) > 0;
     };
@@ -65,19 +66,19 @@ class ProgramsSystem final : public System {
 
   std::vector<std::string> needs(const Scenario& sampled) const override {
     std::vector<std::string> parts;
-    for (const Program& one : spec_of(sampled).programs)
+    for (const Program& one : programs_spec_of(sampled).programs)
       parts.push_back(fmt::format("{} {}", one.count, one.name));
     return parts;
   }
 
   std::vector<std::string> settings_in_words(const Scenario& sampled) const override {
     std::vector<std::string> words = needs(sampled);
-    words.push_back("checker=" + spec_of(sampled).checker);
+    words.push_back("checker=" + programs_spec_of(sampled).checker);
     return words;
   }
 
   std::vector<reports::Row> conditions(const Scenario& scenario) const override {
-    const std::vector<Program>& all = spec_of(scenario).programs;
+    const std::vector<Program>& all = programs_spec_of(scenario).programs;
     const auto server = std::ranges::find(all, Role::server, &Program::role);
     return server == all.end() ? std::vector<reports::Row>() : std::vector{behaviour_row(*server)};
   }

@@ -1,5 +1,5 @@
-// Tests the data from which a page is built. tests/cli/report_html.py tests how the page looks in a
-// browser.
+// Tests the data from which a page is built. tests/cli/test_report_html.py tests how the page looks
+// in a browser.
 #include "reports/html/report.h"
 
 #include "catch2.h"

@@ -16,7 +16,6 @@ using checkers::LogHistory;
 using checkers::LogRecord;
 using checkers::no_offset;
 using checkers::OperationId;
-using checkers::Outcome;
 using checkers::PartitionIndex;
 
 namespace {
@@ -29,15 +28,15 @@ LogHistory lost_write() {
   for (std::int64_t i = 0; i < 2; ++i) {
     const LogRecord record{partition, no_offset, 10 + i};
     const OperationId id = recorder.invoke_send(1, Time(i * 10ms + 1ms), std::span(&record, 1));
-    recorder.complete_send(id, Time(i * 10ms + 2ms), Outcome::ok, std::span(&i, 1));
+    recorder.complete_send(id, Time(i * 10ms + 2ms), checkers::Outcome::ok, std::span(&i, 1));
   }
   recorder.add_fault({"crash", "node \"0\"", Time(5ms), Time(8ms)});
   recorder.add_fault({"crash", "node \"0\"", Time(90ms), Time(90ms)});
   const OperationId poll = recorder.invoke_poll(2, Time(20ms));
   const LogRecord seen{partition, 1, 11};
-  recorder.complete_poll(poll, Time(21ms), Outcome::ok, std::span(&seen, 1));
+  recorder.complete_poll(poll, Time(21ms), checkers::Outcome::ok, std::span(&seen, 1));
   const OperationId other = recorder.invoke_poll(3, Time(20ms));
-  recorder.complete_poll(other, Time(30ms), Outcome::ok, {});
+  recorder.complete_poll(other, Time(30ms), checkers::Outcome::ok, {});
   recorder.invoke_poll(4, Time(40ms));
   recorder.names().processes = {{1, "writer"}, {2, "reader"}};
   recorder.names().senders = {{10, "writer"}};

@@ -220,7 +220,7 @@ std::set<std::string> ModelFile::legal() const {
   return result;
 }
 
-struct Model {
+struct FileModel {
   std::map<std::string, int> names;  // The names as the program sees them.
   std::map<std::string, int> durable;
   std::vector<ModelFile> files;
@@ -256,7 +256,7 @@ struct Model {
   std::set<Image> legal() const;
 };
 
-void Model::step(const Step& step) {
+void FileModel::step(const Step& step) {
   const auto file = [&]() -> ModelFile& {
     return files[static_cast<std::size_t>(names.at(step.path))];
   };
@@ -294,7 +294,7 @@ void Model::step(const Step& step) {
   }
 }
 
-void Model::sync_dir(const std::string& directory) {
+void FileModel::sync_dir(const std::string& directory) {
   std::set<std::size_t> wanted;
   for (std::size_t i = 0; i < pending.size(); ++i) {
     for (const auto& [path, file] : pending[i].edits) {
@@ -319,7 +319,7 @@ void Model::sync_dir(const std::string& directory) {
   pending = left;
 }
 
-std::set<Image> Model::legal() const {
+std::set<Image> FileModel::legal() const {
   std::set<Image> images;
   for (unsigned mask = 0; mask < 1u << pending.size(); ++mask) {
     bool closed = true;
@@ -357,7 +357,7 @@ std::set<Image> Model::legal() const {
 }
 
 std::set<Image> legal_images(const Steps& steps) {
-  Model model;
+  FileModel model;
   for (const Step& step : steps) model.step(step);
   return model.legal();
 }

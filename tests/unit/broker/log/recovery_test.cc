@@ -6,7 +6,6 @@
 
 using namespace faultline;
 using namespace faultline::testing;
-using Verdict = RecoveryReport::Verdict;
 
 namespace {}
 
@@ -14,7 +13,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: what was stable before a power cut is th
   REQUIRE(open().has_value());
   for (int i = 0; i < 5; ++i) REQUIRE(append_stable(make_batch(2)).has_value());
   REQUIRE(reopen_after_power_loss().has_value());
-  CHECK(report.verdict == Verdict::recovered);
+  CHECK(report.verdict == RecoveryReport::Verdict::recovered);
   CHECK(report.checked_bytes == 5 * 81);
   CHECK(log->log_end() == 10);
   CHECK(log->durable_end() == 10);
@@ -76,7 +75,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: a log that was closed is not checked aga
   in_fiber([&] { REQUIRE(log->close().has_value()); });
   CHECK(append(make_batch()).error() == Errc::closed);
   REQUIRE(reopen_after_power_loss().has_value());
-  CHECK(report.verdict == Verdict::clean);
+  CHECK(report.verdict == RecoveryReport::Verdict::clean);
   CHECK(report.checked_bytes == 0);
   CHECK(log->log_end() == 5);
   CHECK(log->segment_count() == 3);
@@ -84,7 +83,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: a log that was closed is not checked aga
   // A later append invalidates the clean-shutdown marker.
   REQUIRE(append_stable(make_batch()).has_value());
   REQUIRE(reopen_after_power_loss().has_value());
-  CHECK(report.verdict == Verdict::recovered);
+  CHECK(report.verdict == RecoveryReport::Verdict::recovered);
   CHECK(log->log_end() == 6);
 }
 
@@ -99,7 +98,7 @@ TEST_CASE_METHOD(LogFixture,
     REQUIRE(disk.open("t-0/00000000000000000002.log", OpenMode::create, no_deadline).has_value());
   });
   REQUIRE(open(LogOpen::existing).has_value());
-  CHECK(report.verdict == Verdict::clean);
+  CHECK(report.verdict == RecoveryReport::Verdict::clean);
   REQUIRE(append_stable(make_batch()).has_value());
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->log_end() == 3);
@@ -140,7 +139,8 @@ TEST_CASE_METHOD(LogFixture,
     // shrink afterwards.
     CHECK(log->log_end() == static_cast<std::int64_t>(length / 81));
     CHECK(bytes.size() == length / 81 * 81);
-    CHECK((report.verdict == Verdict::torn_tail) == (length % 81 != 0 || has_zeros));
+    CHECK((report.verdict == RecoveryReport::Verdict::torn_tail) ==
+          (length % 81 != 0 || has_zeros));
     REQUIRE(append_stable(make_batch(1, 20, today)).has_value());
     CHECK(offsets_from(0).size() == length / 81 + 1);
     crash();
@@ -245,7 +245,7 @@ TEST_CASE_METHOD(
     REQUIRE(disk.remove("t-0/log-checkpoint", no_deadline).has_value());
     CHECK(open(LogOpen::existing).error() == Errc::corrupt);
   }
-  CHECK(report.verdict == Verdict::corrupt);
+  CHECK(report.verdict == RecoveryReport::Verdict::corrupt);
   CHECK(report.detail != "");
 }
 
@@ -261,7 +261,7 @@ TEST_CASE_METHOD(
   SECTION("its epoch is older") { protocol::BatchView::parse(stray)->stamp(3, 0); }
   bytes.insert(bytes.end(), stray.data(), stray.data() + stray.size());
   REQUIRE(open(LogOpen::existing).has_value());
-  CHECK(report.verdict == Verdict::torn_tail);
+  CHECK(report.verdict == RecoveryReport::Verdict::torn_tail);
   CHECK(log->log_end() == 3);
 }
 

@@ -30,7 +30,7 @@ TEST_CASE("frame: a request header of each kind, byte by byte") {
   CHECK(as_text(v2) ==
         "\x00\x00\x00\x10\x00\x03\x00\x09\x00\x00\x00\x07\xff\xff\x00\x00\x01\x00\x00\x00"sv);
 
-  Reader reader(v2.from(frame_length_bytes));
+  protocol::Reader reader(v2.from(frame_length_bytes));
   const RequestHeader header = decode_request_header(reader).value();
   CHECK(header == RequestHeader{ApiKey::metadata, 9, 7, std::nullopt});
   const MetadataRequest request = decode<MetadataRequest>(reader.rest(), 9).value();
@@ -44,7 +44,7 @@ TEST_CASE(
         "\x00\x00\x00\x0c\x00\x00\x00\x05\x00\x00\x01\x00\x00\x00\x00\x00"sv);
   const Slice metadata = concatenate(response_frame(5, 9, MetadataResponse{}));
   CHECK(metadata[8] == 0);
-  Reader reader(metadata.from(frame_length_bytes));
+  protocol::Reader reader(metadata.from(frame_length_bytes));
   CHECK(decode_response_header(reader, ApiKey::metadata, 9).value() == 5);
   CHECK(decode<MetadataResponse>(reader.rest(), 9).value() == MetadataResponse{});
 }
@@ -52,17 +52,17 @@ TEST_CASE(
 TEST_CASE(
     "frame: unknown keys and versions are unsupported, but the header of a future ApiVersions is "
     "parsed") {
-  Reader unknown(text("\x03\xe8\x00\x00\x00\x00\x00\x01\xff\xff"sv));
+  protocol::Reader unknown(text("\x03\xe8\x00\x00\x00\x00\x00\x01\xff\xff"sv));
   CHECK(decode_request_header(unknown).error() == Errc::unsupported);
-  Reader future_metadata(text("\x00\x03\x00\x63\x00\x00\x00\x01\xff\xff"sv));
+  protocol::Reader future_metadata(text("\x00\x03\x00\x63\x00\x00\x00\x01\xff\xff"sv));
   CHECK(decode_request_header(future_metadata).error() == Errc::unsupported);
-  Reader negative(text("\x00\x12\xff\xff\x00\x00\x00\x01\xff\xff"sv));
+  protocol::Reader negative(text("\x00\x12\xff\xff\x00\x00\x00\x01\xff\xff"sv));
   CHECK(decode_request_header(negative).value().api_version == -1);
-  Reader future(text("\x00\x12\x00\x63\x00\x00\x00\x09garbage"sv));
+  protocol::Reader future(text("\x00\x12\x00\x63\x00\x00\x00\x09garbage"sv));
   const RequestHeader header = decode_request_header(future).value();
   CHECK(header.api_version == 99);
   CHECK(header.correlation_id == 9);
-  Reader cut(text("\x00\x12\x00\x03\x00\x00\x00\x09\x00\x05you"sv));
+  protocol::Reader cut(text("\x00\x12\x00\x03\x00\x00\x00\x09\x00\x05you"sv));
   CHECK(decode_request_header(cut).error() == Errc::truncated);
 }
 
@@ -99,7 +99,7 @@ TEST_CASE(
 
 TEST_CASE("codec: a varint holds at most 32 bits") {
   const auto decode_count = [](std::string_view bytes) {
-    Reader reader(text(bytes));
+    protocol::Reader reader(text(bytes));
     std::uint32_t value = 0;
     if (!reader.uvarint(value)) return std::string(to_string(reader.error().code));
     return std::to_string(value);

@@ -43,13 +43,13 @@ Slice golden_frame(const std::filesystem::path& path) {
 /// Decodes a frame as M.
 template <class M>
 M golden_message(const std::string& name) {
-  Reader reader(golden_frame(frames_folder() / (name + ".hex")).from(frame_length_bytes));
+  protocol::Reader reader(golden_frame(frames_folder() / (name + ".hex")).from(frame_length_bytes));
   const RequestHeader header = decode_request_header(reader).value();
   REQUIRE(header.api_key == M::api_key);
   return decode<M>(reader.rest(), header.api_version).value();
 }
 
-AnyMessage::Object golden_body(const AnyMessage& kind, Reader& reader, Version version) {
+AnyMessage::Object golden_body(const AnyMessage& kind, protocol::Reader& reader, Version version) {
   Result<AnyMessage::Object> message = kind.decode(reader, version);
   INFO(to_string(message.error()));
   REQUIRE(message.has_value());
@@ -65,7 +65,7 @@ TEST_CASE("golden: every captured frame is encoded again byte for byte") {
     ++frames;
     INFO(entry.path().stem().string());
     const Slice frame = golden_frame(entry.path());
-    Reader reader(frame.from(frame_length_bytes));
+    protocol::Reader reader(frame.from(frame_length_bytes));
     const RequestHeader header = decode_request_header(reader).value();
     const AnyMessage& kind = request_of(header.api_key);
     const Slice again = concatenate(
@@ -92,7 +92,7 @@ TEST_CASE(
     REQUIRE(api != apis.end());
     const Slice body = hex == "-" ? Slice() : Slice::copy_of(bytes_of_hex(hex));
     const AnyMessage& kind = response ? response_of(api->key) : request_of(api->key);
-    Reader reader(body);
+    protocol::Reader reader(body);
     const Slice again = kind.encode(golden_body(kind, reader, version), version);
     REQUIRE(as_text(again) == as_text(body));
     ++versions[api_name];

@@ -16,7 +16,7 @@ using namespace std::string_literals;
 
 namespace {
 
-Slice batch_of(BatchOptions options, int count, std::string_view value = "value") {
+Slice built_batch(BatchOptions options, int count, std::string_view value = "value") {
   BatchBuilder builder(options);
   for (int i = 0; i < count; ++i) builder.append(1000 + i, as_bytes("key"), as_bytes(value));
   return std::move(builder).build().value();
@@ -104,14 +104,14 @@ TEST_CASE("record batch: records survive a round trip through every codec") {
 }
 
 TEST_CASE("record batch: uncompressed records share the batch's bytes") {
-  const Slice bytes = batch_of({}, 1);
+  const Slice bytes = built_batch({}, 1);
   const Record record = read_records(view(bytes)).value().at(0);
   CHECK(record.value->data() > bytes.data());
   CHECK(record.value->data() < bytes.data() + bytes.size());
 }
 
 TEST_CASE("record batch: stamping offset and epoch leaves the checksum alone") {
-  const BatchView batch = view(batch_of({}, 3));
+  const BatchView batch = view(built_batch({}, 3));
   const std::uint32_t crc = batch.crc();
   batch.stamp(1'000'000'000'000, 7);
   CHECK(batch.base_offset() == 1'000'000'000'000);
@@ -122,7 +122,7 @@ TEST_CASE("record batch: stamping offset and epoch leaves the checksum alone") {
 }
 
 TEST_CASE("record batch: log append time overrides every record's timestamp, and can be reverted") {
-  const BatchView batch = view(batch_of({}, 2));
+  const BatchView batch = view(built_batch({}, 2));
   batch.set_timestamps(TimestampType::log_append_time, 99999);
   CHECK(batch.crc_matches());
   CHECK(batch.timestamp_type() == TimestampType::log_append_time);
@@ -134,9 +134,9 @@ TEST_CASE("record batch: log append time overrides every record's timestamp, and
 }
 
 TEST_CASE("record batch: iteration stops at a truncated final batch") {
-  const Slice pieces[] = {batch_of({.base_offset = 0}, 2),
-                          batch_of({.codec = Codec::lz4, .base_offset = 2}, 3),
-                          batch_of({.base_offset = 5}, 1)};
+  const Slice pieces[] = {built_batch({.base_offset = 0}, 2),
+                          built_batch({.codec = Codec::lz4, .base_offset = 2}, 3),
+                          built_batch({.base_offset = 5}, 1)};
   const Slice all = concatenate(pieces);
   const std::size_t whole_two = pieces[0].size() + pieces[1].size();
   for (std::size_t size = 0; size <= all.size(); ++size) {
@@ -158,7 +158,7 @@ TEST_CASE("record batch: iteration stops at a truncated final batch") {
 }
 
 TEST_CASE("record batch: an impossible header is an error, not a truncation") {
-  const Slice batch = batch_of({}, 1);
+  const Slice batch = built_batch({}, 1);
   const auto error_of = [](const Slice& bytes) { return BatchIterator(bytes).next().error().code; };
   CHECK(error_of(changed(batch, [](std::uint8_t* b) { b[16] = 1; })) == Errc::unsupported);
   CHECK(error_of(changed(batch, [](std::uint8_t* b) { store_be(b + 8, std::int32_t{-1}); })) ==
@@ -169,7 +169,7 @@ TEST_CASE("record batch: an impossible header is an error, not a truncation") {
 }
 
 TEST_CASE("produced batch: each kind of invalid batch gets the right error") {
-  const Slice good = batch_of({}, 3);
+  const Slice good = built_batch({}, 3);
   REQUIRE(rejection(good) == Errc::none);
   const auto with = [&](const std::function<void(std::uint8_t*)>& change) {
     return rejection(changed(good, change));
@@ -210,9 +210,9 @@ TEST_CASE("produced batch: each kind of invalid batch gets the right error") {
 
   CHECK(rejection(good, {.batch_bytes_max = good.size()}) == Errc::none);
   CHECK(rejection(good, {.batch_bytes_max = good.size() - 1}) == Errc::too_large);
-  CHECK(rejection(batch_of({.codec = Codec::zstd}, 1), {.zstd_allowed = false}) ==
+  CHECK(rejection(built_batch({.codec = Codec::zstd}, 1), {.zstd_allowed = false}) ==
         Errc::unsupported);
-  CHECK(rejection(batch_of({.codec = Codec::gzip}, 1), {.zstd_allowed = false}) == Errc::none);
+  CHECK(rejection(built_batch({.codec = Codec::gzip}, 1), {.zstd_allowed = false}) == Errc::none);
 
   BatchBuilder keyless;
   keyless.append(1, std::nullopt, as_bytes("v"));
@@ -229,7 +229,7 @@ TEST_CASE("produced batch: each kind of invalid batch gets the right error") {
 TEST_CASE(
     "produced batch: a wrong greatest timestamp in the header is found and can be corrected") {
   const Slice wrong =
-      changed(batch_of({}, 3), [](std::uint8_t* b) { store_be(b + 35, std::int64_t{7}); });
+      changed(built_batch({}, 3), [](std::uint8_t* b) { store_be(b + 35, std::int64_t{7}); });
   const ProducedBatch checked = check_produced(wrong, {}).value();
   CHECK(checked.max_timestamp == 1002);
   checked.batch.set_timestamps(TimestampType::create_time, checked.max_timestamp);
@@ -240,7 +240,7 @@ TEST_CASE(
 TEST_CASE("record batch: any byte of a compressed batch may be corrupt, and is handled safely") {
   for (const Codec codec : all_codecs) {
     const Slice good =
-        batch_of({.codec = codec}, 20, "some value that repeats, some value that repeats");
+        built_batch({.codec = codec}, 20, "some value that repeats, some value that repeats");
     for (std::size_t at = batch_header_bytes; at < good.size(); ++at) {
       for (const std::uint8_t flip : std::initializer_list<std::uint8_t>{0x01, 0x80, 0xff}) {
         const Slice bad = changed(good, [&](std::uint8_t* b) { b[at] ^= flip; });
@@ -252,6 +252,7 @@ TEST_CASE("record batch: any byte of a compressed batch may be corrupt, and is h
 }
 
 TEST_CASE("record batch: sequence numbers wrap around at the maximum") {
-  CHECK(view(batch_of({.producer_id = 1, .producer_epoch = 0, .base_sequence = INT32_MAX - 1}, 3))
-            .last_sequence() == 0);
+  CHECK(
+      view(built_batch({.producer_id = 1, .producer_epoch = 0, .base_sequence = INT32_MAX - 1}, 3))
+          .last_sequence() == 0);
 }

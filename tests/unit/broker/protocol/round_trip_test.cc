@@ -18,7 +18,7 @@ std::vector<AnyMessage> all_messages() {
 }
 
 Result<AnyMessage::Object> decoded_as(const AnyMessage& kind, const Slice& body, Version version) {
-  Reader reader(body);
+  protocol::Reader reader(body);
   return kind.decode(reader, version);
 }
 

@@ -9,7 +9,7 @@ using namespace faultline::testing;
 
 namespace {
 
-constexpr int brokers = 3;
+constexpr int broker_count = 3;
 constexpr int partitions = 3;
 constexpr Duration timeout = 30s;
 // A restarted broker gets this long to recover.
@@ -18,7 +18,7 @@ constexpr Duration operator_delay = 3s;
 class Chaos {
  public:
   explicit Chaos(std::uint64_t seed) : cluster_(options(seed)), random_(RandomStream(seed)) {
-    for (BrokerId id = 1; id <= brokers; ++id) {
+    for (BrokerId id = 1; id <= broker_count; ++id) {
       // Make syncs slow, so that power cuts often hit unsynced data. Some syncs also fail.
       cluster_.world().disk(cluster_.node(id)).sync_time = {1ms, 20ms, 200ms};
     }
@@ -26,9 +26,9 @@ class Chaos {
     for (int i = 0; i < partitions; ++i) {
       const std::vector<ConfigEdit> config = {{"min.insync.replicas", "2"},
                                               {"segment.bytes", "1000"}};
-      names_.push_back(cluster_.topic("topic-" + std::to_string(i),
-                                      {1 + i, 1 + (i + 1) % brokers, 1 + (i + 2) % brokers},
-                                      config));
+      names_.push_back(
+          cluster_.topic("topic-" + std::to_string(i),
+                         {1 + i, 1 + (i + 1) % broker_count, 1 + (i + 2) % broker_count}, config));
     }
   }
 
@@ -51,7 +51,7 @@ class Chaos {
       const TopicIdPartition name = names_[i];
       REQUIRE(settles(name));
       const std::vector<std::string> values = cluster_.log_of(cluster_.at(name).leader, name);
-      for (BrokerId id = 1; id <= brokers; ++id) CHECK(cluster_.log_of(id, name) == values);
+      for (BrokerId id = 1; id <= broker_count; ++id) CHECK(cluster_.log_of(id, name) == values);
       for (const std::string& value : acknowledged_[i])
         CHECK(std::ranges::count(values, value) == 1);
       acknowledged += acknowledged_[i].size();
@@ -70,13 +70,13 @@ class Chaos {
   static ReplicaCluster::Options options(std::uint64_t seed) {
     ReplicaCluster::Options options;
     options.seed = seed;
-    options.brokers = brokers;
+    options.brokers = broker_count;
     return options;
   }
   std::int64_t sample(std::int64_t below) {
     return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(below)));
   }
-  BrokerId any_broker() { return static_cast<BrokerId>(1 + sample(brokers)); }
+  BrokerId any_broker() { return static_cast<BrokerId>(1 + sample(broker_count)); }
 
   // Produces to the current leader, or to a broker that may wrongly believe that it leads.
   void produce() {
@@ -97,7 +97,7 @@ class Chaos {
 
   void disturb() {
     const BrokerId id = any_broker();
-    const BrokerId other = static_cast<BrokerId>(1 + id % brokers);
+    const BrokerId other = static_cast<BrokerId>(1 + id % broker_count);
     switch (sample(12)) {
       case 0: return cluster_.cut_link(id, other);
       case 1:
@@ -108,7 +108,7 @@ class Chaos {
       case 6: return power_loss(id);
       case 7:
         if (sample(3) == 0) {
-          for (BrokerId each = 1; each <= brokers; ++each) power_loss(each);
+          for (BrokerId each = 1; each <= broker_count; ++each) power_loss(each);
         }
         return;
       case 8:
@@ -129,7 +129,7 @@ class Chaos {
 
   // Restarts failed brokers, as an operator or a process supervisor would.
   void restart_failed() {
-    for (BrokerId id = 1; id <= brokers; ++id) {
+    for (BrokerId id = 1; id <= broker_count; ++id) {
       if (!cluster_.up(id) || cluster_.world().now() < after(restarted_[id], operator_delay))
         continue;
       if (!cluster_.replicas(id).disk_failure() && cluster_.replicas(id).offline().empty())
@@ -153,19 +153,19 @@ class Chaos {
     set_sync_errors({1, 2000});
   }
   void set_sync_errors(Ratio ratio) {
-    for (BrokerId id = 1; id <= brokers; ++id)
+    for (BrokerId id = 1; id <= broker_count; ++id)
       cluster_.world().disk(cluster_.node(id)).sync_error = ratio;
   }
 
   void heal() {
-    for (BrokerId id = 1; id <= brokers; ++id) {
+    for (BrokerId id = 1; id <= broker_count; ++id) {
       cluster_.cut_from_controller(id, false);
-      cluster_.cut_link(id, static_cast<BrokerId>(1 + id % brokers), false);
+      cluster_.cut_link(id, static_cast<BrokerId>(1 + id % broker_count), false);
     }
     set_sync_errors({});
     REQUIRE(cluster_.run_until([&] {
       restart_failed();
-      for (BrokerId id = 1; id <= brokers; ++id) {
+      for (BrokerId id = 1; id <= broker_count; ++id) {
         if (!cluster_.up(id)) return false;
       }
       return true;

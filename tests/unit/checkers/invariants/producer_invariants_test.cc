@@ -24,8 +24,9 @@ std::vector<NumberedBatch> batches(std::int32_t from, std::int32_t to, std::int1
   return made;
 }
 
-std::vector<Finding> check(std::vector<NumberedBatch> logged, std::vector<NumberedBatch> remembered,
-                           std::int64_t log_start = 0) {
+std::vector<Finding> findings_for(std::vector<NumberedBatch> logged,
+                                  std::vector<NumberedBatch> remembered,
+                                  std::int64_t log_start = 0) {
   return check_producers({.node = 1,
                           .partition = "t-0",
                           .log_start = log_start,
@@ -36,11 +37,12 @@ std::vector<Finding> check(std::vector<NumberedBatch> logged, std::vector<Number
 }  // namespace
 
 TEST_CASE("producer invariants: the last five batches of each producer are remembered") {
-  CHECK(check({}, {}).empty());
-  CHECK(check(batches(0, 2), batches(0, 2)).empty());
-  CHECK(check(batches(0, 8), batches(4, 8)).empty());
-  CHECK(check({batch(0), batch(0, 0, 9), batch(1)}, {batch(0), batch(1), batch(0, 0, 9)}).empty());
-  const std::vector<Finding> forgotten = check(batches(0, 8), batches(5, 8));
+  CHECK(findings_for({}, {}).empty());
+  CHECK(findings_for(batches(0, 2), batches(0, 2)).empty());
+  CHECK(findings_for(batches(0, 8), batches(4, 8)).empty());
+  CHECK(findings_for({batch(0), batch(0, 0, 9), batch(1)}, {batch(0), batch(1), batch(0, 0, 9)})
+            .empty());
+  const std::vector<Finding> forgotten = findings_for(batches(0, 8), batches(5, 8));
   REQUIRE(forgotten.size() == 1);
   CHECK(forgotten.front().anomaly == anomaly::producers_at_odds);
   CHECK(to_text(forgotten.front().sentence) ==
@@ -53,19 +55,20 @@ TEST_CASE(
     "producer invariants: a new epoch clears the batches remembered from the previous epoch") {
   std::vector<NumberedBatch> logged = batches(0, 3);
   logged.push_back(batch(0, 1));
-  CHECK(check(logged, {batch(0, 1)}).empty());
-  CHECK(check(logged, batches(0, 3)).size() == 1);
+  CHECK(findings_for(logged, {batch(0, 1)}).empty());
+  CHECK(findings_for(logged, batches(0, 3)).size() == 1);
 }
 
 TEST_CASE("producer invariants: a remembered batch is in the log, or was deleted from it") {
-  CHECK(check(batches(3, 4), batches(0, 4), 706).empty());
-  const std::vector<Finding> gone = check(batches(0, 3), batches(0, 4));
+  CHECK(findings_for(batches(3, 4), batches(0, 4), 706).empty());
+  const std::vector<Finding> gone = findings_for(batches(0, 3), batches(0, 4));
   REQUIRE(gone.size() == 1);
   CHECK(to_text(gone.front().sentence).find("is remembered, and is not in the log") !=
         std::string::npos);
   NumberedBatch elsewhere = batch(4);
   ++elsewhere.base_offset;
-  CHECK(check(batches(0, 4), {batch(0), batch(1), batch(2), batch(3), elsewhere}).size() == 2);
+  CHECK(findings_for(batches(0, 4), {batch(0), batch(1), batch(2), batch(3), elsewhere}).size() ==
+        2);
 }
 
 TEST_CASE("producer invariants: a remembered batch must not be refused as out of order") {
@@ -82,7 +85,7 @@ TEST_CASE("producer invariants: a remembered batch must not be refused as out of
 TEST_CASE(
     "producer invariants: markers are not remembered, and a marker with a later epoch clears "
     "earlier batches") {
-  CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {batch(0)}).empty());
-  CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {}).size() == 1);
-  CHECK(check({batch(0), {.producer_id = 7, .epoch = 1}}, {}).empty());
+  CHECK(findings_for({batch(0), {.producer_id = 7, .epoch = 0}}, {batch(0)}).empty());
+  CHECK(findings_for({batch(0), {.producer_id = 7, .epoch = 0}}, {}).size() == 1);
+  CHECK(findings_for({batch(0), {.producer_id = 7, .epoch = 1}}, {}).empty());
 }

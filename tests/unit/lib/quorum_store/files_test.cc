@@ -17,14 +17,15 @@ namespace {
 constexpr std::size_t sector_bytes = 512;
 constexpr std::size_t length_at = 4;  // The offset of a record's length field, and also its size.
 
-Position at(int index) { return {Term(1), Index(index)}; }
+Position position_at(int index) { return {Term(1), Index(index)}; }
 
 /// Encodes a record with one entry at `index`, whose command has `bytes` bytes.
 Slice record(int index, int durable, std::size_t bytes = 10) {
-  return encode_record(self, Term(1),
-                       {at(index - 1),
-                        {{at(index), raft::Command{Slice::copy_of(std::string(bytes, 'x'))}}},
-                        Index(durable)});
+  return encode_record(
+      self, Term(1),
+      {position_at(index - 1),
+       {{position_at(index), raft::Command{Slice::copy_of(std::string(bytes, 'x'))}}},
+       Index(durable)});
 }
 
 Slice log_of(const std::vector<Slice>& records) { return concatenate(records); }
@@ -108,10 +109,10 @@ TEST_CASE("quorum store: a record that does not follow the one before is damage"
 }
 
 TEST_CASE("quorum store: an empty log records the position at which it continues") {
-  const Slice empty = encode_record(self, Term(1), {at(50), {}, Index(50)});
+  const Slice empty = encode_record(self, Term(1), {position_at(50), {}, Index(50)});
   const DecodedLog log = decode_log(log_of({empty, record(51, 50)})).value();
-  CHECK(log.base == at(50));
+  CHECK(log.base == position_at(50));
   REQUIRE(log.entries.size() == 1);
-  CHECK(log.entries[0].at == at(51));
+  CHECK(log.entries[0].at == position_at(51));
   CHECK(decode_log(log_of({empty, record(52, 50)})).error() == Errc::corrupt);
 }

@@ -39,7 +39,7 @@ class HandWorld : public Tasks {
   void on_earlier_timer(Time) override {}
 };
 
-Time at(Duration since_start) { return Time{} + since_start; }
+Time instant(Duration since_start) { return Time{} + since_start; }
 
 struct Fixture {
   FiberStackPool stacks;
@@ -59,11 +59,11 @@ TEST_CASE_METHOD(
   for (const Sleeper& sleeper :
        {Sleeper{30ms, "a"}, Sleeper{10ms, "b"}, Sleeper{20ms, "c"}, Sleeper{10ms, "d"}}) {
     world.spawn_root("sleeper", [this, sleeper] {
-      REQUIRE(sleep_until(at(sleeper.delay)).has_value());
+      REQUIRE(sleep_until(instant(sleeper.delay)).has_value());
       log.push_back(sleeper.name);
     });
   }
-  world.run_until(at(1s));
+  world.run_until(instant(1s));
   CHECK(log == std::vector<std::string>{"b", "d", "c", "a"});
   CHECK(world.fiber_count() == 0);
 }
@@ -73,14 +73,14 @@ TEST_CASE_METHOD(
     "fiber: a lazily armed timer that goes off early is armed again for the present deadline") {
   WaitQueue queue;
   world.spawn_root("waiter", [&] {
-    CHECK(queue.wait(at(10ms)) == Wake::ready);
-    CHECK(queue.wait(at(500ms)) == Wake::timed_out);
-    CHECK(world.now == at(500ms));
+    CHECK(queue.wait(instant(10ms)) == Wake::ready);
+    CHECK(queue.wait(instant(500ms)) == Wake::timed_out);
+    CHECK(world.now == instant(500ms));
     log.push_back("done");
   });
   world.run();
   queue.wake_one();
-  world.run_until(at(1s));
+  world.run_until(instant(1s));
   CHECK(log.size() == 1);
 }
 
@@ -246,7 +246,7 @@ TEST_CASE_METHOD(
   Semaphore permits(3);
   REQUIRE(permits.try_acquire(3));
   world.spawn_root("large", [&] {
-    const Result<> got = permits.acquire(3, at(50ms));
+    const Result<> got = permits.acquire(3, instant(50ms));
     log.push_back(got ? "large" : "large gave up");
   });
   world.spawn_root("small", [&] {
@@ -258,7 +258,7 @@ TEST_CASE_METHOD(
   world.run();
   CHECK(log.empty());
   CHECK_FALSE(permits.try_acquire(1));
-  world.run_until(at(60ms));
+  world.run_until(instant(60ms));
   CHECK(log == std::vector<std::string>{"large gave up", "small"});
   CHECK(permits.available() == 1);
 }
