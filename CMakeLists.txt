@@ -1,13 +1,17 @@
 cmake_minimum_required(VERSION 3.25)
-include(cmake/Compiler.cmake)
+if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
+  include(cmake/Defaults.cmake)
+endif()
 project(faultline VERSION 0.1.0 LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
-option(FAULTLINE_TESTS "Tests (Catch2 and RapidCheck)" ON)
+option(FAULTLINE_APP "The commands init, app and debug, which test other people's applications"
+  ${PROJECT_IS_TOP_LEVEL})
+option(FAULTLINE_TESTS "The tests" ${PROJECT_IS_TOP_LEVEL})
 option(FAULTLINE_WERROR
   "A compiler warning is an error (for CI, not for users, whose compiler may know more warnings)"
   OFF)
@@ -16,104 +20,37 @@ option(FAULTLINE_SANITIZE
 option(FAULTLINE_COVERAGE "Count the lines and branches of the servers that a run reaches (clang)"
   OFF)
 option(FAULTLINE_TSAN "ThreadSanitizer (clang: gcc 12 costs 870 KB a fiber)" OFF)
+option(FAULTLINE_LIGHT "Optimise lightly and without the profile, to compile sooner" OFF)
 set(FAULTLINE_PROFILE "" CACHE STRING
-  "\"use\" the profile under cmake/, or \"record\" a new one (clang 19)")
-option(FAULTLINE_LIGHT "Optimise lightly and without the profile, to compile sooner (clang)" OFF)
+  "\"use\" the profile under tools/, or \"record\" a new one (clang 19)")
+set(FAULTLINE_UNITS "" CACHE STRING
+  "What is compiled as one unit: \"large\", \"component\" or \"source\" (cmake/Units.cmake)")
 
-option(FAULTLINE_UNITY
-  "Compile the sources of a component as one unit: faster for all of them, slower for one" ON)
-
-set(CMAKE_UNITY_BUILD ${FAULTLINE_UNITY})
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
-
-set(FAULTLINE_TIMER ${PROJECT_SOURCE_DIR}/tools/timed)
-set(CMAKE_CXX_COMPILER_LAUNCHER ${FAULTLINE_TIMER})
-find_program(CCACHE ccache)
-if(CCACHE)
-  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
-endif()
-
-list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
+list(PREPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(Libraries)
 include(Profile)
+include(Units)
 include(Compile)
 include(Component)
-enable_testing()
+include(Embed)
 
-foreach(folder
-    lib/base
-    lib/codec
-    lib/runtime
-    lib/runtime/asio
-    lib/reserve
-    lib/monitor
-    sim
-    lib/tls
-    lib/quorum/catalog
-    lib/quorum/raft
-    lib/quorum/wire
-    lib/quorum/store
-    lib/quorum/auth
-    lib/quorum/node
-    lib/health
-    broker/catalog
-    broker/protocol
-    broker/security/sasl
-    broker/security/web
-    broker/replica/replication
-    broker/security/acl
-    broker/metadata
-    broker/quota
-    broker/controller
-    broker/config
-    broker/compaction
-    broker/fetch_cache
-    broker/log
-    broker/replica
-    broker/client
-    broker/security/access
-    broker/controller/service
-    broker/coordinator/common
-    broker/coordinator/group
-    broker/coordinator/transaction
-    broker/coordinator
-    broker/node
-    broker/monitor
-    broker/health
-    broker/admin
-    broker/server/handlers
-    broker/server/handlers/groups
-    broker/server
-    zookeeper/catalog
-    zookeeper/protocol
-    zookeeper/tree
-    zookeeper/server
-    zookeeper/client
-    zookeeper/health
-    checkers
-    checkers/invariants
-    checkers/linearizability
-    checkers/isolation
-    checkers/coordination
-    checkers/messaging
-    checkers/log
-    checkers/formats
-    reports
-    reports/html
-    reports/capture
-    harness
-    app
-    cli
-    examples
-    tests/bench)
-  add_subdirectory(${folder})
-endforeach()
-include(Install)
-include(Portable)
-if(FAULTLINE_TESTS)
-  add_subdirectory(tests)
-  include(Audits)
-elseif(CMAKE_CROSSCOMPILING)
-  add_subdirectory(tests/supervisor)  # tests/release/test_aarch64.py runs it in an emulator
+faultline_add_folders(lib sim broker zookeeper checkers reports harness cli)
+if(FAULTLINE_APP)
+  faultline_add_folders(app)
 endif()
-faultline_fuzzer_list()
+faultline_add_libraries()
+include(Program)
+
+if(PROJECT_IS_TOP_LEVEL)
+  include(Install)
+  include(Portable)
+  add_subdirectory(examples)
+  add_subdirectory(tests/bench EXCLUDE_FROM_ALL)
+  if(FAULTLINE_TESTS)
+    enable_testing()
+    add_subdirectory(tests)
+  elseif(CMAKE_CROSSCOMPILING)
+    add_subdirectory(tests/supervisor)  # tests/release/test_aarch64.py runs it in an emulator
+  endif()
+  faultline_print_summary()
+endif()

@@ -1,1 +1,1 @@
-faultline_component(checkers checkers DEPS base)
+faultline_component(checkers DEPS base)

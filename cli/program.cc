@@ -11,6 +11,7 @@
 #include "harness/systems/kafka/system.h"
 #include "harness/systems/operations/system.h"
 #include "harness/systems/zookeeper/system.h"
+#include "version.inc"
 
 namespace faultline::cli {
 namespace {

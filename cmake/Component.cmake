@@ -1,176 +1,218 @@
-# faultline_component(NAME FOLDER [SUBFOLDERS folder...] [COLD [pattern...]] [DEPS component...]
-#                     [LIBS target...] [PRIVATE_LIBS target...])
+# faultline_component(NAME [SUBFOLDERS folder...] [COLD [pattern...]] [WARM [pattern...]]
+#                     [ALONE pattern...] [DEPS component...] [LIBS target...]
+#                     [PRIVATE_LIBS target...])
 #
-# One library per folder. What a component may include is decided here and nowhere else: its headers
-# are linked, one by one, into an include root of its own (build/roots/NAME/FOLDER/*.h), and it sees
-# that root and those of its DEPS. An include of anything else does not compile, which is how the
-# two iron arrows of docs/internals/architecture.md are kept.
+# Declares this folder as a component, which others link as faultline::NAME. What it may include is
+# decided here and nowhere else, and the build fails on any other include (Layers.cmake).
 #
-#   FOLDER        as an include names it: "base" for lib/base
 #   SUBFOLDERS    those that make up the component, if it is not just this folder, which is "."
-#   COLD          the sources that are compiled without optimisation (cmake/Compile.cmake): those
-#                 that match a pattern such as "explain/*.cc", or all of them if there is no pattern
+#   COLD          the sources that are compiled without optimisation (Compile.cmake): those that
+#                 match a pattern such as "explain/*.cc", or all of them if there is no pattern
+#   WARM          likewise, those that only the light build does not optimise, because a simulation
+#                 spends next to no time in them
+#   ALONE         the sources that never share a unit with others
 #   DEPS          components whose headers it may include (they are public: dependants see them too)
 #   LIBS          outside libraries that its headers use
 #   PRIVATE_LIBS  outside libraries that only its sources use
-function(faultline_component NAME FOLDER)
-  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;COLD;DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
+function(faultline_component NAME)
+  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;COLD;WARM;ALONE;DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
   if(NOT ARG_SUBFOLDERS)
     set(ARG_SUBFOLDERS .)
   endif()
-  set(root ${CMAKE_BINARY_DIR}/roots/${NAME})
-  file(REMOVE_RECURSE ${root})
-  set(sources "")
-  set(headers "")
-  set(folders "")
+  foreach(name files folders cold)
+    set(${name} "")
+  endforeach()
   foreach(subfolder IN LISTS ARG_SUBFOLDERS)
     get_filename_component(folder ${subfolder} ABSOLUTE)
-    file(GLOB found CONFIGURE_DEPENDS ${folder}/*.cc)
-    list(APPEND sources ${found})
-    file(GLOB found CONFIGURE_DEPENDS ${folder}/*.h)
-    list(APPEND headers ${found})
-    file(MAKE_DIRECTORY ${root}/${FOLDER}/${subfolder})
+    file(GLOB found CONFIGURE_DEPENDS ${folder}/*.cc ${folder}/*.h)
+    list(APPEND files ${found})
     file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${folder})
     list(APPEND folders ${folder})
   endforeach()
-  # The headers without a source whose first include they are: `./dev lint --includes` compiles them
-  # by themselves.
-  set(on_their_own "")
-  foreach(header IN LISTS headers)
-    file(RELATIVE_PATH file ${CMAKE_CURRENT_SOURCE_DIR} ${header})
-    file(CREATE_LINK ${header} ${root}/${FOLDER}/${file} SYMBOLIC)
-    string(REGEX REPLACE "\\.h$" ".cc" source ${header})
-    if(NOT EXISTS ${source})
-      list(APPEND on_their_own ${root}/${FOLDER}/${file})
+  list(FILTER files EXCLUDE REGEX "/cli/main\\.cc$")  # Program.cmake chooses one of them.
+
+  set(hot ${files})
+  list(FILTER hot INCLUDE REGEX "\\.cc$")
+  foreach(kind IN LISTS FAULTLINE_UNOPTIMISED)
+    if(kind IN_LIST ARG_KEYWORDS_MISSING_VALUES)
+      list(APPEND cold ${hot})
+    elseif(ARG_${kind})
+      file(GLOB matching ${ARG_${kind}})
+      foreach(source IN LISTS matching)
+        if(source IN_LIST hot)
+          list(APPEND cold ${source})
+        endif()
+      endforeach()
     endif()
   endforeach()
+  list(REMOVE_ITEM hot "" ${cold})
+  if(ARG_ALONE)
+    file(GLOB alone ${ARG_ALONE})
+    faultline_source_properties("${alone}" SKIP_UNITY_BUILD_INCLUSION ON)
+  endif()
 
+  list(GET folders 0 first)
+  faultline_row_of(library ${NAME} ${first} ${FAULTLINE_LARGE_LIBRARIES})
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_COMPONENTS ${NAME})
+  set_property(GLOBAL PROPERTY FAULTLINE_component_${NAME}_LIBRARY ${library})
+  faultline_remember(component_${NAME} FOLDERS ${folders})
+  faultline_remember(component_${NAME} FILES ${files})
+  faultline_remember(component_${NAME} DEPS ${ARG_DEPS})
+  faultline_remember(${library} COMPONENTS ${NAME})
+  faultline_remember(${library} FOLDERS ${folders})
+  faultline_remember(${library} HOT ${hot})
+  faultline_remember(${library} COLD ${cold})
+  foreach(key DEPS LIBS PRIVATE_LIBS)
+    faultline_remember(${library} ${key} ${ARG_${key}})
+  endforeach()
+endfunction()
+
+function(faultline_remember OWNER KEY)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_${OWNER}_${KEY} ${ARGN})
+endfunction()
+
+# Sets a variable for each of the keys in ARGN.
+function(faultline_recall OWNER)
+  foreach(key IN LISTS ARGN)
+    get_property(value GLOBAL PROPERTY FAULTLINE_${OWNER}_${key})
+    list(REMOVE_DUPLICATES value)
+    set(${key} "${value}" PARENT_SCOPE)
+  endforeach()
+endfunction()
+
+# The libraries are targets of the top folder, so that is where their sources have properties.
+function(faultline_source_properties SOURCES)
+  set_source_files_properties(${SOURCES} DIRECTORY ${PROJECT_SOURCE_DIR} PROPERTIES ${ARGN})
+endfunction()
+
+# Adds each folder with a CMakeLists.txt below those in ARGN. So no list has to name a component.
+function(faultline_add_folders)
+  list(TRANSFORM ARGN APPEND /CMakeLists.txt)
+  foreach(pattern IN LISTS ARGN)
+    file(GLOB_RECURSE lists CONFIGURE_DEPENDS ${pattern})
+    foreach(list IN LISTS lists)
+      get_filename_component(folder ${list} DIRECTORY)
+      add_subdirectory(${folder})
+    endforeach()
+  endforeach()
+endfunction()
+
+# Makes the libraries of all components that were declared.
+function(faultline_add_libraries)
+  set(libraries "")
+  set(prepared "")
+  if(FAULTLINE_UNITS STREQUAL "large")
+    list(TRANSFORM FAULTLINE_LARGE_LIBRARIES REPLACE "=.*" "" OUTPUT_VARIABLE libraries)
+  endif()
+  get_property(components GLOBAL PROPERTY FAULTLINE_COMPONENTS)
+  foreach(component IN LISTS components)
+    faultline_recall(component_${component} LIBRARY)
+    list(APPEND libraries ${LIBRARY})
+    faultline_check_layers(prepared ${component})
+    faultline_generate_constants(prepared ${component})
+  endforeach()
+  list(REMOVE_DUPLICATES libraries)
+  # Ninja starts what is ready in the order of the targets. These quick steps come first, so that
+  # the largest units are ready at once.
+  add_custom_target(faultline_prepare DEPENDS ${prepared})
+
+  foreach(library IN LISTS libraries)
+    faultline_recall(${library} COMPONENTS)
+    if(COMPONENTS)
+      faultline_add_library(${library})
+      set_property(GLOBAL APPEND PROPERTY FAULTLINE_LIBRARIES ${library})
+    endif()
+  endforeach()
+endfunction()
+
+function(faultline_add_library NAME)
+  faultline_recall(${NAME} COMPONENTS FOLDERS HOT COLD DEPS LIBS PRIVATE_LIBS)
   set(target faultline_${NAME})
-  if(sources)
-    if(COLD IN_LIST ARG_KEYWORDS_MISSING_VALUES)
-      add_library(${target} STATIC ${sources})
-      faultline_compile(${target} cold)
-    else()
-      faultline_hot_library(${target} "${sources}" ${ARG_COLD})
+  set(scope PUBLIC)
+  if(HOT OR COLD)
+    add_library(${target} STATIC EXCLUDE_FROM_ALL)
+    faultline_add_sources(${target} "${HOT}" "${COLD}" cold)
+    target_link_libraries(${target} PRIVATE ${PRIVATE_LIBS})
+    if(TARGET ${target}_cold)  # This makes their headers system headers there too.
+      target_link_libraries(${target}_cold PRIVATE ${PRIVATE_LIBS})
     endif()
-    set(scope PUBLIC)
-    target_link_libraries(${target} PRIVATE faultline_warnings)
-    # The servers can destroy bytes only through runtime/erase.h.
-    if(FOLDER MATCHES "^(broker|zookeeper|quorum)/")
-      target_compile_definitions(${target} PRIVATE FAULTLINE_SERVER_CODE)
-    endif()
-    set_property(GLOBAL APPEND PROPERTY FAULTLINE_LIBRARIES ${target})
+    add_dependencies(${target} faultline_prepare)
   else()
     add_library(${target} INTERFACE)
     set(scope INTERFACE)
   endif()
-  add_library(faultline::${NAME} ALIAS ${target})
-  target_sources(${target} ${scope} FILE_SET HEADERS BASE_DIRS ${root} FILES ${on_their_own})
-  target_include_directories(${target} ${scope} ${root})
-  foreach(dep IN LISTS ARG_DEPS)
-    target_link_libraries(${target} ${scope} faultline::${dep})
-  endforeach()
-  target_link_libraries(${target} ${scope} ${ARG_LIBS})
-  if(sources)
-    target_link_libraries(${target} PRIVATE ${ARG_PRIVATE_LIBS})
+  # Of the copies of an inline function or a template the linker keeps the first. Link options come
+  # before all objects, so an optimised copy always wins over one from cold code or from a test.
+  if(HOT)
+    target_link_options(${target} INTERFACE $<TARGET_OBJECTS:${target}>)
   endif()
-  set_target_properties(${target}
-    PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON
-    FAULTLINE_FOLDERS "${folders}")
-  set_property(GLOBAL APPEND PROPERTY FAULTLINE_COMPONENTS ${target})
+  # The servers can destroy bytes only through runtime/erase.h.
+  if(scope STREQUAL "PUBLIC" AND FOLDERS MATCHES "^(broker|zookeeper|lib/quorum)/|^lib/health;")
+    target_compile_definitions(${target} PRIVATE FAULTLINE_SERVER_CODE)
+  endif()
+
+  list(REMOVE_ITEM DEPS ${COMPONENTS})
+  list(TRANSFORM DEPS PREPEND faultline::)
+  target_link_libraries(${target} ${scope} faultline_headers ${DEPS} ${LIBS})
+  # A static library needs no other one to be built, so all of them can be compiled side by side.
+  set_target_properties(${target} PROPERTIES OPTIMIZE_DEPENDENCIES ON)
+  foreach(component IN LISTS COMPONENTS)
+    add_library(faultline::${component} ALIAS ${target})
+  endforeach()
 endfunction()
 
-# faultline_hot_library(TARGET SOURCES [pattern...]): a library of optimised code, apart from the
-# sources that match a pattern.
-function(faultline_hot_library TARGET SOURCES)
-  if(ARGN)
-    file(GLOB cold CONFIGURE_DEPENDS ${ARGN})
-    list(REMOVE_ITEM SOURCES ${cold})
-    add_library(${TARGET}_cold OBJECT ${cold})
-    faultline_compile(${TARGET}_cold cold)
-    target_link_libraries(${TARGET}_cold PRIVATE faultline_warnings)
+# Adds sources of two kinds to a target: HOT ones, and OTHERS of KIND, which is cold or test.
+function(faultline_add_sources TARGET HOT OTHERS KIND)
+  if(NOT HOT)
+    target_sources(${TARGET} PRIVATE ${OTHERS})
+    faultline_compile(${TARGET} ${KIND})
+    return()
+  endif()
+  target_sources(${TARGET} PRIVATE ${HOT})
+  faultline_compile(${TARGET} hot)
+  if(OTHERS)
+    add_library(${TARGET}_cold OBJECT EXCLUDE_FROM_ALL ${OTHERS})
+    add_dependencies(${TARGET}_cold faultline_prepare)
+    faultline_compile(${TARGET}_cold ${KIND})
     target_include_directories(${TARGET}_cold
       PRIVATE $<TARGET_PROPERTY:${TARGET},INCLUDE_DIRECTORIES>)
     target_compile_definitions(${TARGET}_cold
       PRIVATE $<TARGET_PROPERTY:${TARGET},COMPILE_DEFINITIONS>)
-    list(APPEND SOURCES $<TARGET_OBJECTS:${TARGET}_cold>)
-  endif()
-  add_library(${TARGET} STATIC ${SOURCES})
-  faultline_compile(${TARGET} hot)
-  # Of the copies of an inline function or a template the linker keeps the first. Link options come
-  # before all objects, so an optimised copy always wins over one from cold code or from a test.
-  target_link_options(${TARGET} INTERFACE $<TARGET_OBJECTS:${TARGET}>)
-  if(NOT ARGN)
-    set_target_properties(${TARGET} PROPERTIES FAULTLINE_ALL_HOT ON)
+    target_sources(${TARGET} PRIVATE $<TARGET_OBJECTS:${TARGET}_cold>)
   endif()
 endfunction()
 
-# faultline_test(NAME [HOT] [SLOW] [DEPS component...] [LIBS target...]): every *.cc of this folder
-# as one Catch2 executable and one CTest.
-#
-#   HOT   the test spends its time in its own code, such as a brute-force reference model, so it is
-#         compiled with -O1
-#   SLOW  the cases with the tag [slow] are a second CTest, NAME_slow, in the slow tier
-function(faultline_test NAME)
-  cmake_parse_arguments(ARG "HOT;SLOW" "" "DEPS;LIBS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
-  set(target test_${NAME})
-  add_executable(${target} ${sources})
-  target_link_libraries(${target} PRIVATE faultline_warnings faultline_catch_main ${ARG_LIBS})
-  if(ARG_HOT AND FAULTLINE_PROFILE)
-    faultline_compile(${target} hot)
-    target_compile_options(${target} PRIVATE -O1)
-  else()
-    faultline_compile(${target} test)
-  endif()
-  foreach(dep IN LISTS ARG_DEPS)
-    target_link_libraries(${target} PRIVATE faultline::${dep})
-  endforeach()
-  target_compile_definitions(${target}
-    PRIVATE FAULTLINE_TESTDATA="${PROJECT_SOURCE_DIR}/tests/testdata")
-  add_test(NAME ${NAME} COMMAND ${target} $<$<BOOL:${ARG_SLOW}>:~[slow]> COMMAND_EXPAND_LISTS)
-  set_tests_properties(${NAME} PROPERTIES LABELS unit PROCESSORS 2)
-  if(ARG_SLOW)
-    add_test(NAME ${NAME}_slow COMMAND ${target} [slow])
-    set_tests_properties(${NAME}_slow PROPERTIES LABELS "unit;slow" PROCESSORS 2)
-  endif()
-  if(NOT TARGET unit_tests)
-    add_custom_target(unit_tests)
-  endif()
-  add_dependencies(unit_tests ${target})
-endfunction()
-
-# faultline_fuzzer(NAME SOURCE [DEPS component...] [LIBS target...] [SEEDS folder...]): a libFuzzer
-# target of the build with sanitizers, built and run by `./dev fuzz`. Its first inputs are in
-# tests/testdata/fuzz/NAME, when there is such a folder, and in the SEEDS, folders under
-# tests/testdata.
-function(faultline_fuzzer NAME SOURCE)
-  cmake_parse_arguments(ARG "" "" "DEPS;LIBS;SEEDS" ${ARGN})
-  if(NOT FAULTLINE_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    return()
-  endif()
-  set(target fuzz_${NAME})
-  add_executable(${target} EXCLUDE_FROM_ALL ${SOURCE})
-  target_link_libraries(${target} PRIVATE faultline_warnings ${ARG_LIBS})
-  faultline_compile(${target} hot)
-  target_link_options(${target} PRIVATE -fsanitize=fuzzer)
-  foreach(dep IN LISTS ARG_DEPS)
-    target_link_libraries(${target} PRIVATE faultline::${dep})
-  endforeach()
-  set(seeds "")
-  foreach(folder IN ITEMS fuzz/${NAME} LISTS ARG_SEEDS)
-    if(IS_DIRECTORY ${PROJECT_SOURCE_DIR}/tests/testdata/${folder})
-      string(APPEND seeds " ${PROJECT_SOURCE_DIR}/tests/testdata/${folder}")
+# Sets RESULT to the folders of COMPONENT and of all that it depends on.
+function(faultline_visible_folders RESULT COMPONENT)
+  get_property(visible GLOBAL PROPERTY FAULTLINE_component_${COMPONENT}_VISIBLE)
+  if(NOT visible)
+    faultline_recall(component_${COMPONENT} FOLDERS DEPS)
+    if(NOT FOLDERS OR COMPONENT IN_LIST path)
+      list(JOIN path " -> " path)
+      message(FATAL_ERROR "DEPS name no component, or form a cycle: ${path} -> ${COMPONENT}")
     endif()
-  endforeach()
-  set_property(GLOBAL APPEND_STRING PROPERTY FAULTLINE_FUZZER_LINES
-    "${NAME}\t$<TARGET_FILE:${target}>\t${seeds}\n")
+    list(APPEND path ${COMPONENT})
+    set(visible ${FOLDERS})
+    foreach(dep IN LISTS DEPS)
+      faultline_visible_folders(inner ${dep})
+      list(APPEND visible ${inner})
+    endforeach()
+    list(REMOVE_DUPLICATES visible)
+    faultline_remember(component_${COMPONENT} VISIBLE ${visible})
+  endif()
+  set(${RESULT} ${visible} PARENT_SCOPE)
 endfunction()
 
-# build/dev/fuzzers.txt for `./dev fuzz`: name, executable and folders of seeds, a fuzzer a line.
-function(faultline_fuzzer_list)
-  get_property(lines GLOBAL PROPERTY FAULTLINE_FUZZER_LINES)
-  if(lines)
-    file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/fuzzers.txt CONTENT "${lines}")
-  endif()
+# Appends to OUTPUTS a file that is made only if COMPONENT includes nothing that it may not.
+function(faultline_check_layers OUTPUTS COMPONENT)
+  faultline_recall(component_${COMPONENT} FOLDERS FILES)
+  faultline_visible_folders(visible ${COMPONENT})
+  set(rules ${PROJECT_BINARY_DIR}/layers/${COMPONENT}.cmake)
+  file(CONFIGURE OUTPUT ${rules} CONTENT
+    "set(COMPONENT @COMPONENT@)\nset(FOLDERS @FOLDERS@)\nset(VISIBLE @visible@)\n" @ONLY)
+  set(script ${PROJECT_SOURCE_DIR}/cmake/Layers.cmake)
+  add_custom_command(OUTPUT ${rules}.checked DEPENDS ${FILES} ${rules} ${script} VERBATIM
+    COMMENT "Checking the includes of ${COMPONENT}"
+    COMMAND ${CMAKE_COMMAND} -DTREE=${PROJECT_SOURCE_DIR} -DRULES=${rules} -P ${script})
+  set(${OUTPUTS} ${${OUTPUTS}} ${rules}.checked PARENT_SCOPE)
 endfunction()

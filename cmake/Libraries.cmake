@@ -1,8 +1,7 @@
-# Outside libraries and compiler settings. Why each library:
-# docs/internals/decisions/0002-libraries.md.
+# Outside libraries. Why each library: docs/internals/decisions/0002-libraries.md.
 #
 # Everything in libraries.txt is looked for before anything is reported, so that one error lists
-# all that is missing.
+# all that is missing. FAULTLINE_WITH lists the optional parts whose libraries are there.
 set(missing "")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(minimum 19)
@@ -31,7 +30,8 @@ endif()
 # is compared here: some packages refuse a request for an older major version than their own.
 macro(faultline_find_library name minimum method)
   if("${method}" STREQUAL "file")
-    find_file(FAULTLINE_DYGRAPHS dygraph.min.js PATH_SUFFIXES share/javascript/dygraphs
+    find_file(FAULTLINE_DYGRAPHS dygraph.min.js
+      PATH_SUFFIXES share/javascript/dygraphs lib/node_modules/dygraphs/dist
       DOC "The charting library: dist/dygraph.min.js of the npm package dygraphs")
     set(found ${FAULTLINE_DYGRAPHS})
   elseif("${method}" STREQUAL "pkg-config")
@@ -66,85 +66,69 @@ macro(faultline_find_library name minimum method)
   endif()
 endmacro()
 
+if(NOT EXISTS ${PROJECT_SOURCE_DIR}/app/CMakeLists.txt)
+  set(FAULTLINE_APP OFF)
+endif()
+file(REMOVE ${PROJECT_BINARY_DIR}/lacks-library)
+set(FAULTLINE_WITH "")
+set(FAULTLINE_WITHOUT "")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/libraries.txt)
 file(STRINGS cmake/libraries.txt rows REGEX "^[^#]")
 foreach(row IN LISTS rows)
   string(REGEX REPLACE " +" ";" row ${row})
-  list(POP_FRONT row name minimum purpose method package)
-  if(purpose STREQUAL "tests" AND NOT FAULTLINE_TESTS)
+  list(POP_FRONT row name minimum part method package)
+  if((part STREQUAL "tests" AND NOT FAULTLINE_TESTS) OR (part MATCHES "^app" AND NOT FAULTLINE_APP))
     continue()
   endif()
   unset(version)
   faultline_find_library(${name} ${minimum} ${method})
   if(found)
+    list(APPEND FAULTLINE_WITH ${part})
     continue()
   endif()
 
-  string(APPEND missing "  ${name}")
+  set(need ${name})
   if(NOT minimum STREQUAL "any")
-    string(APPEND missing " ${minimum} or newer")
+    string(APPEND need " ${minimum} or newer")
   endif()
   if(version)
-    string(APPEND missing "; found ${version}")
+    string(APPEND need ", not ${version}")
   endif()
-  string(APPEND missing " (in Debian 13: ${package})")
-  if(method STREQUAL "file")
-    string(APPEND missing "; or set FAULTLINE_DYGRAPHS to the path of dygraph.min.js")
-  elseif(purpose STREQUAL "tests")
-    string(APPEND missing "; not needed with -DFAULTLINE_TESTS=OFF")
+  string(APPEND need " (in Debian 13: ${package})")
+  if(part STREQUAL "core")
+    string(APPEND missing "  ${need}\n")
+    continue()
   endif()
-  string(APPEND missing "\n")
+  list(APPEND FAULTLINE_WITHOUT "${part}: it needs ${need}")
+  if(part MATCHES "^(app|tests)$")
+    string(TOUPPER ${part} part)
+    set(FAULTLINE_${part} OFF)
+    file(TOUCH ${PROJECT_BINARY_DIR}/lacks-library)  # ./dev then looks again the next time.
+  endif()
 endforeach()
 if(missing)
   message(FATAL_ERROR "Install these, with their headers, and try again:\n${missing}"
-    "On Debian 12, Debian 13 and Ubuntu 24.04, `./dev setup` installs them.")
+    "On Debian and Ubuntu, `./dev build` installs them. Elsewhere, and without root, "
+    "environment.yml has them from conda-forge: docs/installing.md.")
 endif()
 
-# The profile and the light build use options of clang.
-if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  set(FAULTLINE_LIGHT OFF)
-  if(FAULTLINE_PROFILE STREQUAL "use")
-    set(FAULTLINE_PROFILE "")
-  endif()
-endif()
-
-# Settings that change code generation must be the same in every object file.
-add_compile_options(-fno-omit-frame-pointer -fstack-clash-protection)
-# A seed must give the same run as on x86-64, where a char has a sign, and where a product is
-# rounded before something is added to it.
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-  add_compile_options(-fsigned-char -ffp-contract=off)
-endif()
-# Messages name sources as they lie in the tree, and a clone can take from ccache what another has
-# compiled.
-add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
-if(FAULTLINE_SANITIZE)
-  # What is left out are checks of each access to an object: half of the code, for mistakes that
-  # AddressSanitizer sees as well.
-  add_compile_options(-fsanitize=address,undefined -fno-sanitize=alignment,null,object-size,vptr
-    -fno-sanitize-recover=all)
-  add_link_options(-fsanitize=address,undefined)
-  # The fuzzers use the same libraries, and need to know which code an input has reached.
-  add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsanitize=fuzzer-no-link>)
-endif()
-if(FAULTLINE_TSAN)
-  add_compile_options(-fsanitize=thread)
-  add_link_options(-fsanitize=thread)
-endif()
-
-add_library(faultline_warnings INTERFACE)
-target_compile_options(faultline_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
-  $<$<BOOL:${FAULTLINE_WERROR}>:-Werror>
-  # With several sources in one, a local name may be that of a neighbour's constant, and g++ takes
-  # each source for a header.
-  $<$<BOOL:${FAULTLINE_UNITY}>:-Wno-shadow>
-  $<$<AND:$<BOOL:${FAULTLINE_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
-
-if(FAULTLINE_TESTS)
-  # Catch2 2's main takes a minute with sanitizers: built once, plain.
-  add_library(faultline_catch_main STATIC ${PROJECT_SOURCE_DIR}/tests/support/catch_main.cc)
-  set_target_properties(faultline_catch_main PROPERTIES UNITY_BUILD OFF)
-  target_include_directories(faultline_catch_main PUBLIC ${PROJECT_SOURCE_DIR}/tests/support)
-  target_link_libraries(faultline_catch_main PUBLIC Catch2::Catch2)
-  target_compile_options(faultline_catch_main PRIVATE -O0 -g0 -fno-sanitize=all)
-endif()
+function(faultline_print_summary)
+  set(with ${FAULTLINE_WITH})
+  list(REMOVE_DUPLICATES with)
+  foreach(part app tests)
+    string(TOUPPER FAULTLINE_${part} option)
+    if(NOT ${option})
+      list(FILTER with EXCLUDE REGEX "^${part}")
+      if(NOT FAULTLINE_WITHOUT MATCHES "(^|;)${part}:")
+        message(STATUS "Faultline leaves out ${part}: ${option} is off")
+      endif()
+    endif()
+  endforeach()
+  foreach(reason IN LISTS FAULTLINE_WITHOUT)
+    message(NOTICE "-- Faultline leaves out ${reason}")
+  endforeach()
+  list(JOIN with ", " with)
+  message(STATUS "Faultline builds: ${with}")
+  message(STATUS "Build type: ${CMAKE_BUILD_TYPE}; units: ${FAULTLINE_UNITS}; "
+    "linker: ${FAULTLINE_LINKER}")
+endfunction()

@@ -17,7 +17,8 @@ function(faultline_portable)
   endforeach()
 
   add_library(faultline_portable_support OBJECT EXCLUDE_FROM_ALL ${here}/fmt.cc ${here}/glibc.cc)
-  target_link_libraries(faultline_portable_support PRIVATE faultline_warnings fmt::fmt)
+  target_link_libraries(faultline_portable_support PRIVATE fmt::fmt)
+  target_compile_options(faultline_portable_support PRIVATE ${FAULTLINE_WARNINGS})
   set_target_properties(faultline_portable_support PROPERTIES UNITY_BUILD OFF)
 
   # The linker keeps the first copy of a template, so the optimised fmt comes before cold code.
@@ -27,8 +28,9 @@ function(faultline_portable)
   get_target_property(libraries faultline LINK_LIBRARIES)
   get_target_property(options faultline LINK_OPTIONS)
   target_link_libraries(faultline_portable PRIVATE ${libraries})
+  # link.sh orders the archives for GNU ld, which Debian 12 also has for the other processor.
   target_link_options(faultline_portable
-    PRIVATE ${options} -static-libstdc++ -static-libgcc LINKER:-z,noexecstack)
+    PRIVATE ${options} -fuse-ld=bfd -static-libstdc++ -static-libgcc LINKER:-z,noexecstack)
   # With the output name `faultline`, `ninja faultline` would build this target too.
   set_target_properties(faultline_portable PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${output}

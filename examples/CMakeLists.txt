@@ -1,3 +1,2 @@
-add_subdirectory(primary_backup)
-target_link_libraries(primary_backup PRIVATE faultline_warnings)
+add_subdirectory(primary_backup EXCLUDE_FROM_ALL)
 faultline_compile(primary_backup cold)

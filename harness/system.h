@@ -22,6 +22,7 @@
 #include "base/result.h"
 #include "checkers/rules.h"
 #include "harness/faults/topology.h"
+#include "harness/scenario/built_in_file.h"
 #include "harness/scenario/scenario.h"
 #include "reports/capture/capture.h"
 #include "reports/row.h"
@@ -85,14 +86,6 @@ class Deployment {
 
   /// A deployment that adds programs to that of another system returns the other one.
   virtual Deployment& of_servers() { return *this; }
-};
-
-/// A scenario that is part of the program, so that it runs in any directory.
-struct ScenarioFile {
-  /// A path such as "disk/power-loss.toml". The hunt uses "random.toml" and the files in "hunt/" as
-  /// its profiles.
-  std::string_view path;
-  std::string_view text;
 };
 
 /// The named things that a system defines.

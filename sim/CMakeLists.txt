@@ -1,3 +1,1 @@
-faultline_component(sim sim SUBFOLDERS . disk network DEPS runtime base)
-add_subdirectory(process)
-add_subdirectory(proxy)
+faultline_component(sim SUBFOLDERS . disk network DEPS runtime base)

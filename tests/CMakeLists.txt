@@ -1,52 +1,12 @@
-foreach(folder
-    unit/lib/base
-    unit/lib/runtime
-    unit/lib/asio
-    unit/lib/conformance
-    unit/lib/tls
-    unit/sim
-    unit/lib/monitor
-    unit/process
-    unit/broker/protocol
-    unit/broker/security
-    unit/broker/acl
-    unit/broker/metadata
-    unit/broker/config
-    unit/broker/quota
-    unit/broker/controller
-    unit/lib/raft
-    unit/lib/quorum_wire
-    unit/lib/quorum_store
-    unit/lib/quorum_node
-    unit/broker/replication
-    unit/broker/fetch_cache
-    unit/broker/group
-    unit/broker/transaction
-    unit/broker/log
-    unit/broker/client
-    unit/broker/controller_service
-    unit/broker/replica
-    unit/broker/server
-    unit/broker/monitor
-    unit/zookeeper
-    unit/checkers/coordination
-    unit/checkers/invariants
-    unit/checkers/linearizability
-    unit/checkers/isolation
-    unit/checkers/log
-    unit/checkers/messaging
-    unit/checkers/formats
-    unit/harness/kafka
-    unit/app
-    unit/reports
-    unit/harness/campaign
-    unit/harness/outputs
-    unit/harness/operations
-    unit/harness/property
-    cli
-    supervisor
-    unit/examples
-    interop
-    zookeeper)
-  add_subdirectory(${folder})
-endforeach()
+# Nothing here lists a test: docs/internals/testing.md says how they are found.
+include(Tests)
+add_subdirectory(unit)
+add_subdirectory(fuzz)
+add_subdirectory(supervisor)
+
+# The program without app, whatever FAULTLINE_APP says.
+add_executable(faultline_core EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/cli/main.cc)
+target_link_libraries(faultline_core PRIVATE faultline::cli ${FAULTLINE_MALLOC})
+faultline_compile(faultline_core cold)
+
+faultline_python_tests()

@@ -1,5 +1,5 @@
 """Compiles each of our own sources separately, without generating code, to check that it includes
-what it uses. A build with FAULTLINE_UNITY would not notice a missing include, because another
+what it uses. A build with large units would not notice a missing include, because another
 source may provide it. This also gives the warnings that such a build leaves out.
 
 Most of the time goes into headers, so similar sources share a precompiled header. It has only what
@@ -8,6 +8,7 @@ each of them includes anyway, and so hides no missing include."""
 import argparse
 import dataclasses
 import functools
+import itertools
 import pathlib
 import re
 import subprocess
@@ -18,6 +19,7 @@ import threading
 import source_check
 
 SHARERS_MIN = 3
+AS_HEADER = ("-x", "c++-header", "-Wno-unused-const-variable", "-Wno-unused-function")
 
 
 def alone(unit):
@@ -30,6 +32,19 @@ def alone(unit):
     return [
         dataclasses.replace(unit, file=source, sources=[source], command=command)
         for source in unit.sources
+    ]
+
+
+def headers_without_source(units):
+    """Any other header is the first include of its source."""
+    by_folder = {unit.file.parent: unit for unit in units}
+    return [
+        dataclasses.replace(
+            unit, file=header, sources=[header], command=[*unit.command, *AS_HEADER]
+        )
+        for folder, unit in by_folder.items()
+        for header in sorted(folder.glob("*.h"))
+        if not header.with_suffix(".cc").exists()
     ]
 
 
@@ -98,8 +113,9 @@ class SharedHeader:
 def shared_headers(units):
     headers = {}
     for unit in units:
-        for sources, includes in groups_of(unit.sources):
-            headers |= dict.fromkeys(sources, SharedHeader(includes))
+        for _, neighbours in itertools.groupby(unit.sources, lambda source: source.parent):
+            for sources, includes in groups_of(list(neighbours)):
+                headers |= dict.fromkeys(sources, SharedHeader(includes))
     return headers
 
 
@@ -125,6 +141,7 @@ def main():
     options = parser.parse_args()
     together = list(source_check.units(options.build.resolve()))
     units = [single for unit in together for single in alone(unit)]
+    units += headers_without_source(units)
     version = (
         subprocess.run([units[0].command[0], "--version"], check=True, capture_output=True).stdout
         if units

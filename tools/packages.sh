@@ -1,28 +1,38 @@
 # The part of ./dev that installs what a command needs. ./dev sources this file.
 #
-# Packages come in groups, so that the first `./dev run` installs only what it takes to build the
-# program. The groups have the names of Debian 13. On Debian 12, Debian 13 and Ubuntu 24.04, missing
-# packages are installed without asking (root, or sudo). On any other system they are listed.
+# Packages come in groups, so that a command installs only what it takes. The groups have the names
+# of Debian 13. On Debian 12, Debian 13 and Ubuntu 24.04, missing packages are installed without
+# asking (root, or sudo). Without root, and on any other system, tools/conda.sh stands in.
 # shellcheck shell=bash disable=SC2034
 
 SYSTEM=$( (. /etc/os-release && printf '%s-%s' "${ID:-}" "${VERSION_ID:-}") 2>/dev/null || true)
 
-# The packages of the libraries in libraries.txt that are needed for `program` or for `tests`.
+# shellcheck source=tools/conda.sh
+. "$ROOT/tools/conda.sh"
+
+# The packages of the libraries in cmake/libraries.txt whose part matches the expression.
 library_packages() {
-  local name purpose package
-  while read -r name _ purpose _ package; do
-    [[ $name == '#'* || $purpose != "$1" ]] || printf '%s\n' "$package"
+  local name part package
+  while read -r name _ part _ package; do
+    [[ $name == '#'* || ! $part =~ ^($1)$ ]] || printf '%s\n' "$package"
   done <"$ROOT/cmake/libraries.txt"
 }
 
-mapfile -t BUILD_PACKAGES < <(library_packages program)
-BUILD_PACKAGES+=(clang-19 g++ cmake ninja-build pkg-config ccache)
-mapfile -t TEST_PACKAGES < <(library_packages tests)
-TEST_PACKAGES+=(libgtest-dev kcat python3 python3-confluent-kafka python3-kafka python3-kazoo
-  python3-venv chromium parallel openssl prometheus postgresql python3-psycopg2 mariadb-server
-  python3-pymysql redis-server python3-redis python3-pytest ca-certificates nats-server graphviz
-  python3-grpcio strace)
-CLANG_PACKAGES=(clang-format-19 clang-tidy-19 libclang-rt-19-dev python3 python3-venv shellcheck)
+mapfile -t BUILD_PACKAGES < <(library_packages 'core|io_uring|jemalloc|plots')
+# The properties of the examples are Python scripts.
+BUILD_PACKAGES+=(clang-19 g++ cmake ninja-build pkg-config ccache mold python3)
+mapfile -t APP_PACKAGES < <(library_packages 'app.*')
+mapfile -t UNIT_PACKAGES < <(library_packages tests)
+# `./dev test` needs no database and no browser.
+TEST_PACKAGES=("${UNIT_PACKAGES[@]}" kcat openssl iproute2 python3 python3-pytest
+  python3-confluent-kafka python3-kafka python3-kazoo)
+CI_PACKAGES=(ca-certificates chromium git graphviz libgtest-dev make mariadb-server nats-server
+  parallel postgresql prometheus rabbitmq-server redis-server strace python3-venv python3-grpcio
+  python3-pika python3-psycopg2 python3-pymysql python3-redis)
+NIGHTLY_PACKAGES=(default-jdk-headless etcd-server libpython3.13-testsuite maven munge nodejs npm
+  python3-yaml slurm-client slurmctld slurmd zookeeper-bin)
+SANITIZER_PACKAGES=(libclang-rt-19-dev)
+LINT_PACKAGES=(clang-format-19 clang-tidy-19 git python3 python3-venv shellcheck)
 PROFILE_PACKAGES=(libclang-rt-19-dev llvm-19 kcat)
 SERVER_PACKAGES=(postgresql python3-psycopg2 redis-server python3-redis etcd-server rabbitmq-server
   python3-pika)
@@ -65,24 +75,43 @@ missing_packages() {
   done
 }
 
+as_root() { if ((EUID == 0)); then "$@"; else sudo "$@"; fi; }
+
 apt() {
-  local as_root=()
-  if ((EUID != 0)); then
-    command -v sudo >/dev/null ||
-      die "these packages are missing, and there is no sudo to install them with: $MISSING"
-    as_root=(sudo)
-  fi
-  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o Dpkg::Use-Pty=0 "$@" \
-    </dev/null >&2
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o Dpkg::Use-Pty=0 "$@" </dev/null >&2
 }
+
+enabled_services() {
+  find /etc/systemd/system -path '*.wants/*' ! -name '*.timer' -printf '%f\n' 2>/dev/null | sort -u
+}
+
+# Runs a command that installs packages. Debian starts a server as soon as it is installed, and at
+# each boot. Our tests start their own, so both are prevented. An administrator's policy is kept.
+without_servers() (
+  local policy=/usr/sbin/policy-rc.d before service status=0
+  before=$(enabled_services)
+  if [[ ! -e $policy ]]; then
+    trap 'as_root rm -f /usr/sbin/policy-rc.d' EXIT
+    printf '#!/bin/sh\nexit 101\n' | as_root install -m 755 /dev/stdin "$policy"
+  fi
+  "$@" || status=$?
+  if command -v systemctl >/dev/null; then
+    for service in $(comm -13 <(printf '%s\n' "$before") <(enabled_services)); do
+      as_root systemctl --quiet disable "$service" >&2 || true
+    done
+  fi
+  return "$status"
+)
 
 # Installs what is missing of the packages given, with one apt-get install. The package lists are
 # only fetched when they do not know a package, or when they are so old that the download fails.
 install_packages() {
-  local missing
+  local missing MISSING
   mapfile -t missing < <(missing_packages "$@")
   ((${#missing[@]})) || return 0
   MISSING=${missing[*]}
+  can_install || die "these packages are missing, and there is no sudo: $MISSING
+Ask an administrator for them. Or set FAULTLINE_CONDA=ON, which needs no root: docs/installing.md"
   say "installing ${#missing[@]} packages: $MISSING"
 
   local fresh=no
@@ -90,10 +119,11 @@ install_packages() {
     apt update
     fresh=yes
   fi
-  if ! apt install --no-install-recommends "${missing[@]}"; then
+  if ! without_servers apt install --no-install-recommends "${missing[@]}"; then
     [[ $fresh == no ]] || die "apt-get could not install: $MISSING"
     apt update
-    apt install --no-install-recommends "${missing[@]}" || die "apt-get could not install: $MISSING"
+    without_servers apt install --no-install-recommends "${missing[@]}" ||
+      die "apt-get could not install: $MISSING"
   fi
 
   # apt may have upgraded system headers. They keep their old times, so ninja would not notice, and
@@ -122,54 +152,55 @@ missing_tools() {
   has_version 0.29 pkg-config || echo "pkg-config 0.29 or newer"
 }
 
-# Prints the programs and Python modules of the packages given that are missing. Only some tests and
-# commands need them.
-missing_programs() {
-  local package
-  for package in "$@"; do
-    case $package in
-      python3) has_version 3.11 /usr/bin/python3 || echo "/usr/bin/python3, 3.11 or newer" ;;
-      python3-*)
-        package=${package#python3-}
-        /usr/bin/python3 -c "import ${package//-/_}" 2>/dev/null ||
-          echo "the Python module ${package//-/_}"
-        ;;
-      postgresql) has_version 15 psql || echo "PostgreSQL 15 or newer" ;;
-      mariadb-server) has_version 10.11 {,/usr/sbin/}mariadbd || echo "MariaDB 10.11 or newer" ;;
-      nats-server) has_version 2.9 {,/usr/sbin/}nats-server || echo "NATS 2.9 or newer" ;;
-      redis-server) has_version 7 redis-server || echo "Redis 7 or newer" ;;
-      chromium) type -P chromium chromium-browser | grep -q . || echo chromium ;;
-      etcd-server) command -v etcd >/dev/null || echo etcd ;;
-      iproute2) command -v ip >/dev/null || echo iproute2 ;;
-      llvm-19) command -v llvm-profdata-19 >/dev/null || echo "LLVM 19's tools" ;;
-      rabbitmq-server | munge | slurmd | slurmctld | kcat | parallel | openssl | prometheus | \
-        shellcheck | git | valgrind | clang-*-19)
-        command -v "$package" >/dev/null || echo "$package"
-        ;;
-    esac
-  done
+# --- the choice -----------------------------------------------------------------------------------
+
+# Being in the group is the only sign of the right to use sudo that does not ask for a password.
+can_install() {
+  ((EUID == 0)) || {
+    command -v sudo >/dev/null &&
+      { sudo -n true 2>/dev/null || [[ " $(id -nG) " =~ \ (sudo|wheel|admin)\  ]]; }
+  }
 }
 
-list_missing() {
-  local lines name minimum purpose
-  if [[ " $* " == *" cmake "* ]] && lines=$(missing_tools) && [[ -n $lines ]]; then
-    say "./dev installs packages only on Debian 12, Debian 13 and Ubuntu 24.04. Install these:"
-    sed 's/^/  /' <<<"$lines" >&2
-    say "You also need these libraries, with their headers. CMake will list those that you lack:"
-    while read -r name minimum purpose _; do
-      [[ $name != '#'* ]] || continue
-      [[ $minimum == any ]] || name+=" $minimum or newer"
-      [[ $purpose == program ]] || name+=" (for the tests)"
-      printf '  %s\n' "$name" >&2
-    done <"$ROOT/cmake/libraries.txt"
-    exit 2
+# Sets TOOLCHAIN to where the compiler and the libraries come from: apt, conda or system. The last
+# means that the user has installed them. A clone that has begun with conda stays with it.
+choose_toolchain() {
+  PYTHON=/usr/bin/python3 JEMALLOC='' TOOLCHAIN=conda
+  if [[ ${FAULTLINE_CONDA:-OFF} == ON ]] || has_conda_environment; then
+    use_conda
+  elif is_known_system &&
+    { [[ -z $(missing_packages "${BUILD_PACKAGES[@]}") ]] || can_install; }; then
+    TOOLCHAIN=apt JEMALLOC=libjemalloc.so.2
+  elif [[ ! -f $ROOT/build/$PRESET/build.ninja && -n $(conda_program) ]]; then
+    use_conda
+  elif [[ -z $(missing_tools) ]]; then
+    TOOLCHAIN=system PYTHON=$(command -v python3 || echo python3)
+  else
+    die "this machine lacks:
+$(missing_tools | sed 's/^/  /')
+./dev can install packages only with root on Debian 12, Debian 13 and Ubuntu 24.04. Here, install
+micromamba, mamba or conda, and run the command again: ./dev then takes everything from conda-forge.
+Or install those tools and the libraries in cmake/libraries.txt yourself."
   fi
-
-  lines=$(missing_programs "$@" | sort -u)
-  [[ -n $lines ]] || return 0
-  say "These are not installed, so the tests and commands that use them will fail:"
-  sed 's/^/  /' <<<"$lines" >&2
 }
 
-# need PACKAGE...: installs the packages, or lists what is missing if this system is not known.
-need() { if is_known_system; then install_packages "$@"; else list_missing "$@"; fi; }
+# need PACKAGE...: installs the packages, if they come from apt. Otherwise CMake names the libraries
+# that are missing, and a test that lacks a program says so.
+need() { [[ $TOOLCHAIN != apt ]] || install_packages "$@"; }
+
+# The generated programs need a newer Go than Debian has. Go 1.21 and later fetch that release by
+# themselves. Debian 12 has 1.19, so there it comes from conda-forge.
+need_go() {
+  PATH=$PATH:$ROOT/build/go/bin
+  ! has_version 1.21 go_version || return 0
+  if [[ $TOOLCHAIN == apt ]] && ! is_debian_12; then
+    need golang-go
+  elif [[ -n $(conda_program) ]]; then
+    "$(conda_program)" create --yes --quiet --prefix "$ROOT/build/go" --override-channels \
+      --channel conda-forge 'go-nocgo>=1.25' >&2
+    PATH=$ROOT/build/go/bin:$PATH
+  else
+    die "these tests need Go 1.21 or newer in PATH, or micromamba to install it with"
+  fi
+}
+go_version() { go version; }

@@ -24,8 +24,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 
 @dataclasses.dataclass
 class Unit:
-    """What the compiler is given at once: a source, or with FAULTLINE_UNITY a file that includes
-    several."""
+    """What the compiler is given at once: a source, or a file that includes several."""
 
     file: pathlib.Path
     sources: list  # of ours, that are in it
@@ -59,7 +58,7 @@ def units(build):
     ours = {
         ROOT / name
         for name in git("ls-files", "*.cc")
-        if not name.startswith(("cmake/", "tests/", "fuzz/"))
+        if not name.startswith(("cmake/", "packaging/", "tests/"))
     }
     seen = set()
     for entry in json.loads((build / "compile_commands.json").read_text()):

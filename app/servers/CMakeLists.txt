@@ -1,10 +1,13 @@
 # Each server is a folder and a line. Its sources define `const ServerKind& FOLDER_kind()`. The
-# faults of an earlier server's requests are planned first.
+# faults of an earlier server's requests are planned first. A server with LIBS has a row in
+# cmake/libraries.txt, and is left out if its library is missing.
 macro(app_server FOLDER)
   cmake_parse_arguments(ARG "" "" "DEPS;LIBS" ${ARGN})
-  list(APPEND folders ${FOLDER})
-  list(APPEND deps ${ARG_DEPS})
-  list(APPEND libs ${ARG_LIBS})
+  if(NOT ARG_LIBS OR app/${FOLDER} IN_LIST FAULTLINE_WITH)
+    list(APPEND folders ${FOLDER})
+    list(APPEND deps ${ARG_DEPS})
+    list(APPEND libs ${ARG_LIBS})
+  endif()
 endmacro()
 
 app_server(postgres)
@@ -23,20 +26,24 @@ app_server(kafka DEPS kafka)
 
 string(REGEX REPLACE "([^;]+);?" "FAULTLINE_SERVER(\\1_kind)\n" rows "${folders}")
 string(REPLACE "-" "_" rows "${rows}")
-file(CONFIGURE OUTPUT generated/servers.inc CONTENT "@rows@" @ONLY)
-file(GLOB presets CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */server.toml)
-faultline_embed(registry.cc presets ${CMAKE_CURRENT_SOURCE_DIR}/ /server.toml ${presets})
-# ZooKeeper's names would meet Kafka's.
-set_source_files_properties(registry.cc zookeeper/server.cc PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}/generated)
-# The symbol audit lets only a server's client use real sockets.
-file(GLOB clients CONFIGURE_DEPENDS */client.cc)
-set_source_files_properties(${clients} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/servers.inc CONTENT "@rows@" @ONLY)
 
-faultline_component(app_servers app/servers SUBFOLDERS . ${folders}
+list(TRANSFORM folders APPEND /server.toml OUTPUT_VARIABLE presets)
+file(GLOB presets CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${presets})
+list(SORT presets)
+faultline_embed_files(presets ${CMAKE_CURRENT_SOURCE_DIR}/ /server.toml ${presets})
+
+# The symbol audit lets only a server's client use real sockets.
+faultline_component(app_servers
+  SUBFOLDERS . ${folders}
   COLD */server.cc */client*.cc */fixes.cc kafka/cluster.cc kafka/steps.cc kafka/words.cc
     kafka/aggregate.cc kafka/library_errors.cc kafka/broker_faults.cc
+  WARM
+  ALONE registry.cc */client.cc
   DEPS app_queues app_plan ${deps}
   PRIVATE_LIBS fmt::fmt re2::re2 Boost::headers nlohmann_json::nlohmann_json ${libs})
-# The core calls server_kinds(), and sees no header of a server.
-target_link_libraries(faultline_app_model INTERFACE $<LINK_ONLY:faultline::app_servers>)
+
+# The core of app calls server_kinds(), and sees no header of a server.
+if(NOT FAULTLINE_UNITS STREQUAL "large")
+  faultline_remember(app_model LIBS $<LINK_ONLY:faultline::app_servers>)
+endif()

@@ -1,1 +1,1 @@
-faultline_component(broker_catalog broker/catalog DEPS quorum_catalog base)
+faultline_component(broker_catalog DEPS quorum_catalog base)

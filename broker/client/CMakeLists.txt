@@ -1,4 +1,4 @@
-faultline_component(client broker/client
+faultline_component(client
   SUBFOLDERS . admin consumer producer
   COLD admin/*.cc security.cc connection_login.cc responder.cc
   DEPS acl sasl web tls broker_catalog runtime protocol base

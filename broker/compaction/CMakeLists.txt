@@ -1,3 +1,4 @@
-faultline_component(compaction broker/compaction
+faultline_component(compaction
+  WARM
   DEPS protocol replication codec base
   PRIVATE_LIBS PkgConfig::nettle)

@@ -1,1 +1,1 @@
-faultline_component(config broker/config DEPS metadata base)
+faultline_component(config DEPS metadata base)

@@ -1,4 +1,5 @@
-faultline_component(controller broker/controller
+faultline_component(controller
   COLD move_plan.cc
+  WARM
   DEPS sasl base protocol replication metadata
   LIBS fmt::fmt)

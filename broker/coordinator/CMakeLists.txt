@@ -1,2 +1,3 @@
-faultline_component(coordinator broker/coordinator
+faultline_component(coordinator
+  WARM
   DEPS coordinator_common group transaction replica config client runtime)

@@ -1,3 +1,3 @@
-faultline_component(health broker/health COLD
+faultline_component(health COLD
   DEPS health_problems client replication raft
   PRIVATE_LIBS fmt::fmt)

@@ -1,5 +1,5 @@
-faultline_component(quota broker/quota
+faultline_component(quota
   COLD entities.cc address.cc
+  WARM
   DEPS base protocol metadata
   LIBS fmt::fmt)
-faultline_fuzzer(client_quotas ${PROJECT_SOURCE_DIR}/tests/fuzz/client_quotas.cc DEPS quota)

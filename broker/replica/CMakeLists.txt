@@ -1,3 +1,5 @@
-faultline_component(replica broker/replica SUBFOLDERS . folders repair
+faultline_component(replica
+  SUBFOLDERS . folders repair
+  WARM find_logs.cc *_directories.cc partition_compact.cc record_search.cc cleaner.cc folders/*.cc
+    repair/peer*.cc repair/re*.cc repair/salvage.cc
   DEPS fetch_cache config controller metadata replication log protocol raft codec runtime base)
-faultline_fuzzer(log_inventory ${PROJECT_SOURCE_DIR}/tests/fuzz/log_inventory.cc DEPS replica)

@@ -1,1 +1,1 @@
-faultline_component(coordination checkers/coordination DEPS checkers base PRIVATE_LIBS fmt::fmt)
+faultline_component(coordination DEPS checkers base PRIVATE_LIBS fmt::fmt)

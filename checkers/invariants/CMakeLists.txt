@@ -1,1 +1,1 @@
-faultline_component(invariants checkers/invariants DEPS checkers base)
+faultline_component(invariants DEPS checkers base)

@@ -1,2 +1,4 @@
-faultline_component(isolation checkers/isolation COLD describe.cc render_cycle.cc DEPS base checkers
+faultline_component(isolation
+  COLD describe.cc render_cycle.cc
+  DEPS base checkers
   PRIVATE_LIBS nlohmann_json::nlohmann_json)

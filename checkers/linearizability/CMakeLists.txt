@@ -1,1 +1,1 @@
-faultline_component(linearizability checkers/linearizability DEPS base checkers)
+faultline_component(linearizability DEPS base checkers)

@@ -1,1 +1,1 @@
-faultline_component(log_checker checkers/log DEPS checkers isolation base)
+faultline_component(log_checker DEPS checkers isolation base)

@@ -1,1 +1,1 @@
-faultline_component(messaging checkers/messaging DEPS checkers base PRIVATE_LIBS fmt::fmt)
+faultline_component(messaging DEPS checkers base PRIVATE_LIBS fmt::fmt)

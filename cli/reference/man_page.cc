@@ -1,6 +1,7 @@
 #include "cli/reference/man_page.h"
 
 #include <fmt/core.h>
+#include "version.inc"
 
 namespace faultline::cli {
 namespace {

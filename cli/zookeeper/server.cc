@@ -11,6 +11,7 @@
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
 #include "cli/node/service_manager.h"
+#include "version.inc"
 #include "zookeeper/server/run_server.h"
 
 namespace faultline::cli {

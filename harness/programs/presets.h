@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 #include "harness/programs/program.h"
-#include "harness/system.h"
+#include "harness/scenario/built_in_file.h"
 
 namespace faultline::harness {
 

@@ -1,1 +1,1 @@
-faultline_component(property harness/property COLD DEPS campaign)
+faultline_component(property COLD DEPS campaign)

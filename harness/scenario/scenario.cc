@@ -124,6 +124,17 @@ bool Expect::names(std::string_view anomaly) const {
   return !finding.empty() && (anomaly == finding || std::ranges::count(also, anomaly) > 0);
 }
 
+bool FaultParameters::operator==(const FaultParameters&) const = default;
+bool Chaos::operator==(const Chaos&) const = default;
+
+Scenario::Scenario() = default;
+Scenario::Scenario(const Scenario&) = default;
+Scenario::Scenario(Scenario&&) noexcept = default;
+Scenario& Scenario::operator=(const Scenario&) = default;
+Scenario& Scenario::operator=(Scenario&&) noexcept = default;
+Scenario::~Scenario() = default;
+bool Scenario::operator==(const Scenario&) const = default;
+
 Scenario::Scenario(const System& tested) : system(&tested), spec(tested.default_spec()) {}
 
 EnumNames<SwarmGroup> names_of(SwarmGroup) {

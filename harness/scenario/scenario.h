@@ -91,7 +91,7 @@ struct FaultParameters {
   std::string topic;
   std::string form;  // How a `bad_record` is damaged, such as "tombstone". Empty means "malformed".
 
-  bool operator==(const FaultParameters&) const = default;
+  bool operator==(const FaultParameters&) const;
 };
 
 /// Returns whether the fault hits the nodes that its `node` selects.
@@ -135,7 +135,7 @@ struct Chaos {
   Ratio intensity{1, 1};
   Named<FaultFamily> families{};
 
-  bool operator==(const Chaos&) const = default;
+  bool operator==(const Chaos&) const;
 };
 
 /// A branch reseeds the run's random streams at time `at`. This changes the later latencies, client
@@ -182,7 +182,14 @@ struct Scenario {
   /// copies.
   explicit Scenario(const System& tested);
   /// Creates a placeholder that can only be assigned to.
-  Scenario() = default;
+  Scenario();
+  // These are defined in scenario.cc. Otherwise each unit that copies or compares a scenario would
+  // instantiate that for all containers of its members.
+  Scenario(const Scenario&);
+  Scenario(Scenario&&) noexcept;
+  Scenario& operator=(const Scenario&);
+  Scenario& operator=(Scenario&&) noexcept;
+  ~Scenario();
 
   const System* system = nullptr;
   /// The system name from the file. An empty name selects the program's first system.
@@ -212,7 +219,7 @@ struct Scenario {
   /// If set, the servers are real processes and time is real, so the run does not replay.
   std::optional<RealSite> real;
 
-  bool operator==(const Scenario&) const = default;
+  bool operator==(const Scenario&) const;
 };
 
 /// Declares the keys of the harness and the keys of the scenario's system.

@@ -1,5 +1,8 @@
 #include "harness/scenario/toml_parser.h"
 
+// The two corrections below apply only to the headers, so Debian's shared library is not used.
+#undef TOML_HEADER_ONLY
+#undef TOML_SHARED_LIB
 // Version 3.3 asserts that the name in a header such as `[!` is well formed, although its next
 // lines report that as a syntax error.
 #define TOML_ASSERT(condition) static_cast<void>(0)

@@ -1,1 +1,1 @@
-faultline_component(codec codec DEPS base LIBS fmt::fmt)
+faultline_component(codec DEPS base LIBS fmt::fmt)

@@ -1,1 +1,1 @@
-faultline_component(health_problems health DEPS raft base)
+faultline_component(health_problems DEPS raft base)

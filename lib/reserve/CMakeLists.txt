@@ -1,1 +1,1 @@
-faultline_component(reserve reserve DEPS runtime base)
+faultline_component(reserve DEPS runtime base)

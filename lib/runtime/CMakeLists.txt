@@ -1,1 +1,1 @@
-faultline_component(runtime runtime DEPS base LIBS Boost::context)
+faultline_component(runtime DEPS base LIBS Boost::context)

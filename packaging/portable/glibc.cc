@@ -1,9 +1,7 @@
-// The three functions that the portable program calls and glibc 2.34 lacks. They are hidden, so
+// The two functions that the portable program calls and glibc 2.34 lacks. They are hidden, so
 // that a newer glibc still uses its own.
 #include <dlfcn.h>
 #include <link.h>
-#include <sys/mount.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,7 +10,7 @@
 #include <span>
 
 // An attribute would conflict with the declarations in glibc's headers.
-asm(".hidden mount_setattr, arc4random, _dl_find_object");
+asm(".hidden arc4random, _dl_find_object");
 
 namespace {
 
@@ -53,10 +51,4 @@ std::uint32_t arc4random() noexcept {
   std::uint32_t value = 0;
   if (getentropy(&value, sizeof value) != 0) std::abort();
   return value;
-}
-
-// Of glibc 2.36, for the supervisor.
-int mount_setattr(int folder, const char* path, unsigned flags, mount_attr* attributes,
-                  std::size_t size) noexcept {
-  return static_cast<int>(syscall(SYS_mount_setattr, folder, path, flags, attributes, size));
 }

@@ -1,17 +1,19 @@
-faultline_component(html reports/html
+faultline_component(html
   COLD
   DEPS reports checkers base
   PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
 
-include(Embed)
+if(plots IN_LIST FAULTLINE_WITH)
+  set(dygraphs ${FAULTLINE_DYGRAPHS})
+endif()
 set(scripts common labels time_scale drawing diagram replicas timeline_axis lifetimes group
   transactions cycle plots moment player_nodes player_logs player main)
 list(TRANSFORM scripts REPLACE "(.+)" "web/\\1.js")
 list(JOIN scripts , scripts)
-faultline_embed(faultline_html reports/html/assets.h faultline::reports::assets
+faultline_embed_constants(html reports/html/assets.h faultline::reports::assets
   report_html=web/report.html
   index_html=web/index.html
   assessment_html=web/assessment.html
   styles=web/report.css,web/charts.css
   script=${scripts}
-  dygraphs=${FAULTLINE_DYGRAPHS})
+  dygraphs=${dygraphs})

@@ -1,2 +1,5 @@
-faultline_component(process sim/process SUBFOLDERS . calls container copies files network tracing
-  DEPS runtime base PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)
+faultline_component(process
+  SUBFOLDERS . calls container copies files network tracing
+  WARM container/*.cc
+  DEPS runtime base
+  PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)

@@ -1,1 +1,1 @@
-faultline_component(proxy sim/proxy DEPS sim process runtime base PRIVATE_LIBS fmt::fmt)
+faultline_component(proxy WARM DEPS sim process runtime base PRIVATE_LIBS fmt::fmt)

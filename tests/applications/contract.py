@@ -1,24 +1,13 @@
 """What `faultline app` must do with each server: it finds an early ack and names it, its report
-replays, and the correct program holds. usage: contract.py FAULTLINE SERVER...
+replays, and the correct program holds."""
 
-A server without a folder in app/servers is skipped, and a folder without a row fails."""
-
-import os
 import pathlib
 import subprocess
 import sys
-import tempfile
 
-if __package__:
-    from . import mistakes, unprivileged
-else:
-    import mistakes
-    import unprivileged
+from applications import mistakes
 
 WORKER = pathlib.Path(__file__).resolve().with_name("contract_worker.py")
-FOLDERS = {
-    one.name for one in (WORKER.parents[2] / "app/servers").iterdir() if one.is_dir()
-}
 ECHO = """[[program]]
 name = "echo"
 role = "server"
@@ -91,19 +80,3 @@ def check(program, folder, server, python=sys.executable):
     faults = "kill,broker-down" if server == "kafka" else "kill,server-down"
     correct = mistakes.app(program, folder, *options, "--faults", faults, "--runs", 4, *worker)
     return "" if mistakes.found_no_failure(correct) else correct["text"]
-
-
-def main(program, *servers):
-    assert CONTRACTS.keys() >= FOLDERS, f"no contract for {FOLDERS - CONTRACTS.keys()}"
-    unprivileged.leave_root(program)
-    broken = 0
-    for server in (server for server in servers if server in FOLDERS):
-        with tempfile.TemporaryDirectory() as folder:
-            problem = check(program, pathlib.Path(folder), server)
-        print(f"{server}: {problem or 'ok'}", flush=True)
-        broken += bool(problem)
-    return broken
-
-
-if __name__ == "__main__":
-    sys.exit(main(os.path.abspath(sys.argv[1]), *sys.argv[2:]))

@@ -1,4 +1,4 @@
-"""Small programs for matrix_program.py, each with one mistake at a request that moves no record.
+"""Small programs for test_matrix.py, each with one mistake at a request that moves no record.
 usage: matrix_worker.py NAME [fixed]"""
 
 import json

@@ -1,4 +1,4 @@
-"""A consumer of the topic "in" for services_program.py. usage: service.py WORK [KEY=VALUE of
+"""A consumer of the topic "in" for test_services.py. usage: service.py WORK [KEY=VALUE of
 librdkafka...] [early]
 
 WORK names a function below, which gets each record. With "early" the offset is committed before the

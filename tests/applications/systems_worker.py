@@ -1,4 +1,4 @@
-"""The programs of systems_program.py. `shop` reserves each order at `stock`, and cancels it if that
+"""The programs of test_systems.py. `shop` reserves each order at `stock`, and cancels it if that
 fails. Both keep their sets in Redis. usage: systems_worker.py shop|stock|buy [WORD...]"""
 
 import contextlib

@@ -1,4 +1,4 @@
-"""The programs of timing_program.py. usage: timing_worker.py FUNCTION faulty|fixed"""
+"""The programs of test_timing.py. usage: timing_worker.py FUNCTION faulty|fixed"""
 
 import concurrent.futures
 import contextlib

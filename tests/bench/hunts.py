@@ -137,7 +137,7 @@ class Bench:
         return subprocess.run(
             [program, "--abort"],
             cwd=program.parent,
-            env=os.environ | environment,
+            env=os.environ | environment | {"FAULTLINE_TIER": "nightly"},
             capture_output=True,
             text=True,
             errors="replace",

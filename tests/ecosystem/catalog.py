@@ -12,19 +12,17 @@ from ecosystem import (
     clients,
     debugging,
     frameworks,
+    hunt_clients,
+    language_suites,
     many_machines,
+    real_services,
+    refusals,
     security,
     servers,
     streams,
-    task_queues,
     suites,
-)
-from ecosystem import (
-    hunt_clients,
-    language_suites,
-    real_services,
-    refusals,
     system_tests,
+    task_queues,
     verify_command,
     whole_systems,
 )
@@ -352,7 +350,7 @@ TESTS = {
             f"`faultline app` keeps the contract of `tests/applications/contract.py` with {name}",
             nodes=(),
         )
-        for name in ("rabbitmq", *real_services.STORES)
+        for name in real_services.STORES
     },
     "init-task-queues": EcosystemTest(
         task_queues.drafted_commands,

@@ -99,13 +99,8 @@ def install_store(name, folder):
 
 
 def keeps_contract(name, program, folder):
-    if name in STORES:
-        with install_store(name, folder):
-            problem = contract.check(program, folder, name, folder / "venv/bin/python")
-    elif shutil.which("rabbitmq-server"):
-        problem = contract.check(program, folder, name)
-    else:
-        raise Unavailable("RabbitMQ is missing: sudo apt install rabbitmq-server python3-pika")
+    with install_store(name, folder):
+        problem = contract.check(program, folder, name, folder / "venv/bin/python")
     expect(not problem, problem)
     return "the early ack is found and replayed, and the correct program holds"
 

@@ -1,6 +1,5 @@
 """One `faultline broker` process on a free loopback port, for the interop tests."""
 
-import os
 import re
 import shutil
 import signal
@@ -8,7 +7,8 @@ import subprocess
 import tempfile
 import time
 
-FAULTLINE = os.environ["FAULTLINE"]
+from support.program import FAULTLINE
+
 READY_SECONDS = 30
 
 

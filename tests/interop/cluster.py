@@ -2,12 +2,12 @@
 interop tests."""
 
 import json
-import os
 import shutil
 import subprocess
 import tempfile
 
-FAULTLINE = os.environ["FAULTLINE"]
+from support.program import FAULTLINE
+
 COMMAND_SECONDS = 60
 
 

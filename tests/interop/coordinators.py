@@ -2,12 +2,12 @@
 at them, and their requests."""
 
 import contextlib
-import json
-import subprocess
 from typing import NamedTuple
 
-from broker import FAULTLINE, wait_until
 from wire import Client, frame, write
+
+from broker import wait_until
+from support import program
 
 # With one partition each, all groups have one coordinator, and all transactions have one.
 QUICK = (
@@ -21,15 +21,10 @@ QUICK = (
 def faultline(address, *words, status=0):
     """Returns stdout, parsed if the command has --json; stderr if it has failed without an
     output."""
-    done = subprocess.run(
-        [FAULTLINE, *map(str, words), "-b", address], capture_output=True, text=True, timeout=60
-    )
-    assert done.returncode == status, (
-        f"{words} ended with {done.returncode}: {done.stdout}{done.stderr}"
-    )
+    done = program.faultline(*words, "-b", address, status=status)
     if status and not done.stdout:
         return done.stderr
-    return json.loads(done.stdout) if "--json" in words else done.stdout
+    return done.json if "--json" in words else done.stdout
 
 
 @contextlib.contextmanager

@@ -2,11 +2,10 @@
 (docs/checkers/history-format.md)."""
 
 import json
-import os
 import subprocess
 import time
 
-FAULTLINE = os.environ["FAULTLINE"]
+from support.program import FAULTLINE
 
 
 class History:

@@ -8,9 +8,10 @@ address.
 import contextlib
 import json
 import struct
-import subprocess
 import unittest
 
+import wire
+from cluster import Cluster
 from kafka.admin import (
     ACL,
     ACLFilter,
@@ -23,19 +24,17 @@ from kafka.admin import (
     ResourceType,
 )
 
-import wire
-from broker import FAULTLINE, Broker, kcat, wait_until
-from cluster import Cluster
+from broker import Broker, kcat, wait_until
+from support import program
+from support.program import ANY_STATUS
 
 AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 OPEN_AT_FIRST = "allow.everyone.if.no.acl.found=true"
 TOPIC_AUTHORIZATION_FAILED = 29
 
 
-def faultline(server, *arguments):
-    return subprocess.run(
-        [FAULTLINE, *arguments, "-b", server.address], capture_output=True, text=True, timeout=60
-    )
+def faultline(server, *words):
+    return program.faultline(*words, "-b", server.address, status=ANY_STATUS)
 
 
 class Acls(unittest.TestCase):

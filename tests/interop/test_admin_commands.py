@@ -7,7 +7,8 @@ import subprocess
 import tempfile
 import unittest
 
-from broker import FAULTLINE, Broker
+from broker import Broker
+from support.program import FAULTLINE
 
 FAILED, USAGE = 1, 2
 
@@ -180,7 +181,3 @@ class AdminCommands(unittest.TestCase):
             ("quorum", "remove"),
         ):
             self.run_command(*command, status=USAGE)
-
-
-if __name__ == "__main__":
-    unittest.main()

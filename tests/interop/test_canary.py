@@ -25,10 +25,16 @@ import unittest
 
 import attacks
 import attacks_on_coordinators
+import pytest
 import wire
 from attacker import Attacker
-from broker import FAULTLINE, Broker, wait_until
 from cluster import Cluster
+
+from broker import Broker, wait_until
+from support.program import FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 LONG = "ATTACK_SECONDS" in os.environ
 SECONDS = float(os.environ.get("ATTACK_SECONDS", 0.2))
@@ -281,7 +287,3 @@ class Dependencies(unittest.TestCase):
                 log.count("socket.request.max.bytes"), 5 * (time.monotonic() - begin + 1)
             )
             self.assertIn("lines_left_out=", log)
-
-
-if __name__ == "__main__":
-    unittest.main()

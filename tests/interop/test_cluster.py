@@ -9,10 +9,16 @@ import threading
 import time
 import unittest
 
-from cluster import FAULTLINE, Cluster
+import pytest
+from cluster import Cluster
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from history import History
+
+from support.program import FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 SECONDS = int(os.environ.get("FAULTLINE_CLUSTER_SECONDS", "60"))
 TOPIC = "survivors"
@@ -269,7 +275,3 @@ class ClusterUnderFire(unittest.TestCase):
         consumer.close()
         history.complete(operation, process, "ok", "poll", value=records, end=[name, end])
         return [value for _, _, value in records]
-
-
-if __name__ == "__main__":
-    unittest.main()

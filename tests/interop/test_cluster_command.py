@@ -9,7 +9,12 @@ import subprocess
 import tempfile
 import unittest
 
-from broker import FAULTLINE
+import pytest
+
+from support.program import FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 FAILED, USAGE = 1, 2
 
@@ -505,7 +510,3 @@ class Format(unittest.TestCase):
         ):
             self.run_format(*arguments, status=USAGE)
         self.assertFalse(os.path.exists(os.path.join(self.folder, "data", "meta.properties")))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,24 +2,18 @@
 and a running cluster without a key can get one."""
 
 import pathlib
-import subprocess
 import tempfile
 import unittest
 
-from cluster import FAULTLINE, Cluster
+import pytest
+from cluster import Cluster
+
+from support.program import faultline
+
+pytestmark = pytest.mark.ci
+
 
 NODES = (1, 2, 3)
-
-
-def faultline(*arguments, text_in=None):
-    return subprocess.run(
-        [FAULTLINE, *map(str, arguments)],
-        input=text_in,
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=True,
-    ).stdout
 
 
 def folder_of(cluster, node):
@@ -33,7 +27,7 @@ class ClusterKey(unittest.TestCase):
             said = [
                 faultline(
                     "format", "--data", key.parent, "--node-id", node, "--cluster-id", "c", *options
-                )
+                ).stdout
                 for node, key, options in zip(NODES, keys, ([], ["--key", keys[0]], []))
             ]
             self.assertEqual(["new cluster key" in text for text in said], [True, False, True])
@@ -83,7 +77,7 @@ class ClusterKey(unittest.TestCase):
                         *options,
                     )
                     cluster.run("restart", str(node))
-                    faultline("produce", "-b", address, "t", text_in="x\n")
+                    faultline("produce", "-b", address, "t", input="x\n")
             # Of its four starts, the one without a key and the one with an optional key.
             self.assertEqual(
                 (folder_of(cluster, 1) / "log").read_text().count("node.unprotected"), 2

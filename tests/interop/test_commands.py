@@ -6,7 +6,8 @@ import subprocess
 import time
 import unittest
 
-from broker import FAULTLINE, Broker, kcat, wait_until
+from broker import Broker, kcat, wait_until
+from support.program import FAULTLINE
 
 FAILED, USAGE = 1, 2
 UNREACHABLE = 6
@@ -213,7 +214,3 @@ class Commands(unittest.TestCase):
         self.assertEqual(done.returncode, UNREACHABLE)
         self.assertTrue(done.stderr.startswith("faultline topic: "), done.stderr)
         self.assertLess(time.monotonic() - begin, 30)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,11 +2,12 @@
 
 import json
 import random
-import subprocess
 import unittest
 
-from broker import FAULTLINE, Broker, kcat, wait_until
 from kafka import KafkaConsumer, TopicPartition
+
+from broker import Broker, kcat, wait_until
+from support.program import faultline
 
 
 class Compaction(unittest.TestCase):
@@ -14,13 +15,8 @@ class Compaction(unittest.TestCase):
         self.broker = self.enterContext(Broker("log.cleaner.backoff.ms=20"))
         self.log = []
 
-    def faultline(self, *arguments):
-        return subprocess.run(
-            [FAULTLINE, *arguments, "-b", self.broker.address],
-            check=True,
-            capture_output=True,
-            text=True,
-        ).stdout
+    def faultline(self, *words):
+        return faultline(*words, "-b", self.broker.address).stdout
 
     def create(self, *settings):
         settings = ("segment.bytes=4096", "max.compaction.lag.ms=100", *settings)

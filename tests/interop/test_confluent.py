@@ -3,9 +3,10 @@ assignment, the admin client."""
 
 import unittest
 
-from broker import Broker
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition, OFFSET_BEGINNING
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
+
+from broker import Broker
 
 
 class Confluent(unittest.TestCase):
@@ -133,7 +134,3 @@ class Confluent(unittest.TestCase):
             [message.value() for message in self.consume("once", 3000)],
             [value for _, value in messages],
         )
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -4,9 +4,10 @@ status."""
 import unittest
 
 import coordinators as requests
-from broker import Broker, kcat, wait_until
 from coordinators import QUICK, faultline, partition_error, start_coordinators
 from wire import Client, batch, now_ms, write
+
+from broker import Broker, kcat, wait_until
 
 FAILED, USAGE = 1, 2
 NOON = 1_700_049_600_000  # 2023-11-15T12:00:00Z
@@ -245,7 +246,3 @@ class TransactionCommands(WithBroker):
         self.assertEqual(self.run_command("transaction list --hanging --json"), [])
         requests.end_transaction("live", *live).response(self.address)
         wait_until(lambda: self.read() == ["live"], "the commit")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -10,10 +10,16 @@ import shutil
 import subprocess
 import unittest
 
-from broker import FAULTLINE, Broker, wait_until
+import pytest
 from cluster import Cluster
 from coordinators import commit, faultline, partition_error, start_coordinators
 from wire import Client, batch
+
+from broker import Broker, wait_until
+from support.program import FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 RECORDS = [f"acknowledged-{number}".encode() for number in range(4)]
 BATCH_BYTES = len(batch(RECORDS[0]))
@@ -276,7 +282,3 @@ class Damage(unittest.TestCase):
             self.assertRegex(
                 faultline(broker.address, "group", "describe", "billing"), r"t +0 +2 +5"
             )
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,24 +2,24 @@
 the loss of a directory while it runs and across a restart, and never takes a lost replica for an
 empty one."""
 
+import functools
 import pathlib
 import shutil
-import subprocess
 import tempfile
 import unittest
 
-from broker import FAULTLINE, Broker, wait_until
 from cluster import Cluster
 from wire import Client, batch
+
+from broker import Broker, wait_until
+from support import program
+from support.program import ANY_STATUS
 
 OK, STORAGE_ERROR, LOG_DIR_NOT_FOUND, POLICY_VIOLATION = 0, 56, 57, 44
 RECORD = b"acknowledged"
 
 
-def faultline(*arguments):
-    return subprocess.run(
-        [FAULTLINE, *map(str, arguments)], capture_output=True, text=True, timeout=60
-    )
+faultline = functools.partial(program.faultline, status=ANY_STATUS, timeout=60)
 
 
 def directories_of(client):
@@ -290,7 +290,3 @@ class InCluster(WithDirectories):
         self.wait_in_sync("b", {2, 3})
         self.cluster.run("kill", "2")
         self.has_record("b")
-
-
-if __name__ == "__main__":
-    unittest.main()

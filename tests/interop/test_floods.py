@@ -7,11 +7,16 @@ import struct
 import time
 import unittest
 
+import pytest
 import wire
 from attacker import Attacker
 from attacks import MIB, gzipped
-from broker import Broker, wait_until
 from coordinators import QUICK, Request, init_producer, start_coordinators
+
+from broker import Broker, wait_until
+
+pytestmark = pytest.mark.ci
+
 
 NOT_ENOUGH_REPLICAS, CONCURRENT_TRANSACTIONS, THROTTLING_QUOTA_EXCEEDED = 19, 51, 89
 

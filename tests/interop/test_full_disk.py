@@ -10,8 +10,10 @@ import tempfile
 import unittest
 
 import confluent_kafka
-from broker import FAULTLINE, Broker, kcat, wait_until
 from cluster import Cluster
+
+from broker import Broker, kcat, wait_until
+from support.program import FAULTLINE
 
 CLONE_NEWNS, CLONE_NEWUSER, MNT_DETACH = 0x20000, 0x10000000, 2
 KAFKA_STORAGE_ERROR = 56

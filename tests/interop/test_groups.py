@@ -7,9 +7,14 @@ import sys
 import tempfile
 import unittest
 
-from broker import kcat, wait_until
+import pytest
 from cluster import Cluster
 from coordinators import QUICK, coordinator_lost, faultline
+
+from broker import kcat, wait_until
+
+pytestmark = pytest.mark.ci
+
 
 CLIENTS = ("kcat", "confluent", "kafka-python")
 PARTITIONS = 4
@@ -121,7 +126,3 @@ class Groups(unittest.TestCase):
                 client,
             )
             self.read[client] = self.read_by(client)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -7,7 +7,12 @@ import socket
 import struct
 import unittest
 
+import pytest
+
 from broker import Broker, kcat, wait_until
+
+pytestmark = pytest.mark.ci
+
 
 MEBIBYTE = 1024 * 1024
 
@@ -187,7 +192,3 @@ class Hostile(unittest.TestCase):
                 return len(peer.recv(4, socket.MSG_WAITALL)) == 4
         except OSError:
             return False
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,10 +3,14 @@ reads older message versions."""
 
 import unittest
 
-from broker import Broker
+import pytest
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import KafkaAdminClient, NewPartitions, NewTopic
 from kafka.errors import TopicAlreadyExistsError
+
+from broker import Broker
+
+pytestmark = pytest.mark.ci
 
 
 class KafkaPython(unittest.TestCase):
@@ -85,7 +89,3 @@ class KafkaPython(unittest.TestCase):
         admin.delete_topics(["managed"])
         self.assertNotIn("managed", admin.list_topics())
         admin.close()
-
-
-if __name__ == "__main__":
-    unittest.main()

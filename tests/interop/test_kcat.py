@@ -127,7 +127,3 @@ class Kcat(unittest.TestCase):
             self.assertEqual(
                 kcat(broker, "-C", "-t", "kept", "-o", "beginning", "-e", "-q"), b"one\ntwo\n"
             )
-
-
-if __name__ == "__main__":
-    unittest.main()

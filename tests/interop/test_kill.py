@@ -7,9 +7,10 @@ import tempfile
 import time
 import unittest
 
-from broker import Broker, kcat
 from confluent_kafka import Producer
 from history import History
+
+from broker import Broker, kcat
 
 ROUNDS = 5
 PARTITION = "survivors-0"
@@ -83,7 +84,3 @@ class Kill(unittest.TestCase):
         history.complete(operation, 1, "ok", "poll", value=records, end=[PARTITION, len(records)])
         verdict, output = history.check()
         self.assertEqual(verdict, 0, output)
-
-
-if __name__ == "__main__":
-    unittest.main()

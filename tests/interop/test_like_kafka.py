@@ -11,7 +11,6 @@ import tempfile
 import time
 import unittest
 
-from broker import FAULTLINE, Broker, kcat, wait_until
 from cluster import Cluster
 from wire import (
     APPEND,
@@ -27,6 +26,9 @@ from wire import (
     connect,
     now_ms,
 )
+
+from broker import Broker, kcat, wait_until
+from support.program import FAULTLINE
 
 OK = 0
 NOT_LEADER_OR_FOLLOWER = 6

@@ -5,8 +5,10 @@ import signal
 import subprocess
 import unittest
 
-from broker import FAULTLINE, Broker, wait_until
 from confluent_kafka import Consumer
+
+from broker import Broker, wait_until
+from support.program import FAULTLINE
 
 FAILED, USAGE = 1, 2
 
@@ -147,7 +149,3 @@ class MemberCommands(unittest.TestCase):
             "consume t --isolation-level all",
         ):
             self.command(line, status=USAGE)
-
-
-if __name__ == "__main__":
-    unittest.main()

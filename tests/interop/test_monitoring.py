@@ -12,11 +12,17 @@ import tempfile
 import time
 import unittest
 
+import pytest
+from cluster import Cluster
 from confluent_kafka import Consumer, KafkaException, TopicPartition
-
-from cluster import FAULTLINE, Cluster
 from scraping import TIMEOUT, Scrape, eventually, get
 from wire import BROKER, SET, TOPIC, Client, batch
+
+from support import program
+from support.program import FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 THROTTLING_QUOTA_EXCEEDED = 89
 BY_TOPIC = "kafka_server_brokertopicmetrics_"
@@ -47,18 +53,8 @@ NAMES = {
 }
 
 
-def faultline(address, *arguments, status=0, **options):
-    done = subprocess.run(
-        [FAULTLINE, *arguments, "-b", address],
-        capture_output=True,
-        text=True,
-        timeout=TIMEOUT,
-        **options,
-    )
-    assert status in (None, done.returncode), (
-        f"{arguments}: {done.returncode} {done.stdout} {done.stderr}"
-    )
-    return done.stdout
+def faultline(address, *words, **options):
+    return program.faultline(*words, "-b", address, **options).stdout
 
 
 def commit(address, group, topic, offsets):

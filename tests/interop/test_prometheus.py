@@ -9,9 +9,13 @@ import tempfile
 import unittest
 import urllib.parse
 
+import pytest
 from cluster import Cluster
 from scraping import TIMEOUT, eventually, get
 from test_monitoring import commit, faultline, ports_of
+
+pytestmark = [pytest.mark.ci, pytest.mark.needs("prometheus")]
+
 
 PACKAGING = pathlib.Path(__file__).resolve().parents[2] / "packaging"
 ALERTS = PACKAGING / "prometheus" / "alerts.yml"

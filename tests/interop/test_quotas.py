@@ -7,13 +7,15 @@ may save up one second.
 import contextlib
 import io
 import json
-import subprocess
 import time
 import unittest
 
 import wire
-from broker import FAULTLINE, Broker, kcat
 from confluent_kafka import Producer
+
+from broker import Broker, kcat
+from support import program
+from support.program import ANY_STATUS
 
 RATE = 100_000
 RECORDS = [b"%09d" % number + b"x" * 990 for number in range(400)]  # four seconds of the quota
@@ -22,13 +24,9 @@ LINES = b"".join(record + b"\n" for record in RECORDS)
 LEAST_SECONDS = 2
 
 
-def faultline(broker, noun, verb, *arguments, stdin=None):
-    return subprocess.run(
-        [FAULTLINE, noun, *verb.split(), "-b", broker.address, *arguments],
-        input=stdin,
-        capture_output=True,
-        timeout=60,
-    )
+def faultline(broker, noun, verb, *words, stdin=None):
+    options = {"input": stdin, "text": False, "status": ANY_STATUS}
+    return program.faultline(noun, *verb.split(), "-b", broker.address, *words, **options)
 
 
 class Quotas(unittest.TestCase):
@@ -165,7 +163,3 @@ class Quotas(unittest.TestCase):
         with self.assert_slowed_down(1):
             for _ in range(22):
                 wire.Client(self.broker.address).brokers()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -9,9 +9,11 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from broker import FAULTLINE, kcat, wait_until
 from cluster import Cluster
 from wire import Client
+
+from broker import kcat, wait_until
+from support.program import FAULTLINE, faultline
 
 TOPIC, BROKER = 2, 4
 NO_LIMIT = str(2**63 - 1)
@@ -33,11 +35,8 @@ class Rebalance(unittest.TestCase):
             stdin=b"".join(b"%d:%s\n" % record for record in enumerate(RECORDS)),
         )
 
-    def faultline(self, *arguments, status=0):
-        done = subprocess.run(
-            [FAULTLINE, *arguments, "-b", self.address], capture_output=True, text=True, timeout=120
-        )
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+    def faultline(self, *words, status=0):
+        done = faultline(*words, "-b", self.address, status=status)
         return done.stderr if status else done.stdout
 
     def partitions(self):
@@ -162,7 +161,3 @@ class Rebalance(unittest.TestCase):
         wait_until(lambda: self.client.topic("later")["partitions"], "the new topic")
         self.assertCountEqual(self.client.partition("later")["replicas"], [1, 2])
         self.check_records()
-
-
-if __name__ == "__main__":
-    unittest.main()

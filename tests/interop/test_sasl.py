@@ -19,10 +19,16 @@ import unittest
 
 import confluent_kafka
 import kafka
+import pytest
 import wire
-from broker import FAULTLINE, Broker, kcat, wait_until
 from cluster import Cluster
 from tokens import Issuer, base64url
+
+from broker import Broker, kcat, wait_until
+from support.program import FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 MECHANISMS = ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER")
 UNSUPPORTED_MECHANISM, ILLEGAL_STATE, FAILED = 33, 34, 58

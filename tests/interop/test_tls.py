@@ -16,29 +16,19 @@ import unittest.mock
 
 import confluent_kafka
 import kafka
+import pytest
+from certificates import LOOPBACK, Identity, openssl
+from cluster import Cluster
 
 from broker import Broker, kcat, wait_until
-from certificates import LOOPBACK, Identity, openssl
-from cluster import FAULTLINE, Cluster
+from support.program import faultline
+
+pytestmark = pytest.mark.ci
+
 
 NODES = (1, 2, 3)
 TIMEOUT = 60  # seconds; only a test that fails waits this long
 API_VERSIONS = bytes.fromhex("0000000a0012000000000001ffff")
-
-
-def faultline(*arguments, text_in=None, status=0):
-    done = subprocess.run(
-        [FAULTLINE, *map(str, arguments)],
-        input=text_in,
-        capture_output=True,
-        text=True,
-        timeout=TIMEOUT,
-    )
-    if done.returncode != status:
-        raise AssertionError(
-            f"{arguments} ended with {done.returncode}: {done.stdout}{done.stderr}"
-        )
-    return done.stdout + done.stderr
 
 
 def as_options(settings):
@@ -133,7 +123,7 @@ class OneBroker(Case):
             "--command-config",
             self.client_file(java),
             "t",
-            text_in=values[3].decode(),
+            input=values[3].decode(),
         )
 
         self.assertTrue(
@@ -153,7 +143,7 @@ class OneBroker(Case):
             "-e",
             "--from",
             "earliest",
-        )
+        ).text
         self.assertTrue(ours.encode().split() == values)
 
     def test_the_log_says_why_a_handshake_has_failed(self):
@@ -183,7 +173,7 @@ class OneBroker(Case):
             "--timeout",
             3000,
             status=2,
-        )
+        ).text
         self.assertIn("the certificate of CN=server is refused", said)
         log = broker.stop()[1]
         for why in (
@@ -221,7 +211,7 @@ class OneBroker(Case):
                 "--command-config",
                 client,
                 status=1,
-            )
+            ).text
             self.assertIn(message, said)
 
     def test_protocols_and_suites_are_those_of_the_settings(self):
@@ -282,7 +272,7 @@ class OneBroker(Case):
                 "--command-config",
                 self.client_file(self.librdkafka),
                 status=status,
-            )
+            ).text
 
         before = self.serial()
         self.assertIn("lacks this node's name", set_store(self.alice, 1))

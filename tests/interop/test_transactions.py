@@ -5,10 +5,11 @@ import contextlib
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from broker import kcat, wait_until
 from cluster import Cluster
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from coordinators import QUICK, coordinator_lost, faultline
+
+from broker import kcat, wait_until
 
 SECONDS = 60
 
@@ -123,7 +124,3 @@ class Transactions(unittest.TestCase):
         committing.result()
         self.assertEqual(committed_offset(), 3)
         self.expect_committed("1", "3")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -12,8 +12,10 @@ import subprocess
 import threading
 import unittest
 
-from cluster import FAULTLINE, Cluster
+from cluster import Cluster
 from confluent_kafka import Producer
+
+from support.program import FAULTLINE
 
 
 def older_cluster():

@@ -102,7 +102,7 @@ def copy_with(mutated):
     for name, content in sources.items():
         write_file(COPY / name, content)
     shutil.copymode(ROOT / "dev", COPY / "dev")
-    for script in files_of_tree("cmake/*"):
+    for script in files_of_tree("tools/*"):
         shutil.copymode(ROOT / script, COPY / script)
     # The build finds its sources by their folders, so a file that has left the tree must leave the
     # copy.

@@ -10,9 +10,16 @@ import signal
 import unittest
 
 import containerfile
+import pytest
 from debian_root import copy_of, minimal_root, root_with, run, wait_for
 
-PACKAGE = pathlib.Path(os.environ["FAULTLINE_PACKAGE"])
+pytestmark = [
+    pytest.mark.nightly(every=7, day=1),
+    pytest.mark.serial,
+    pytest.mark.usefixtures("debian_package"),
+]
+
+
 PACKAGING = pathlib.Path(__file__).resolve().parents[2] / "packaging"
 UNITS = ("faultline", "faultline-zookeeper")
 # `systemd-analyze security` rates a unit from 0 to 10. A unit without hardening gets 9.6.
@@ -33,6 +40,10 @@ zpty -r shell shown "*$2*"
 """
 
 
+def package():
+    return pathlib.Path(os.environ["FAULTLINE_PACKAGE"])
+
+
 class Lintian(unittest.TestCase):
     def test_it_finds_no_error_and_no_warning(self):
         print(
@@ -43,7 +54,7 @@ class Lintian(unittest.TestCase):
                 "error,warning",
                 "--tag-display-limit",
                 "0",
-                PACKAGE,
+                package(),
             ),
             end="",
         )
@@ -57,7 +68,7 @@ class UnderSystemd(unittest.TestCase):
         root = cls.enterClassContext(
             copy_of(root_with("systemd", "dbus", "man-db", "bash-completion", "zsh", "fish"))
         )
-        run("cp", PACKAGE, root.path / "srv/faultline.deb")
+        run("cp", package(), root.path / "srv/faultline.deb")
         # The booted root has no network, so the dependencies are downloaded before.
         root.shell(
             "apt-get update; apt-get install --yes --download-only --no-install-recommends "
@@ -280,7 +291,9 @@ class Containerfile(unittest.TestCase):
 
     def test_the_image_serves_and_keeps_a_record_in_its_volume(self):
         root = self.enterContext(copy_of(minimal_root()))
-        image = containerfile.build((PACKAGING / "Containerfile").read_text(), PACKAGE.parent, root)
+        image = containerfile.build(
+            (PACKAGING / "Containerfile").read_text(), package().parent, root
+        )
         volume = root.path.with_name("volume")
         # an engine fills a new volume from the image
         run("cp", "--archive", f"{root.path}{image.volume}", volume)

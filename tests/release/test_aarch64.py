@@ -2,7 +2,6 @@
 the same hash as on x86-64."""
 
 import json
-import os
 import platform
 import subprocess
 import tempfile
@@ -10,9 +9,18 @@ import unittest
 from pathlib import Path
 
 import arm_machine
+import pytest
 from arm_machine import ROOT
 
-DIST = Path(os.environ["FAULTLINE_DIST"])
+from support.program import DIST
+
+pytestmark = [
+    pytest.mark.nightly(every=7, day=0),
+    pytest.mark.serial,
+    pytest.mark.usefixtures("release"),
+]
+
+
 APPLICATION = ROOT / "examples/applications/python/app.py"
 SCENARIOS = ("scenarios/random.toml", "scenarios/zookeeper/random.toml")
 
@@ -25,10 +33,7 @@ def hashes(report):
     return {seed["seed"]: seed["hash"] for seed in report["seeds"]}
 
 
-@unittest.skipUnless(
-    platform.machine() == "x86_64" and any(DIST.glob("*-linux-aarch64.tar.gz")),
-    "it tests what `./dev release --arch aarch64` makes on x86-64",
-)
+@unittest.skipUnless(platform.machine() == "x86_64", "it tests a cross build")
 class Aarch64(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -62,11 +67,16 @@ class Aarch64(unittest.TestCase):
 
     def test_the_supervisor_agrees_with_linux(self):
         supervise = ROOT / "build/aarch64/tests/supervisor/supervise"
-        self.assertTrue(supervise.exists(), "run `./dev build aarch64 test_supervisor` first")
+        self.assertTrue(supervise.exists(), "run `./dev build aarch64 supervise` first")
         libraries = ROOT.glob("build/sysroot-aarch64/usr/lib/aarch64-linux-gnu/*.so.*")
         status, text = arm_machine.run(
-            "LD_LIBRARY_PATH=/work/lib python3 tests/supervisor/differential.py /work/supervise -v",
-            files_of_tree("tests/supervisor/*.py", "docs/internals/system-calls.md")
+            "cd tests && LD_LIBRARY_PATH=/work/lib FAULTLINE_SUPERVISE=/work/supervise "
+            "python3 -m unittest -v supervisor.test_differential",
+            files_of_tree(
+                "tests/supervisor/*.py",
+                "tests/support/program.py",
+                "docs/internals/system-calls.md",
+            )
             | {f"lib/{path.name}": path for path in libraries}
             | {"supervise": supervise},
         )

@@ -5,21 +5,26 @@ sysctl are replaced, so that the test does not change this machine's kernel.
 """
 
 import json
-import os
 import pathlib
 import re
 import shutil
-import sys
 import tempfile
 import unittest
 
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/package"))
-from debian_root import run  # noqa: E402
+import pytest
+from debian_root import run
 
-DIST = pathlib.Path(os.environ["FAULTLINE_DIST"])
+from support.program import DIST, ROOT
+
+pytestmark = [
+    pytest.mark.nightly(every=7, day=0),
+    pytest.mark.serial,
+    pytest.mark.usefixtures("release"),
+]
+
+
 EXAMPLE = ROOT / "examples/github-action/workflow.yml"
 ACTIONLINT_VERSION = "1.7.12"
 

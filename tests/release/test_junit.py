@@ -4,23 +4,29 @@ Maven gets a repository in the build folder, so the jar is never installed into 
 A simulated JVM is expensive, so only the test in the clean root searches for a failure.
 """
 
-import os
 import pathlib
 import platform
 import re
 import shutil
 import signal
 import socket
-import sys
 import tempfile
 import time
 import unittest
 import zipfile
 from xml.etree import ElementTree
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/package"))
-from debian_root import copy_of, root_with, run, wait_for  # noqa: E402
+import pytest
+from debian_root import copy_of, root_with, run, wait_for
+
+from support.program import DIST, ROOT
+
+pytestmark = [
+    pytest.mark.nightly(every=7, day=0),
+    pytest.mark.serial,
+    pytest.mark.usefixtures("release"),
+]
+
 
 ARCH = platform.machine()
 SOURCES = ROOT / "tests/release/junit"
@@ -30,7 +36,7 @@ SAVED_FAILURE = "BillingTest#survivesTheSavedFailure"
 
 
 def built_jar():
-    (jar,) = pathlib.Path(os.environ["FAULTLINE_DIST"]).resolve().glob(f"*-{ARCH}.jar")
+    (jar,) = DIST.glob(f"*-{ARCH}.jar")
     return jar
 
 

@@ -15,7 +15,17 @@ import subprocess
 import tempfile
 import unittest
 
-DIST = pathlib.Path(os.environ["FAULTLINE_DIST"])
+import pytest
+
+from support.program import DIST
+
+pytestmark = [
+    pytest.mark.nightly(every=7, day=0),
+    pytest.mark.serial,
+    pytest.mark.usefixtures("release"),
+]
+
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 ARCH = platform.machine()
 GLIBC = pathlib.Path(os.environ.get("FAULTLINE_GLIBC") or f"/lib/{ARCH}-linux-gnu")
@@ -83,7 +93,7 @@ class Files(unittest.TestCase):
             self.assertLessEqual({"malloc", "calloc", "realloc", "free"}, defined)
 
     def test_each_library_of_the_build_has_its_licence(self):
-        script = 'ROOT=$0; . "$ROOT/tools/packages.sh"; local_names $(library_packages program)'
+        script = 'ROOT=$0; . "$ROOT/tools/packages.sh"; local_names $(library_packages "[^t].*")'
         libraries = run("bash", "-c", script, ROOT).split()
         sources = run("dpkg-query", "--show", "--showformat=${source:Package} ", *libraries).split()
         for top in unpacked.values():

@@ -16,11 +16,18 @@ import time
 import unittest
 import zipfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/package"))
-from debian_root import copy_of, root_with, run, wait_for  # noqa: E402
+import pytest
+from debian_root import copy_of, root_with, run, wait_for
 
-DIST = pathlib.Path(os.environ["FAULTLINE_DIST"])
+from support.program import DIST, ROOT
+
+pytestmark = [
+    pytest.mark.nightly(every=7, day=0),
+    pytest.mark.serial,
+    pytest.mark.usefixtures("release"),
+]
+
+
 EXAMPLE = ROOT / "examples/pytest"
 NATIVE = f"manylinux_2_34_{platform.machine()}"
 CAUSE = r"never reached 'invoices': it committed offset \d+ of orders-\d, and was killed"

@@ -1,16 +1,23 @@
-// The size of a long random test in each tier: docs/internals/hacking.md.
+// The tiers of the tests: docs/internals/testing.md. A case with the tag [ci] or [nightly] runs
+// only from that tier on.
 #pragma once
 
 #include <cstdlib>
+#include <string_view>
 
 namespace faultline {
 
-/// Returns a fifth of `count` in the default tier of `./dev test`, and all of it otherwise. Use it
-/// for the number of cases, and for the minimum counts that prove that the cases did real work.
+/// Returns "quick", "ci" or "nightly".
+inline std::string_view test_tier() {
+  const char* const tier = std::getenv("FAULTLINE_TIER");
+  return tier != nullptr ? tier : "quick";
+}
+
+/// Returns all of `count` in the nightly tier, and a fifth of it otherwise. Use it for the number
+/// of cases, and for the minimum counts that prove that the cases did real work.
 template <class Integer>
 Integer for_this_tier(Integer count) {
-  const bool is_sample = std::getenv("FAULTLINE_TEST_SAMPLE") != nullptr;
-  return is_sample ? count / 5 : count;
+  return test_tier() == "nightly" ? count : count / 5;
 }
 
 }  // namespace faultline

@@ -1,8 +1,6 @@
-"""Shared fixtures of the tests: servers, sessions and directories that end with the test. FAULTLINE
-names the program."""
+"""Shared fixtures of the tests: servers, sessions and directories that end with the test."""
 
 import logging
-import os
 import pathlib
 import tempfile
 import unittest
@@ -10,10 +8,10 @@ import unittest
 from kazoo.client import KazooClient
 
 from bench.versus.clusters import wait_for
+from support.program import FAULTLINE
 from zookeeper import wire
 from zookeeper.ensemble import Ensemble, faultline_command
 
-FAULTLINE = os.environ["FAULTLINE"]
 # In seconds. Only a test that fails waits this long.
 TIMEOUT = 60
 SETTINGS = (

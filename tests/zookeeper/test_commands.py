@@ -9,8 +9,9 @@ import signal
 import subprocess
 
 from bench.versus.clusters import wait_for
+from support.program import FAULTLINE
 from zookeeper import wire
-from zookeeper.case import FAULTLINE, TIMEOUT, Case
+from zookeeper.case import TIMEOUT, Case
 
 FAILED, USAGE = 1, 2
 UNREACHABLE = 6

@@ -9,9 +9,14 @@ import shutil
 import signal
 import threading
 
+import pytest
+
 from bench.versus.clusters import wait_for
 from zookeeper import wire
 from zookeeper.case import TIMEOUT, Case
+
+pytestmark = pytest.mark.ci
+
 
 SMALL_LOG = "snapshotAfterBytes=20000"
 

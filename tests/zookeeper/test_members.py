@@ -8,10 +8,16 @@ import os
 import socket
 import subprocess
 
+import pytest
+
 from bench.versus.clusters import wait_for
+from support.program import FAULTLINE
 from zookeeper import wire
-from zookeeper.case import FAULTLINE, TIMEOUT, Case
+from zookeeper.case import TIMEOUT, Case
 from zookeeper.ensemble import faultline_command
+
+pytestmark = pytest.mark.ci
+
 
 # Elections take half a tick.
 SHORT_TICK = "tickTime=1000"

@@ -1,1 +1,1 @@
-faultline_component(zookeeper_catalog zookeeper/catalog DEPS base)
+faultline_component(zookeeper_catalog DEPS base)

@@ -1,3 +1,3 @@
-faultline_component(zookeeper_health zookeeper/health COLD
+faultline_component(zookeeper_health COLD
   DEPS health_problems runtime
   PRIVATE_LIBS fmt::fmt)

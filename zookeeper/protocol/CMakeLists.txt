@@ -1,1 +1,1 @@
-faultline_component(zookeeper_protocol zookeeper/protocol DEPS codec base PRIVATE_LIBS fmt::fmt)
+faultline_component(zookeeper_protocol DEPS codec base PRIVATE_LIBS fmt::fmt)

@@ -1,4 +1,5 @@
-faultline_component(controller_service broker/controller/service
+faultline_component(controller_service
+  WARM
   DEPS access config quorum_node quorum_wire raft controller quota metadata client protocol runtime
     base
   LIBS fmt::fmt)

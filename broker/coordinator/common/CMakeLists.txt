@@ -1,3 +1,3 @@
-faultline_component(coordinator_common broker/coordinator/common
+faultline_component(coordinator_common
   DEPS metadata protocol base
   PRIVATE_LIBS Boost::headers)

@@ -1,4 +1,4 @@
-faultline_component(group broker/coordinator/group
+faultline_component(group
+  WARM migration.cc joining.cc group_machine_admin.cc group_machine_members.cc
   DEPS coordinator_common config metadata protocol codec base
   LIBS fmt::fmt)
-faultline_fuzzer(group_records ${PROJECT_SOURCE_DIR}/tests/fuzz/group_records.cc DEPS group)

@@ -1,1 +1,1 @@
-faultline_component(replication broker/replica/replication DEPS broker_catalog base)
+faultline_component(replication DEPS broker_catalog base)

@@ -1,3 +1,4 @@
-faultline_component(access broker/security/access
+faultline_component(access
   COLD *_rules.cc refused.cc
+  WARM
   DEPS acl metadata client protocol runtime base)

@@ -1,1 +1,1 @@
-faultline_component(acl broker/security/acl DEPS protocol codec base)
+faultline_component(acl WARM DEPS protocol codec base)

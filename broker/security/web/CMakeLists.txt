@@ -1,1 +1,1 @@
-faultline_component(web broker/security/web COLD DEPS tls runtime base PRIVATE_LIBS fmt::fmt)
+faultline_component(web COLD DEPS tls runtime base PRIVATE_LIBS fmt::fmt)

@@ -1,3 +1,5 @@
-faultline_component(handlers broker/server/handlers
+faultline_component(handlers
   SUBFOLDERS . sessions settings transactions quotas
+  WARM a*.cc create*.cc de*.cc find*.cc init*.cc list*.cc metadata.cc offset*.cc update*.cc
+    quotas/*.cc settings/*.cc transactions/*.cc
   DEPS node client quota fetch_cache)

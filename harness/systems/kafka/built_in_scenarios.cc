@@ -4,7 +4,7 @@ namespace faultline::harness {
 
 std::span<const ScenarioFile> built_in_scenarios() {
   static constexpr ScenarioFile files[] = {
-#include "scenarios.inc"
+#include "kafka_scenarios.inc"
   };
   return files;
 }

@@ -1,9 +1,7 @@
 // The files of scenarios/, built into the program so that it can run them from any directory.
 #pragma once
 
-#include <span>
-
-#include "harness/system.h"
+#include "harness/scenario/built_in_file.h"
 
 namespace faultline::harness {
 

@@ -62,7 +62,7 @@ Result<Value> as_printed(ClientResult<Value> result) {
 class BrokerService final : public Service {
  public:
   BrokerService(Run& run, ErasureMonitor& erasures)
-      : cluster_(spec_of(run.scenario).cluster), logs_(run, erasures) {
+      : cluster_(operations_spec_of(run.scenario).cluster), logs_(run, erasures) {
     // The clients' topic keeps its records for a day or more, and no run lasts that long.
     run.world.on_points({&RetentionDecided::point}, [&erasures](const sim::TraceEvent& traced) {
       const auto decided = read_event<RetentionDecided>(traced.point, traced.fields);

@@ -8,8 +8,9 @@ namespace {
 constexpr Duration address_check_pause = 50ms;
 
 std::unique_ptr<Service> service_of(Run& run, ErasureMonitor& erasures) {
-  return spec_of(run.scenario).service == ServiceKind::broker ? broker_service(run, erasures)
-                                                              : zookeeper_service(run, erasures);
+  return operations_spec_of(run.scenario).service == ServiceKind::broker
+             ? broker_service(run, erasures)
+             : zookeeper_service(run, erasures);
 }
 
 class OperatorDeployment final : public Deployment {

@@ -21,7 +21,7 @@ bool votes(const Member& member) { return member.is_voter; }
 
 Operator::Operator(Run& run, Service& service, Ledger& ledger, ErasureMonitor& erasures)
     : run_(run),
-      spec_(spec_of(run.scenario)),
+      spec_(operations_spec_of(run.scenario)),
       service_(service),
       ledger_(ledger),
       erasures_(erasures),

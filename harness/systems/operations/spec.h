@@ -145,7 +145,7 @@ void describe(Fields& fields, Step& step);
 void describe(Fields& fields, Cluster& cluster);
 void describe(Fields& fields, OperationsSpec& spec);
 
-inline const OperationsSpec& spec_of(const Scenario& scenario) {
+inline const OperationsSpec& operations_spec_of(const Scenario& scenario) {
   return scenario.spec.as<OperationsSpec>();
 }
 

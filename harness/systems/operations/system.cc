@@ -2,6 +2,7 @@
 
 #include "broker/catalog/bugs.h"
 #include "harness/faults/words.h"
+#include "harness/systems/operations/built_in_scenarios.h"
 #include "harness/systems/operations/deployment.h"
 #include "harness/systems/operations/operator.h"
 #include "quorum/catalog/bugs.h"
@@ -22,9 +23,7 @@ Catalog operations_catalog() {
                  "the settings file of one node does not change who votes",
                  "docs/zookeeper/reference.md"}},
       .scenario_folder = "procedures/",
-      .scenarios = {
-#include "scenarios.inc"
-      }};
+      .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()}};
   catalog.bugs.insert(
       catalog.bugs.end(),
       {&bugs::late_lookup_discarded, &bugs::leaders_file_decides, &bugs::ready_before_voting});
@@ -45,21 +44,23 @@ class OperationsSystem final : public System {
   // The machines that the steps add are not part of the topology, because no fault names them.
   Topology topology(const Scenario& scenario) const override {
     Topology topology{.servers = {}, .clients = {operator_node, client_node}};
-    for (std::int64_t i = 1; i <= Operator::first_machines(spec_of(scenario).cluster); ++i)
+    for (std::int64_t i = 1; i <= Operator::first_machines(operations_spec_of(scenario).cluster);
+         ++i)
       topology.servers.push_back(Machine::name_of(static_cast<std::size_t>(i)));
     return topology;
   }
 
   void check(const Scenario& scenario, Problems& problems) const override {
     if (!problems.all_was_read()) return;
-    check_spec(spec_of(scenario), problems);
+    check_spec(operations_spec_of(scenario), problems);
     if (!scenario.faults.empty() || !scenario.chaos.families.empty())
       problems.add(scenario.faults.empty() ? "chaos" : "fault",
                    "this system takes no faults; give a [[step]] a mistake instead");
   }
 
   std::vector<Division> divisions() const override {
-    return {{"steps", [](const Scenario& scenario) { return spec_of(scenario).steps.size(); },
+    return {{"steps",
+             [](const Scenario& scenario) { return operations_spec_of(scenario).steps.size(); },
              [](Scenario scenario, const std::vector<bool>& out) {
                erase_marked(scenario.spec.as<OperationsSpec>().steps, out);
                return scenario;
@@ -68,7 +69,8 @@ class OperationsSystem final : public System {
 
   std::vector<std::string> needs(const Scenario& sampled) const override {
     std::vector<std::string> steps;
-    for (const Step& step : spec_of(sampled).steps) steps.push_back("the step: " + to_string(step));
+    for (const Step& step : operations_spec_of(sampled).steps)
+      steps.push_back("the step: " + to_string(step));
     return steps;
   }
 };

@@ -34,7 +34,7 @@ Result<zookeeper::Response> checked(zookeeper::Response response) {
 class ZooKeeperService final : public Service {
  public:
   ZooKeeperService(Run& run, ErasureMonitor& erasures)
-      : cluster_(spec_of(run.scenario).cluster), erasures_(erasures) {}
+      : cluster_(operations_spec_of(run.scenario).cluster), erasures_(erasures) {}
 
   Unit unit(const Site& site, const Member& member, Preparation preparation) override {
     return [this, settings = config_of(site, member),

@@ -1,4 +1,4 @@
 # What the systems on the quorum have in common.
-faultline_component(quorum_monitors harness/systems/quorum COLD quorum_content.cc
+faultline_component(quorum_monitors COLD quorum_content.cc
   DEPS harness invariants html quorum_node quorum_store quorum_wire raft codec
   PRIVATE_LIBS fmt::fmt)

@@ -1,8 +1,10 @@
-faultline_component(zookeeper_system harness/systems/zookeeper
+faultline_component(zookeeper_system
   COLD system.cc spec.cc explainer.cc decoder.cc script_player.cc program_servers.cc
     external_ensemble.cc real_ensemble.cc
+  WARM
+  ALONE built_in_scenarios.cc script_files.cc
   DEPS harness programs real campaign coordination linearizability quorum_monitors zookeeper_server
     zookeeper_client
   PRIVATE_LIBS fmt::fmt)
-faultline_built_in_scenarios(system.cc zookeeper/)
-faultline_built_in_scripts(script_files.cc)
+faultline_embed_scenarios(zookeeper_scenarios zookeeper/)
+faultline_embed_scripts(zookeeper_scripts)

@@ -74,11 +74,11 @@ class WireDecoder {
 
     const Request asked = std::move(open_.front());
     open_.pop_front();
-    Reply reply{.code = asked.code(), .error = header.error};
+    zookeeper::Reply reply{.code = asked.code(), .error = header.error};
     if (!reader(reply)) return reader.error();
     Content content = about(asked, to_string(reply),
                             fmt::format("{}, at zxid {}", to_string(reply), hex(header.zxid)));
-    content.error = reply.first_error() != ErrorCode::ok;
+    content.error = reply.first_error() != zookeeper::ErrorCode::ok;
     return content;
   }
 

@@ -6,7 +6,7 @@ namespace faultline::harness::zk {
 
 void check_program_servers(const Scenario& scenario, Problems& problems) {
   if (!has_program_servers(scenario)) return;
-  const ZooKeeperSpec& spec = spec_of(scenario);
+  const ZooKeeperSpec& spec = zookeeper_spec_of(scenario);
   check_program(spec.ensemble.program, true, {{{"peers", {server_name(1)}}}}, "ensemble.program",
                 problems);
   const auto refuse = [&](bool is_used, const std::string& path) {
@@ -26,7 +26,8 @@ void check_program_servers(const Scenario& scenario, Problems& problems) {
 
 std::unique_ptr<ExternalServers> add_program_servers(Run& run) {
   auto servers = std::make_unique<ServerPrograms>(run);
-  servers->add(spec_of(run.scenario).ensemble.program, {{{"peers", run.topology.servers}}});
+  servers->add(zookeeper_spec_of(run.scenario).ensemble.program,
+               {{{"peers", run.topology.servers}}});
   return servers;
 }
 

@@ -11,7 +11,7 @@
 namespace faultline::harness::zk {
 
 inline bool has_program_servers(const Scenario& scenario) {
-  return spec_of(scenario).ensemble.program != ProgramSpec();
+  return zookeeper_spec_of(scenario).ensemble.program != ProgramSpec();
 }
 
 /// Reports errors in `[ensemble.program]`, and the parts of the scenario that need our own server.

@@ -36,7 +36,8 @@ RealPlan plan_real_ensemble(const Run& run, const ServerRoutes& routes) {
   for (std::int32_t id = 1; id <= std::ssize(run.topology.servers); ++id) {
     const std::string name = server_name(id);
     plan.files[name + "/myid"] = std::to_string(id) + "\n";
-    plan.files[name + ".cfg"] = zoo_cfg_text(config_of(spec_of(run.scenario), id), routes);
+    plan.files[name + ".cfg"] =
+        zoo_cfg_text(config_of(zookeeper_spec_of(run.scenario), id), routes);
     plan.set_up.push_back({"key", "install", "cluster.key", "--data", name});
     plan.servers[name] = {"zookeeper",
                           "--config",

@@ -31,7 +31,7 @@ inline constexpr std::string_view leader_elected = "quorum.elected";
 
 struct RunState {
   explicit RunState(Run& its_run)
-      : run(its_run), spec(spec_of(run.scenario)), registers(run), multis(run) {}
+      : run(its_run), spec(zookeeper_spec_of(run.scenario)), registers(run), multis(run) {}
 
   Run& run;
   const ZooKeeperSpec& spec;

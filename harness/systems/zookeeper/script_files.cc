@@ -4,7 +4,7 @@ namespace faultline::harness::zk {
 
 std::span<const script::File> zookeeper_scripts() {
   static constexpr script::File files[] = {
-#include "scripts.inc"
+#include "zookeeper_scripts.inc"
   };
   return files;
 }

@@ -58,7 +58,7 @@ void describe(Fields& fields, Ensemble& ensemble);
 void describe(Fields& fields, ClientSpec& client);
 void describe(Fields& fields, ZooKeeperSpec& spec);
 
-inline const ZooKeeperSpec& spec_of(const Scenario& scenario) {
+inline const ZooKeeperSpec& zookeeper_spec_of(const Scenario& scenario) {
   return scenario.spec.as<ZooKeeperSpec>();
 }
 

@@ -9,6 +9,7 @@
 #include "harness/programs/server_programs.h"
 #include "harness/real/fit.h"
 #include "harness/scenario/sampling.h"
+#include "harness/systems/zookeeper/built_in_scenarios.h"
 #include "harness/systems/zookeeper/decoder.h"
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/explainer.h"
@@ -33,9 +34,7 @@ Catalog zookeeper_catalog() {
       .probes = {probes::of_zookeeper_service.begin(), probes::of_zookeeper_service.end()},
       .rules = {coordination::rules.begin(), coordination::rules.end()},
       .scenario_folder = "zookeeper/",
-      .scenarios = {
-#include "scenarios.inc"
-      }};
+      .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()}};
   catalog.probes.insert(catalog.probes.end(), probes::of_quorum.begin(), probes::of_quorum.end());
   catalog.bugs.push_back(&bugs::histories_not_compared);
   return catalog;
@@ -61,7 +60,7 @@ class ZooKeeperSystem final : public System {
   }
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     if (!has_program_servers(scenario)) return {};
-    return {external_program(spec_of(scenario).ensemble.program)};
+    return {external_program(zookeeper_spec_of(scenario).ensemble.program)};
   }
   bool can_reach(const Probe&, const Scenario& scenario) const override {
     return !has_program_servers(scenario) && !scenario.real;
@@ -69,19 +68,19 @@ class ZooKeeperSystem final : public System {
   std::vector<reports::Row> conditions(const Scenario& scenario) const override {
     if (scenario.real) return real_conditions(scenario, checks_inside_servers);
     if (!has_program_servers(scenario)) return {};
-    return {behaviour_row(spec_of(scenario).ensemble.program)};
+    return {behaviour_row(zookeeper_spec_of(scenario).ensemble.program)};
   }
   reports::Decoder decoder() const override { return wire_decoder(); }
   const Explainer* explainer() const override { return &explainer_; }
 
   Topology topology(const Scenario& scenario) const override {
-    const Ensemble& ensemble = spec_of(scenario).ensemble;
+    const Ensemble& ensemble = zookeeper_spec_of(scenario).ensemble;
     Topology topology{.servers = {}, .own_faults = {FaultKind::stop, FaultKind::wipe}};
     for (std::int64_t id = 1; id <= ensemble.servers.high + ensemble.observers.high; ++id)
       topology.servers.push_back(server_name(id));
 
     NodeNames lockers;
-    for (const ClientSpec& client : single_clients(spec_of(scenario))) {
+    for (const ClientSpec& client : single_clients(zookeeper_spec_of(scenario))) {
       topology.clients.push_back(client.name);
       if (client.workload == Workload::lock) lockers.push_back(client.name);
     }
@@ -105,7 +104,7 @@ class ZooKeeperSystem final : public System {
   }
 
   void check(const Scenario& scenario, Problems& problems) const override {
-    const ZooKeeperSpec& spec = spec_of(scenario);
+    const ZooKeeperSpec& spec = zookeeper_spec_of(scenario);
     problems.nodes_are_unknown = !problems.was_read("ensemble") || !problems.was_read("client");
     if (problems.nodes_are_unknown) return;
 
@@ -153,7 +152,8 @@ class ZooKeeperSystem final : public System {
 
   std::vector<Division> divisions() const override {
     const Division clients{
-        "clients", [](const Scenario& scenario) { return spec_of(scenario).clients.size(); },
+        "clients",
+        [](const Scenario& scenario) { return zookeeper_spec_of(scenario).clients.size(); },
         [](Scenario scenario, const std::vector<bool>& out) {
           erase_marked(changed_spec_of(scenario).clients, out);
           return scenario;
@@ -161,7 +161,7 @@ class ZooKeeperSystem final : public System {
     const Division servers{
         "servers",
         [](const Scenario& scenario) {
-          return static_cast<std::size_t>(spec_of(scenario).ensemble.servers.low - 1);
+          return static_cast<std::size_t>(zookeeper_spec_of(scenario).ensemble.servers.low - 1);
         },
         [](Scenario scenario, const std::vector<bool>& out) {
           Range<std::int64_t>& count = changed_spec_of(scenario).ensemble.servers;
@@ -172,7 +172,7 @@ class ZooKeeperSystem final : public System {
   }
 
   std::vector<std::string> needs(const Scenario& sampled) const override {
-    const ZooKeeperSpec& spec = spec_of(sampled);
+    const ZooKeeperSpec& spec = zookeeper_spec_of(sampled);
     std::vector<std::string> parts{fmt::format("{} server{}", spec.ensemble.servers.low,
                                                spec.ensemble.servers.low == 1 ? "" : "s")};
     for (const ClientSpec& client : spec.clients) parts.push_back("the client " + client.name);
@@ -182,9 +182,9 @@ class ZooKeeperSystem final : public System {
   std::vector<std::string> settings_in_words(const Scenario& sampled) const override {
     std::vector<std::string> words = System::settings_in_words(sampled);
     std::erase_if(words, [](const std::string& word) { return word.starts_with("servers="); });
-    words.insert(words.begin(),
-                 fmt::format("ZooKeeper with servers={}", spec_of(sampled).ensemble.servers.low));
-    const std::vector<std::string>& command = spec_of(sampled).ensemble.program.command;
+    words.insert(words.begin(), fmt::format("ZooKeeper with servers={}",
+                                            zookeeper_spec_of(sampled).ensemble.servers.low));
+    const std::vector<std::string>& command = zookeeper_spec_of(sampled).ensemble.program.command;
     if (!command.empty()) words.insert(words.begin(), "the real program " + command.front());
     return words;
   }

@@ -1,1 +1,1 @@
-faultline_component(quorum_auth quorum/auth DEPS runtime base PRIVATE_LIBS PkgConfig::nettle)
+faultline_component(quorum_auth DEPS runtime base PRIVATE_LIBS PkgConfig::nettle)

@@ -1,1 +1,1 @@
-faultline_component(quorum_catalog quorum/catalog DEPS base)
+faultline_component(quorum_catalog DEPS base)

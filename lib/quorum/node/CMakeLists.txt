@@ -1,3 +1,3 @@
-faultline_component(quorum_node quorum/node
+faultline_component(quorum_node
   DEPS quorum_auth quorum_store quorum_wire raft codec runtime base
   LIBS fmt::fmt)

@@ -1,1 +1,1 @@
-faultline_component(raft quorum/raft DEPS quorum_catalog base)
+faultline_component(raft DEPS quorum_catalog base)

@@ -1,5 +1,6 @@
 // This file builds the reactor for io_uring. CMakeLists.txt compiles only this file with the
-// definitions that asio_prelude.h explains.
+// definitions that asio_prelude.h explains. Without liburing, it does not set them.
+#ifdef BOOST_ASIO_HAS_IO_URING
 #include <liburing.h>
 
 #include <cstring>
@@ -47,3 +48,14 @@ Result<std::unique_ptr<Reactor>> open_uring_reactor(FiberStackPool& stacks) {
 }
 
 }  // namespace faultline
+#else
+#include "runtime/asio/reactor.h"
+
+namespace faultline {
+
+Result<std::unique_ptr<Reactor>> open_uring_reactor(FiberStackPool&) {
+  return Error(Errc::unsupported, "io_uring: this program was built without liburing");
+}
+
+}  // namespace faultline
+#endif

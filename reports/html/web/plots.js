@@ -67,7 +67,9 @@ class Plots {
         hint,
       );
     }
-    this.graphs = plots.map(plot => this.addGraph(plot));
+    const hasPlots = typeof Dygraph !== "undefined";
+    if (!hasPlots) this.addFigure("No plots", "This faultline was built without dygraphs.");
+    this.graphs = hasPlots ? plots.map(plot => this.addGraph(plot)) : [];
     this.drawStrips();
   }
 

@@ -5,6 +5,8 @@
 #include <pwd.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -125,10 +127,14 @@ void set_fixed_time(const std::string& path) {
   ::utimensat(AT_FDCWD, path.c_str(), times, 0);
 }
 
+// glibc declares mount_setattr(2) and its struct only since 2.36.
 bool make_read_only(const char* path) {
-  mount_attr read_only{
-      .attr_set = MOUNT_ATTR_RDONLY, .attr_clr = 0, .propagation = MS_PRIVATE, .userns_fd = 0};
-  return ::mount_setattr(AT_FDCWD, path, AT_RECURSIVE, &read_only, sizeof read_only) == 0;
+  constexpr std::uint64_t read_only = 1;  // MOUNT_ATTR_RDONLY
+  const struct {
+    std::uint64_t attr_set, attr_clr, propagation, userns_fd;
+  } attributes{read_only, 0, MS_PRIVATE, 0};
+  return ::syscall(SYS_mount_setattr, AT_FDCWD, path, AT_RECURSIVE, &attributes,
+                   sizeof attributes) == 0;
 }
 
 Result<> make_files_private(const MachineOptions& options, std::string_view hosts) {

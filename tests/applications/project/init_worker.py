@@ -1,4 +1,4 @@
-"""The programs of init_program.py. The first argument chooses one."""
+"""The programs of test_init.py. The first argument chooses one."""
 
 import http.server
 import json

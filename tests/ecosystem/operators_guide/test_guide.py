@@ -1,7 +1,7 @@
 """Runs the commands of the operator's guide, docs/broker/production.md, on the machines of
 machines.py. This needs root privileges.
 
-    FAULTLINE=build/release/cli/faultline python3 -B tests/ecosystem/operators_guide/test_guide.py
+    ./dev pytest --tier all tests/ecosystem/operators_guide
 
 A command without output in the guide has to succeed. Otherwise each line that the guide shows has
 to be in its output.
@@ -16,7 +16,13 @@ import tempfile
 import time
 import unittest
 
+import pytest
 from machines import ADDRESSES, Machines
+
+from support.program import FAULTLINE
+
+pytestmark = [pytest.mark.nightly(every=7), pytest.mark.serial]
+
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/broker/production.md"
 BROKERS = [name for name in ADDRESSES if name != "admin"]
@@ -85,8 +91,7 @@ class Guide(unittest.TestCase):
         steps = list(steps_of(GUIDE.read_text()))
         self.assertTrue(steps)
         machines = Machines(
-            self.enterContext(tempfile.TemporaryDirectory()),
-            os.path.realpath(os.environ["FAULTLINE"]),
+            self.enterContext(tempfile.TemporaryDirectory()), os.path.realpath(FAULTLINE)
         )
         self.addCleanup(
             lambda: [machines.destroy(name) for name in reversed(list(machines.holders))]
@@ -99,7 +104,3 @@ class Guide(unittest.TestCase):
                 continue
             for name in BROKERS if step.who == "each" else [step.who]:
                 self.run_on(machines, name, step)
-
-
-if __name__ == "__main__":
-    unittest.main()

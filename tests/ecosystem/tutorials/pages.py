@@ -22,13 +22,11 @@ def in_service(name):
 
 COMPILES = "it compiles"
 INSTALLED = "`./dev ecosystem` installs these packages"
-OWN_SERVICE = "it needs the reader's own service"
+
+# tests/cli/test_readme.py follows this page with each change.
+README = Page("README.md", skipped={"./dev test": COMPILES})
 
 PAGES = {
-    "readme": Page(
-        "README.md",
-        skipped={"./dev test": COMPILES, "billing.jar": OWN_SERVICE, "faultline app": OWN_SERVICE},
-    ),
     "quick-start": Page("docs/applications/quick-start.md", skipped={"sudo apt": INSTALLED}),
     "systems": Page(
         "docs/applications/systems-tutorial.md",

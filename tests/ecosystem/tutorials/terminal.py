@@ -6,6 +6,7 @@ The shell has a namespace of processes, so the servers that a page leaves runnin
 import os
 import shutil
 import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -51,9 +52,10 @@ class Terminal:
         unshare += [] if downloads else ["--net"]
         prepare(*unshare, "true")
 
+        # This Python has the clients, so it comes first, as in `./dev app`.
+        first = f"{(self.clone / PROGRAM).parent}:{Path(sys.executable).parent}"
         environment = os.environ | {
-            # Debian's Python has the clients, so it comes first, as in `./dev app`.
-            "PATH": f"{(self.clone / PROGRAM).parent}:/usr/bin:{os.environ['PATH']}",
+            "PATH": f"{first}:{os.environ['PATH']}",
             "CLONE": str(self.clone),
             "STATUS_FILE": str(self._status),
             # A page's git command must not reach the repository around the copy.

@@ -10,8 +10,8 @@ import subprocess
 import tempfile
 import unittest
 
-from broker import FAULTLINE
-
+from support import program
+from support.program import ANY_STATUS, FAULTLINE
 
 # Root ignores permissions unless it gives up these capabilities.
 AS_USER = (
@@ -21,14 +21,9 @@ AS_USER = (
 )
 
 
-def faultline(*arguments, stdin=None, before=()):
-    return subprocess.run(
-        [*before, FAULTLINE, *map(str, arguments)],
-        input=stdin,
-        capture_output=True,
-        text=True,
-        timeout=20,
-    )
+def faultline(*words, stdin=None, before=()):
+    command = *before, FAULTLINE
+    return program.faultline(*words, program=command, input=stdin, status=ANY_STATUS, timeout=20)
 
 
 def files_below(*folders):

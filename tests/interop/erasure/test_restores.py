@@ -9,10 +9,14 @@ import socket
 import subprocess
 import urllib.request
 
-from broker import wait_until
+import pytest
 from cluster import Cluster
 from confluent_kafka.admin import AdminClient, NewTopic
 from erasure.servers import WithServer, faultline, holders
+
+from broker import wait_until
+
+pytestmark = pytest.mark.ci
 
 
 class Restore(WithServer):

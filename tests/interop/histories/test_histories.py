@@ -6,6 +6,7 @@ rolling upgrade.
 """
 
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -14,22 +15,21 @@ import struct
 import subprocess
 import unittest
 
+import pytest
 import wire
-from cluster import FAULTLINE, Cluster
+from cluster import Cluster
 from scraping import TIMEOUT, Scrape, eventually, get
+
+from support import program
+from support.program import ANY_STATUS, FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 NODES = (1, 2, 3)
 
 
-def faultline(*arguments, **options):
-    options.setdefault("input", "")
-    return subprocess.run(
-        [FAULTLINE, *map(str, arguments)],
-        capture_output=True,
-        text=True,
-        timeout=TIMEOUT,
-        **options,
-    )
+faultline = functools.partial(program.faultline, status=ANY_STATUS, timeout=TIMEOUT)
 
 
 class Histories:

@@ -15,9 +15,15 @@ import subprocess
 import tempfile
 import unittest
 
-from cluster import FAULTLINE, Cluster
+import pytest
+from cluster import Cluster
 from histories.test_histories import faultline
 from scraping import eventually, get
+
+from support.program import FAULTLINE
+
+pytestmark = pytest.mark.ci
+
 
 NODES = (1, 2, 3)
 

@@ -10,7 +10,13 @@ import subprocess
 import tempfile
 import unittest
 
-from cluster import FAULTLINE, Cluster
+import pytest
+from cluster import Cluster
+
+from support.program import FAULTLINE, faultline
+
+pytestmark = pytest.mark.ci
+
 
 INVALID, USAGE, UNKNOWN, INTERRUPTED = 1, 2, 6, 130
 QUICK = (
@@ -25,15 +31,7 @@ class VerifyCase(unittest.TestCase):
         self.out = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def call(self, status, *words, text_in=None):
-        done = subprocess.run(
-            [FAULTLINE, *map(str, words)],
-            input=text_in,
-            capture_output=True,
-            text=True,
-            timeout=120,
-        )
-        self.assertEqual(done.returncode, status, f"{words}\n{done.stdout}{done.stderr}")
-        return done
+        return faultline(*words, input=text_in, status=status)
 
     def verify(self, status, address, *words):
         return self.call(status, "verify", "-b", address, "--out", self.out, *words)
@@ -222,7 +220,3 @@ class OneBroker(VerifyCase):
             self.assertNotIn(
                 "faultline-verify", self.call(0, "topic", "list", *administrator).stdout
             )
-
-
-if __name__ == "__main__":
-    unittest.main()

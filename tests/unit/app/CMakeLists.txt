@@ -1,2 +1,2 @@
-faultline_test(application DEPS application app_servers app_init kafka LIBS rapidcheck)
-target_include_directories(test_application PRIVATE ../harness/outputs)
+faultline_test(application INCLUDES ../harness/outputs DEPS application app_servers app_init kafka
+  LIBS rapidcheck)

@@ -1,1 +1,1 @@
-faultline_component(group_handlers broker/server/handlers/groups DEPS handlers coordinator group)
+faultline_component(group_handlers WARM DEPS handlers coordinator group)

@@ -4,7 +4,7 @@ namespace faultline::harness {
 
 std::span<const script::File> kafka_scripts() {
   static constexpr script::File files[] = {
-#include "scripts.inc"
+#include "kafka_scripts.inc"
   };
   return files;
 }

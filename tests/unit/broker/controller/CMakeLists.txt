@@ -1,1 +1,1 @@
-faultline_test(controller DEPS controller)
+faultline_test(controller ALONE DEPS controller)

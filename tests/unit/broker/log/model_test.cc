@@ -283,8 +283,8 @@ TEST_CASE("model: power cuts and kills neither lose stable batches nor produce u
   CHECK(total.torn > 20);
 }
 
-TEST_CASE(
-    "model: failing syncs and writes fence the log, and a restart finds all that was stable") {
+TEST_CASE("model: failing syncs and writes fence the log, and a restart finds all that was stable",
+          "[ci]") {
   int fenced = 0;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     INFO("seed " << seed);
@@ -305,7 +305,8 @@ TEST_CASE("model: a disk that stalls loses nothing, also when the process is kil
   }
 }
 
-TEST_CASE("model: a disk that fills up takes back appends and loses nothing that was stable") {
+TEST_CASE("model: a disk that fills up takes back appends and loses nothing that was stable",
+          "[ci]") {
   Model total;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     INFO("seed " << seed);

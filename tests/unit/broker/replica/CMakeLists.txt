@@ -1,2 +1,1 @@
-faultline_test(replica DEPS node sim)
-target_include_directories(test_replica PRIVATE ${PROJECT_SOURCE_DIR}/tests/unit/broker/log)
+faultline_test(replica INCLUDES ../log DEPS node sim)

@@ -1,1 +1,1 @@
-faultline_test(replication DEPS replication)
+faultline_test(replication ALONE DEPS replication)

@@ -60,7 +60,8 @@ ShrinkOptions two_jobs() {
 
 }  // namespace
 
-TEST_CASE("shrink: a record that was lost needs the flush that lied and the power loss after it") {
+TEST_CASE("shrink: a record that was lost needs the flush that lied and the power loss after it",
+          "[ci]") {
   std::uint64_t shown = 0;
   ShrinkOptions options = two_jobs();
   options.rule = "lost-write";

@@ -127,7 +127,8 @@ checks.forbid = ["duplicate"]
                              "broker-0 sent a response to Produce .* that writer-0 never got"));
 }
 
-TEST_CASE("why: a lost write is decided by the power loss, and needs none of the other faults") {
+TEST_CASE("why: a lost write is decided by the power loss, and needs none of the other faults",
+          "[ci]") {
   const Failure failure{.scenario = unsynced_topic(),
                         .seed = seed_that_fails(unsynced_topic(), "lost-write"),
                         .rule = "lost-write"};

@@ -399,7 +399,7 @@ TEST_CASE("run: an enabled known bug is found, and nothing is found without it")
   }
 }
 
-TEST_CASE("run: every scenario in the repository has its expected outcome") {
+TEST_CASE("run: every scenario in the repository has its expected outcome", "[ci]") {
   for (const char* name :
        {"power-loss", "fsync-trap", "torn-write", "disk-full", "bit-rot", "misdirected-write",
         "slow-disk", "clock-step", "flaky-network", "half-open", "kill-loop", "random"}) {

@@ -73,7 +73,8 @@ TEST_CASE("property: a false cluster property is shrunk, and the printed scenari
 
 TEST_CASE(
     "property: a violation caused by a fault is not shrunk to a scenario that fails only for being "
-    "too small") {
+    "too small",
+    "[ci]") {
   const auto busy = [](const harness::RunResult& run) {
     return run.log.vacuity.acknowledged >= 60;
   };

@@ -1,30 +1,4 @@
-# One suite, two worlds (world.h): test_conformance_NAME is all cases plus the file that makes one
-# kind of world.
-set(conformance_root ${CMAKE_BINARY_DIR}/roots/conformance)
-file(MAKE_DIRECTORY ${conformance_root}/tests/unit/lib/conformance)
-file(GLOB conformance_headers CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.h)
-foreach(header IN LISTS conformance_headers)
-  get_filename_component(file ${header} NAME)
-  file(CREATE_LINK ${header} ${conformance_root}/tests/unit/lib/conformance/${file} SYMBOLIC)
-endforeach()
-file(GLOB conformance_cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_cases.cc)
-
-function(conformance_suite NAME)
-  set(target test_conformance_${NAME})
-  add_executable(${target} ${conformance_cases} ${CMAKE_CURRENT_SOURCE_DIR}/${NAME}_world.cc)
-  target_include_directories(${target} PRIVATE ${conformance_root})
-  target_link_libraries(${target} PRIVATE faultline_warnings faultline_catch_main)
-  faultline_compile(${target} test)
-  foreach(dep IN LISTS ARGN)
-    target_link_libraries(${target} PRIVATE faultline::${dep})
-  endforeach()
-  add_test(NAME conformance_${NAME} COMMAND ${target} WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
-  set_tests_properties(conformance_${NAME} PROPERTIES LABELS unit)
-  if(NOT TARGET unit_tests)
-    add_custom_target(unit_tests)
-  endif()
-  add_dependencies(unit_tests ${target})
-endfunction()
-
-conformance_suite(real asio)
-conformance_suite(sim sim)
+# One suite, two worlds (world.h): each program is all cases, and the file that makes one kind of
+# world.
+faultline_test(conformance_real ALONE SOURCES *_cases.cc real_world.cc DEPS asio)
+faultline_test(conformance_sim ALONE SOURCES *_cases.cc sim_world.cc DEPS sim)

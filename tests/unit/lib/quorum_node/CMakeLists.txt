@@ -1,1 +1,1 @@
-faultline_test(quorum_node DEPS quorum_node sim)
+faultline_test(quorum_node ALONE DEPS quorum_node sim)

@@ -1,1 +1,1 @@
-faultline_test(raft SLOW DEPS raft LIBS rapidcheck)
+faultline_test(raft ALONE DEPS raft LIBS rapidcheck)

@@ -75,7 +75,8 @@ TEST_CASE(
   CHECK(total.checked_progress > seeds * 9 / 10);
 }
 
-TEST_CASE("model: each known bug is found, and the same hunt without it finds nothing", "[slow]") {
+TEST_CASE("model: each known bug is found, and the same hunt without it finds nothing",
+          "[nightly]") {
   const ChaosOptions fixed_voters{
       .churn = true, .voters = 5, .members_change = false, .wipes = false};
   const ChaosOptions changing_voters{

@@ -1,0 +1,46 @@
+# The compiler, the libraries and the test tools from conda-forge, for any Linux with glibc 2.34 or
+# newer, and without root. ./dev makes this environment by itself: docs/installing.md.
+name: faultline
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - clangxx 19.*
+  - sysroot_linux-64 2.34.*  # On arm64, this is sysroot_linux-aarch64.
+  - cmake >=3.25
+  - ninja
+  - pkg-config
+  - ccache
+  - mold
+  - nodejs  # Its npm installs dygraphs.
+
+  # cmake/libraries.txt says which part needs each of these.
+  - libboost-devel >=1.81
+  - fmt
+  - nlohmann_json
+  - cli11
+  - zlib
+  - snappy
+  - openssl >=3
+  - isa-l
+  - lz4-c
+  - zstd
+  - tomlplusplus
+  - yaml-cpp
+  - nettle
+  - libseccomp
+  - re2
+  - liburing
+  - jemalloc
+  - libnghttp2
+  - libhiredis
+
+  # ./dev test
+  - catch2
+  - rapidcheck
+  - python 3.12.*
+  - pytest
+  - python-confluent-kafka
+  - kafka-python
+  - kazoo
+  - kafkacat

@@ -1,0 +1,56 @@
+"""Tests `faultline app` with Redis and NATS as its queues, from the outside. RabbitMQ and the
+frameworks are in `./dev ecosystem`."""
+
+import pathlib
+
+import pytest
+
+from applications.case import NO_FAILURE, PYTHON, AppCase
+
+SCRIPT = pathlib.Path(__file__).resolve().with_name("queue_worker.py")
+WORKER = ("--records", 24, "--settle", "1m", "--", PYTHON, SCRIPT)
+REDIS = ("--with", "redis", "--reads", "redis:orders")
+KILLS = ("--faults", "kill", "--runs", 3)
+ENQUEUE = "xargs -d '\\n' -n 1 redis-cli -h redis rpush orders"
+
+
+@pytest.mark.ci
+class Queues(AppCase):
+    def test_an_early_xack_is_named_without_any_broker(self):
+        result = self.app(1, *REDIS, "--writes", "-", *KILLS, *WORKER, "early")
+        self.assertEqual(result["failure"]["mistake"], "redis-early-ack")
+        self.assertIn("with XACK, and was killed", result["failure"]["cause"])
+        self.assertTrue(result["deterministic"])
+        self.assertNotIn("behaviour", result["conditions"])
+        self.call(1, "run", result["failure"]["report"], "--allow-commands")
+
+    def test_a_pending_entry_is_late_and_not_lost(self):
+        result = self.app(3, *REDIS, "--writes", "-", *KILLS, *WORKER, "forgets")
+        self.assertEqual(result["failure"]["mistake"], "redis-pending-not-claimed")
+        self.assertEqual(result["faults"]["kill"]["records_lost"], 0)
+
+    def test_a_list_with_recovery_holds_on_enqueued_input(self):
+        faults = ("--faults", "kill,server-down,lost-request", "--runs", 6)
+        self.app(
+            NO_FAILURE, *REDIS, "--writes", "-", "--enqueue", ENQUEUE, *faults, *WORKER, "list"
+        )
+
+    def test_a_queue_mixes_with_a_topic(self):
+        self.app(NO_FAILURE, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
+
+    @pytest.mark.needs("app/nats", "nats-server")
+    def test_a_core_subscription_loses_messages(self):
+        options = ("--with", "nats", "--reads", "nats:orders", "--writes", "-")
+        result = self.app(1, *options, *KILLS, *WORKER, "nats")
+        self.assertEqual(result["failure"]["mistake"], "nats-no-ack")
+
+    def test_what_cannot_be_tested_says_why(self):
+        tls = "import socket; s = socket.create_connection(('redis', 6379)); "
+        tls += "s.send(b'\\x16\\x03\\x01'); s.recv(1)"
+        for options, message in (
+            (("--with", "redis", "--reads", "redis:order", *WORKER), "it consumes from 'orders'"),
+            (("--reads", "rabbitmq:orders", *WORKER), "add --with rabbitmq"),
+            ((*REDIS, "--enqueue", "true", *WORKER), "sent nothing to redis"),
+            ((*REDIS, "--", PYTHON, "-c", tls), "redis-0 in TLS"),
+        ):
+            self.assertIn(message, self.app(2, "--writes", "-", *options)["reason"])

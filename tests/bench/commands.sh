@@ -1,0 +1,84 @@
+# `./dev bench`. ./dev sources this file.
+# shellcheck shell=bash
+
+bench_usage() {
+  cat <<'TEXT'
+usage: ./dev bench NAME [OPTIONS]
+
+  bench NAME [--json]             build and run a benchmark: sim, broker, cluster or checkers
+  bench app [mistakes | runtimes] how soon `app` finds each known mistake, and what a minute of each
+                                  runtime costs
+  bench app cost [--against FILE] the processor time of a verdict on five correct programs, beside
+                                  another build
+  bench app generated [--seed N]  how often `app` is right about programs with known guarantees;
+                                  --broker takes rabbitmq, redis, nats or systems
+  bench app published [ROW...]    which published bugs of clients and applications `app` finds
+                                  (hours); the next call resumes; ROW may be a table: clients,
+                                  applications or blind
+  bench programs [--only NAME]    what a simulated minute of other people's servers costs, and
+                                  whether their runs are deterministic
+  bench shrink [NAME...] [--json] shrink a failure of each known bug, beside a scenario that was
+                                  written by hand
+  bench versus [--alone] [--json] the last part of `bench cluster`: failover and costs, beside
+                                  Apache Kafka or alone
+  bench coordinators [--alone]    groups, offsets, transactions and compaction, beside Apache Kafka
+                                  or alone
+  bench costs [--alone] [--plain] one broker's processor time for each message, beside Apache Kafka;
+                                  what security adds
+  bench fidelity [NAME...]        the same faults on Apache Kafka and on like = "kafka-4";
+                                  --recorded only simulates
+  bench partitions [--dir DIR]    what 10,000 idle partitions cost three brokers
+  bench zookeeper [--alone]       costs, failover and a million znodes, beside Apache ZooKeeper or
+                                  alone
+  bench hunt [--budget 10m]       seeds and seconds until a blind hunt finds each known bug, by
+                                  strategy; the next call goes on
+TEXT
+}
+
+# What needs outside clients, or Apache Kafka, is measured by bench/versus; for `cluster` it runs
+# the program's own part first.
+cmd_bench() {
+  [[ ${1:---help} != --help ]] || { bench_usage; return; }
+  if [[ $1 == hunt ]]; then
+    need python3
+    build_program
+    exec "$PYTHON" -B "$ROOT/tests/bench/hunts.py" --build "$ROOT/build/$PRESET" bug "${@:2}"
+  fi
+  if [[ ${1:-} == app || ${1:-} == programs ]]; then
+    local -A scripts=([app]=bench.py [programs]=servers_bench.py)
+    need kcat python3 python3-confluent-kafka
+    [[ $1 == app ]] || need "${SERVER_PACKAGES[@]}"
+    [[ ! ${2:-} =~ ^(generated|cost)$ ]] ||
+      need postgresql python3-{psycopg2,redis,venv} rabbitmq-server redis-server nats-server
+    with_app
+    build_program
+    exec "$PYTHON" -B "$ROOT/tests/applications/${scripts[$1]}" \
+      --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
+  fi
+  if [[ ${1:-} == zookeeper || ${1:-} == fidelity ]]; then
+    local -A modules=([zookeeper]=zookeeper.bench [fidelity]=bench.fidelity)
+    need python3 python3-venv
+    build_program
+    [[ $1 != fidelity || " $* " == *" --recorded "* ]] || "$ROOT/tests/clients/install_newest.sh"
+    PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m "${modules[$1]}" \
+      --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
+  fi
+  if [[ ${1:-} == shrink ]]; then
+    need python3
+    build_program
+    exec "$PYTHON" -B "$ROOT/tests/bench/shrink" \
+      --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
+  fi
+  if [[ ${1:-} == costs || ${1:-} == partitions ]]; then
+    need kcat python3 python3-confluent-kafka openssl valgrind
+    build_program
+    exec "$PYTHON" -B "$ROOT/tests/bench/versus" \
+      --program "$ROOT/build/$PRESET/cli/faultline" "$@"
+  fi
+  local bench=$ROOT/build/$PRESET/tests/bench/faultline_bench
+  build_program faultline_bench
+  [[ ${1:-} == cluster || ${1:-} == versus || ${1:-} == coordinators ]] || exec "$bench" "$@"
+  need kcat python3 python3-confluent-kafka
+  exec "$PYTHON" -B "$ROOT/tests/bench/versus" \
+    --program "$ROOT/build/$PRESET/cli/faultline" --bench "$bench" "$@"
+}

@@ -1,0 +1,23 @@
+# `./dev mutants` and `./dev coverage`. ./dev sources this file.
+# shellcheck shell=bash
+
+# The mutants are built in a copy of the tree, by that copy's own `dev`: tests/mutation/README.md.
+cmd_mutants() {
+  need python3 git
+  local overlay=("$PYTHON" -B "$ROOT/tests/mutation/overlay.py")
+  local copy=$ROOT/build/mutants tests=()
+  [[ ${1:-} != edit && ${1:-} != refresh ]] || exec "${overlay[@]}" "$1"
+  if [[ " $*" == *" --generated"* ]]; then
+    locked mutants
+    PYTHONPATH=$ROOT/tests exec "$PYTHON" -B "$ROOT/tests/mutation/generated.py" "$@"
+  fi
+  [[ " $* " == *" --no-tests "* ]] ||
+    mapfile -t tests < <(sed -nE 's/^\[(\w+)\]$/test_\1/p' "$ROOT/tests/mutation/mutants.toml")
+  (locked mutants && "${overlay[@]}" copy && "$copy/dev" build "$PRESET" faultline "${tests[@]}")
+  exec "$PYTHON" -B "$ROOT/tests/bench/hunts.py" mutant --build "$copy/build/$PRESET" "$@"
+}
+
+cmd_coverage() {
+  [[ " $* " == *" --help "* ]] || { cmd_build coverage faultline && unlocked; }
+  PYTHONPATH=$ROOT/tests exec "$PYTHON" -B "$ROOT/tests/mutation/reach.py" "$@"
+}

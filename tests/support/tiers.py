@@ -1,0 +1,139 @@
+"""Selects the tests of a tier by their marks, and skips those that lack something. From the tier
+`ci` on, a skip is a failure. docs/internals/testing.md has the rules."""
+
+import datetime
+import functools
+import os
+import pathlib
+import re
+import shutil
+import unittest
+import zlib
+
+import pytest
+
+from support.program import ANY_STATUS, build_description, faultline
+
+TIERS = ("quick", "ci", "nightly")
+# What all tests of a folder need.
+FOLDER_NEEDS = {
+    "applications": ("app", "supervisor"),
+    "interop": ("kcat",),
+    "supervisor": ("supervisor",),
+}
+OUTSIDE_MODULES = ("confluent_kafka", "kafka", "kazoo")
+# Each test that has passed is added to this file, and is not run again.
+JOURNAL = os.environ.get("FAULTLINE_JOURNAL")
+
+
+def pytest_addoption(parser):
+    parser.addoption(
+        "--tier",
+        choices=(*TIERS, "all"),
+        default=os.environ.get("FAULTLINE_TIER", "quick"),
+        help="run the tests up to this tier; `all` also ignores the rotation of nightly tests",
+    )
+
+
+def includes(config, tier):
+    chosen = config.getoption("tier")
+    return chosen == "all" or TIERS.index(tier) <= TIERS.index(chosen)
+
+
+def tier_of(item):
+    """The mark that is closest to the test counts."""
+    return next((mark.name for mark in item.iter_markers() if mark.name in TIERS), "quick")
+
+
+def day_number():
+    """A run that is resumed after midnight keeps its day."""
+    day = os.environ.get("FAULTLINE_DAY")
+    return (datetime.date.fromisoformat(day) if day else datetime.date.today()).toordinal()
+
+
+def is_due(item):
+    """Tests with the same `day` take their turn together, and can share an expensive set-up."""
+    mark = item.get_closest_marker("nightly")
+    if mark is None or item.config.getoption("tier") == "all":
+        return True
+    turn = mark.kwargs.get("day", zlib.crc32(item.nodeid.encode()))
+    return (day_number() - turn) % mark.kwargs.get("every", 1) == 0
+
+
+@functools.cache
+def has(need):
+    if need == "supervisor":
+        return faultline("doctor", status=ANY_STATUS).returncode == 0
+    if need.startswith("app"):
+        if build_description():
+            return need in build_description()["parts"].split()
+        return faultline("app", "--help", status=ANY_STATUS).returncode == 0
+    return shutil.which(need, path=f"{os.environ['PATH']}:/usr/sbin") is not None
+
+
+def pytest_ignore_collect(collection_path, config):
+    """A file of a later tier is not even imported, because it may import what that tier
+    installs."""
+    if not collection_path.match("test_*.py"):
+        return None
+    marks = re.search(r"(?ms)^pytestmark = .*?\n\n", collection_path.read_text())
+    tier = marks and re.search(r"mark\.(ci|nightly)\b", marks[0])
+    return True if tier and not includes(config, tier[1]) else None
+
+
+def pytest_pycollect_makeitem(collector, obj):
+    """A class or a function that a file has imported is not among its tests."""
+    is_test = callable(obj) and (
+        getattr(obj, "__name__", "").startswith("test_")
+        or (isinstance(obj, type) and issubclass(obj, unittest.TestCase))
+    )
+    if (
+        is_test
+        and isinstance(collector, pytest.Module)
+        and obj.__module__ != collector.obj.__name__
+    ):
+        return []
+    return None
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_make_collect_report(collector):
+    report = (yield).get_result()
+    missing = report.failed and re.search(r"No module named '(\w+)", str(report.longrepr))
+    if missing and missing[1] in OUTSIDE_MODULES and not includes(collector.config, "ci"):
+        report.outcome = "skipped"
+        report.longrepr = (str(collector.path), 1, f"needs the Python module {missing[1]}")
+
+
+def pytest_collection_modifyitems(config, items):
+    passed = set()
+    if JOURNAL and os.path.exists(JOURNAL):
+        passed = set(pathlib.Path(JOURNAL).read_text().splitlines())
+
+    chosen, others = [], []
+    for item in items:
+        runs = includes(config, tier_of(item)) and is_due(item) and item.nodeid not in passed
+        (chosen if runs else others).append(item)
+    config.hook.pytest_deselected(items=others)
+    items[:] = chosen
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item):
+    needs = [need for mark in item.iter_markers("needs") for need in mark.args]
+    for need in (*FOLDER_NEEDS.get(item.nodeid.split("/")[0], ()), *needs):
+        if not has(need):
+            pytest.skip(f"needs {need}")
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_runtest_makereport(item):
+    report = (yield).get_result()
+    if report.skipped and includes(item.config, "ci"):
+        report.outcome = "failed"
+        report.longrepr = f"This tier skips nothing. {report.longrepr[2]}"
+
+    item.has_passed = getattr(item, "has_passed", True) and report.passed
+    if JOURNAL and report.when == "teardown" and item.has_passed:
+        with open(JOURNAL, "a") as journal:
+            print(item.nodeid, file=journal)
