@@ -14,4 +14,11 @@ if(re2_FOUND AND NOT TARGET re2::re2)
   set_target_properties(re2::re2 PROPERTIES
     IMPORTED_LOCATION ${re2_LIBRARY}
     INTERFACE_INCLUDE_DIRECTORIES ${re2_INCLUDE_DIR})
+  # A newer RE2 uses Abseil's string_view, whose inline functions call into these libraries.
+  foreach(name string_view throw_delegate)
+    find_library(re2_absl_${name} absl_${name})
+    if(re2_absl_${name})
+      set_property(TARGET re2::re2 APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${re2_absl_${name}})
+    endif()
+  endforeach()
 endif()

@@ -4,6 +4,7 @@ import base64
 import json
 import pathlib
 import re
+import shutil
 import tomllib
 
 import pytest
@@ -77,7 +78,7 @@ class Compose(InProject):
             "postgres://${DB_USER}@db:5432/orders",
             "postgres://localhost:15432",
             "redis://memory:6379",
-            "has version 1 of redis",
+            "has version 1 of redis" if shutil.which("redis-server") else "is not installed",
             "sql/users.sh",
             "monitoring: charts",
             "warehouse (clickhouse/clickhouse-server)",
