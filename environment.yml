@@ -7,6 +7,7 @@ channels:
 dependencies:
   - clangxx 19.*
   - sysroot_linux-64 2.34.*  # On arm64, this is sysroot_linux-aarch64.
+  - binutils  # The compiler brings ar only under a prefixed name, which CMake does not find.
   - cmake >=3.25
   - ninja
   - pkg-config

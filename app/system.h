@@ -28,9 +28,7 @@ class ApplicationSystem : public System {
 
   // The cluster has the other tables of a scenario.
   Spec default_spec() const override { return cluster_.default_spec(); }
-  void resolve_paths(Scenario& scenario, const std::string& folder) const override {
-    cluster_.resolve_paths(scenario, folder);
-  }
+
   void sample(SampledScenario& drawn) const override { cluster_.sample(drawn); }
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     return cluster_.external_programs(scenario);

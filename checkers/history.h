@@ -133,6 +133,9 @@ struct LogOperation {
   /// A successful send with acks=1 or acks=0. Its `outcome` is indefinite, because the log need not
   /// keep its records. Its offsets only say where the leader at that time put them.
   bool unpromised_ok : 1 = false;
+  /// A deposed leader may have answered this read of the log end. If such an end is too low, that
+  /// is `stale-end` instead of `not-linearizable`.
+  bool may_be_stale : 1 = false;
   Acks acks = Acks::all;  // Only sends use this field.
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
@@ -318,6 +321,7 @@ class HistoryRecorder {
   /// Requires: a send that is not completed yet.
   void set_acks(OperationId id, Acks acks);
   void set_rebalanced(OperationId id);
+  void set_may_be_stale(OperationId id) { history_.operations[id.value()].may_be_stale = true; }
   void set_read_committed(OperationId id);
   /// Assigns the operation to `group`. `generation` is the group's generation as known to the
   /// process, or -1 if it knows none yet.

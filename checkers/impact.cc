@@ -42,8 +42,9 @@ std::string impact_text(const Impact& impact) {
   if (impact.acks_0.lost > 0)
     text += (text.empty() ? "" : ", and ") + loss_text(impact.acks_0, "records sent with acks=0");
   if (const Loss& skipped = impact.by_groups; skipped.lost > 0) {
-    text += fmt::format("{}a group never processed {} of {} records", text.empty() ? "" : ", and ",
-                        skipped.lost, skipped.records);
+    text +=
+        fmt::format("{}a group never processed {} of the {} records below its committed offsets",
+                    text.empty() ? "" : ", and ", skipped.lost, skipped.records);
   }
   return text;
 }

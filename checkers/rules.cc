@@ -421,6 +421,8 @@ constexpr std::array built_in_rules{
          "docs/testing/properties.md"},
     Rule{anomaly::property_not_checked, unknown, "harness",
          "the command of a [[property]] runs to its end", "docs/testing/properties.md"},
+    Rule{anomaly::not_checked, unknown, "harness", "the history of the workload can be checked",
+         "docs/checkers/saved-histories.md"},
     Rule{anomaly::vacuous, vacuous, "harness",
          "a run does enough for its verdict to mean something", "docs/testing/scenarios.md"},
 };
@@ -441,6 +443,12 @@ std::string_view to_string(Severity severity) {
     case unknown: return "unknown";
   }
   return "";
+}
+
+bool is_about_inner_state(const Rule& rule) {
+  constexpr auto monitors = std::to_array<std::string_view>(
+      {"quorum", "metadata", "controller", "replicas", "coordinators", "disks", history_checker});
+  return std::ranges::count(monitors, rule.checker) > 0;
 }
 
 void register_rules(std::span<const Rule> added) {

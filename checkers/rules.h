@@ -203,6 +203,7 @@ inline constexpr std::string_view slow_produce = "slow-produce";
 inline constexpr std::string_view property_broken = "property-broken";
 inline constexpr std::string_view property_violated = "property-violated";
 inline constexpr std::string_view property_not_checked = "property-not-checked";
+inline constexpr std::string_view not_checked = "not-checked";
 inline constexpr std::string_view vacuous = "vacuous";
 
 }  // namespace anomaly
@@ -228,6 +229,9 @@ struct Rule {
   /// The source of the guarantee, such as a KIP, a section of a paper or a documentation page.
   std::string_view source;
 };
+
+/// Returns whether the rule's checker looks into the servers, which only the simulator can do.
+bool is_about_inner_state(const Rule& rule);
 
 /// Adds the rules of a system under test. `added` must list causes before their consequences. The
 /// new rules precede the built-in rules, which check what clients see. A rule is skipped if its

@@ -51,6 +51,7 @@ struct RunEvent {
   Role role = Role::change;
   Time at{};
   /// For `Role::step`, the numbers that identify the affected items, such as offsets or versions.
+  /// For an event that removes the end of a log, the new end and the old one.
   std::vector<std::int64_t> offsets{};
   /// For `Role::step`, the number of the item that caused this step.
   std::optional<std::int64_t> because_of{};

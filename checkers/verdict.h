@@ -60,6 +60,8 @@ struct AnomalyCount {
   std::string anomaly;
   bool failure = true;
   std::uint64_t count = 0;
+  /// For a run, whether the history shows it, so that `check` finds it too.
+  bool is_in_history = false;
 };
 
 /// Measures how much a run has tested. The metrics are integer counts, so ratios can be compared
@@ -100,6 +102,12 @@ struct LinearizabilityCoverage {
   std::vector<Gap> gaps;
 };
 
+/// A record of a log that counts as lost in the Impact.
+struct LostRecord {
+  std::uint32_t send = 0;    // An index into LogHistory::operations.
+  std::uint32_t record = 0;  // An index into LogHistory::records.
+};
+
 struct Verdict {
   enum class Outcome : std::uint8_t { valid, invalid, unknown };
 
@@ -112,6 +120,7 @@ struct Verdict {
   std::vector<AnomalyCount> counts;
   Vacuity vacuity;
   Impact impact;  // The impact, which is set for the history of a log, a queue or a set.
+  std::vector<LostRecord> lost;             // In the order in which they were sent.
   LinearizabilityCoverage linearizability;  // Only LogPromises::real_time fills this in.
 
   /// Returns how often the anomaly `name` occurred.

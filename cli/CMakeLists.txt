@@ -1,7 +1,7 @@
 # The commands of the harness are a library of their own, so that a program which tests a system of
 # its own has them too.
 faultline_component(commands SUBFOLDERS common testing COLD
-  DEPS campaign real reports html base
+  DEPS campaign real asio reports html base
   PRIVATE_LIBS CLI11::CLI11)
 
 faultline_component(cli COLD

@@ -1,10 +1,10 @@
 # The general harness. Neither component may depend on broker/ or on systems/.
 faultline_component(harness
   SUBFOLDERS . scenario faults run script
-  COLD scenario/*.cc script/*.cc
+  COLD scenario/*.cc script/*.cc run/property_commands.cc
   WARM faults/fault_*.cc faults/words.cc
-  DEPS base runtime checkers linearizability sim reports html capture
-  PRIVATE_LIBS tomlplusplus::tomlplusplus)
+  DEPS base runtime checkers client_checker linearizability sim process reports html capture
+  PRIVATE_LIBS tomlplusplus::tomlplusplus re2::re2)
 
 # What starts processes, reads the machine's clock or writes files.
 faultline_component(campaign SUBFOLDERS campaign shrink why report hunt COLD

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shell_quote.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/run/run.h"
 
@@ -62,7 +63,7 @@ std::vector<std::string> System::settings_in_words(const Scenario& sampled) cons
 RunResult System::run(const SampledScenario& sampled, const RunOptions& options) const {
   sim::World world(world_options_of(sampled, options));
   Run run(world, sampled, options);
-  const std::unique_ptr<Deployment> deployment = deploy(run);
+  const std::unique_ptr<Deployment> deployment = options.deploy ? options.deploy(run) : deploy(run);
   if (run.begin(*deployment)) {
     run.work();
     run.settle();
@@ -80,8 +81,52 @@ RunResult System::run(const SampledScenario& sampled, const RunOptions& options)
   return result;
 }
 
+Result<std::vector<std::string>> System::fit_to_real_servers(Scenario& scenario) const {
+  scenario.real->runs_nodes = true;
+  return std::vector<std::string>();
+}
+
+std::vector<reports::Row> System::conditions(const Scenario& scenario) const {
+  if (!scenario.real) return {};
+  return real_conditions(scenario, "checks that read the memory of a server");
+}
+
+std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::string& unchecked) {
+  std::vector<reports::Row> rows{
+      {"real run", "real processes, sockets, files and time, so this run does not replay", true},
+      {"not checked", unchecked + " (simulator only)", true}};
+  if (!scenario.real->left_out.empty())
+    rows.push_back(reports::list_row("left out", scenario.real->left_out));
+  return rows;
+}
+
+void resolve_paths(Scenario& scenario, const std::string& folder) {
+  for (Property& property : scenario.properties) {
+    if (property.command.words.empty() || property.directory.starts_with('/')) continue;
+    property.directory = property.directory.empty() ? folder : folder + "/" + property.directory;
+  }
+  scenario.system->resolve_paths(scenario, folder);
+}
+
+ExternalProgram property_program(const std::vector<std::string>& words,
+                                 const std::string& directory) {
+  std::string text;
+  for (const std::string& word : words) text += shell_quote(word) + " ";
+  return {text + "\nin " + directory +
+          ", as the check of a property, with your files and your network"};
+}
+
+std::vector<ExternalProgram> external_programs_of(const Scenario& scenario) {
+  std::vector<ExternalProgram> programs = scenario.system->external_programs(scenario);
+  for (const Property& property : scenario.properties) {
+    if (!property.command.words.empty())
+      programs.push_back(property_program(property.command.words, property.directory));
+  }
+  return programs;
+}
+
 bool starts_same_programs(const Scenario& one, const Scenario& other) {
-  return one.system->external_programs(one) == other.system->external_programs(other);
+  return external_programs_of(one) == external_programs_of(other);
 }
 
 }  // namespace faultline::harness

@@ -100,6 +100,7 @@ struct Catalog {
   std::vector<ScenarioFile> scenarios{};
   /// Human-readable names for settings, keyed by "key=value".
   std::vector<std::pair<std::string_view, std::string_view>> setting_names{};
+  bool has_measures = false;  // Whether a [[property]] may bound a measure of a log.
 
   /// Each returns nullptr if the name is unknown.
   const Bug* find_bug(std::string_view name) const;
@@ -166,8 +167,8 @@ class System {
   virtual void sample(SampledScenario& /*drawn*/) const {}
 
   /// Whether any node of the scenario has this probe of the catalog in its code.
-  virtual bool can_reach(const Probe& /*probe*/, const Scenario& /*scenario*/) const {
-    return true;
+  virtual bool can_reach(const Probe& probe, const Scenario& scenario) const {
+    return probe.on_client || !scenario.real;
   }
   /// Called once before the runs of a command. Their processes inherit what this function computes.
   /// Errors: a message for the user.
@@ -193,9 +194,8 @@ class System {
   /// Removes from the system's own tables what only the simulator can do, for `run --real`.
   /// Returns: the names of those parts. Errors: unsupported, if what is left would not be the same
   /// test. The detail is a message for the user.
-  virtual Result<std::vector<std::string>> fit_to_real_servers(Scenario& /*scenario*/) const {
-    return Error(Errc::unsupported, "only brokers and ZooKeeper servers run as real processes");
-  }
+  /// By default nothing is removed, and each server's function runs in a process of its own.
+  virtual Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const;
 
   // --- shrinking ---
 
@@ -244,7 +244,7 @@ class System {
   virtual std::vector<std::string> settings_in_words(const Scenario& sampled) const;
   /// Returns what a reader must know before trusting the metrics of a run: whose behaviour the run
   /// shows, and which timeouts are shorter than in production. Every report has these rows.
-  virtual std::vector<reports::Row> conditions(const Scenario& /*scenario*/) const { return {}; }
+  virtual std::vector<reports::Row> conditions(const Scenario& scenario) const;
   /// Returns the rows that `run --verbose` prints for a sampled scenario, in addition to its nodes
   /// and settings.
   virtual std::vector<reports::Row> setup_rows(const Scenario& /*drawn*/) const { return {}; }
@@ -258,6 +258,19 @@ class System {
  private:
   const Catalog catalog_;
 };
+
+/// Returns the rows of System::conditions() for a real run. `unchecked` names the checks that need
+/// the simulator. Requires: scenario.real is set.
+std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::string& unchecked);
+
+/// Makes the paths of the properties and of the system's tables absolute. `folder` is that of the
+/// scenario's file.
+void resolve_paths(Scenario& scenario, const std::string& folder);
+
+ExternalProgram property_program(const std::vector<std::string>& words,
+                                 const std::string& directory);
+/// Returns the programs of the system and the commands of the properties.
+std::vector<ExternalProgram> external_programs_of(const Scenario& scenario);
 
 /// Returns whether both scenarios start the same external programs. A scenario loaded from a hunt's
 /// folder may start only the programs that the user's own scenario starts.

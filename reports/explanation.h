@@ -27,6 +27,9 @@ struct Cause {
   /// The step put data or a guarantee at risk, or is an operation that shows the violation. A
   /// shortened chain keeps it.
   bool is_damage = false;
+  /// How many acknowledged records this step has lost, and when the first of them was sent.
+  std::uint64_t records_lost = 0;
+  Duration lost_since{};
 };
 
 /// The `Cause::id` of the first error that a program received after a fault.

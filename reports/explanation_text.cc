@@ -1,4 +1,5 @@
 #include "reports/explanation_text.h"
+#include "base/stable_sort.h"
 
 #include <fmt/format.h>
 
@@ -96,18 +97,35 @@ std::string joined_links(const std::vector<std::string>& links) {
   return text;
 }
 
+// Returns the first fault, or the one nearest to the beginning of the largest loss.
+const Cause* main_fault(const std::vector<Cause>& chain, const Cause& largest_loss) {
+  const auto distance = [&](const Cause& fault) {
+    return std::chrono::abs(fault.at - largest_loss.lost_since);
+  };
+  const Cause* main = nullptr;
+  for (const Cause& cause : chain) {
+    if (cause.kind == Cause::Kind::fault &&
+        (main == nullptr || (largest_loss.records_lost > 0 && distance(cause) < distance(*main))))
+      main = &cause;
+  }
+  return main;
+}
+
+// The links that have lost no records are left out first, and the largest loss never is.
 // The first links show the faults and the last ones the impact, so the middle is left out first. A
 // chain that is still too long without all its optional links is printed anyway.
 std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
   const bool is_of_program = std::ranges::any_of(
       chain, [](const Cause& cause) { return cause.id.starts_with("program."); });
-  const auto first_fault = std::ranges::find(chain, Cause::Kind::fault, &Cause::kind);
+  if (chain.empty()) return {};
+  const Cause& largest_loss = *std::ranges::max_element(chain, {}, &Cause::records_lost);
+  const Cause* const fault = main_fault(chain, largest_loss);
   std::vector<std::string> links;
   std::vector<std::size_t> optional;
   for (auto cause = chain.begin(); cause != chain.end(); ++cause) {
-    const bool is_needed = is_of_program
-                               ? cause->kind == Cause::Kind::fault || cause->id == first_error_id
-                               : cause == first_fault;
+    const bool is_needed =
+        is_of_program ? cause->kind == Cause::Kind::fault || cause->id == first_error_id
+                      : &*cause == fault || (&*cause == &largest_loss && cause->records_lost > 0);
     if (cause + 1 != chain.end() && !cause->is_damage && !is_needed)
       optional.push_back(links.size());
     links.push_back(
@@ -115,9 +133,11 @@ std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
                 cause->text));
   }
 
+  const auto lost_by = [&](std::size_t link) { return chain[link].records_lost; };
+  stable_sort_by(optional, lost_by);
   std::string shortest = joined_links(links);
   while (line_count(shortest) > lines_max && !optional.empty()) {
-    const auto middle = optional.begin() + static_cast<std::ptrdiff_t>(optional.size() / 2);
+    const auto middle = optional.begin() + std::ranges::count(optional, 0u, lost_by) / 2;
     links[*middle].clear();
     optional.erase(middle);
     // Leaving out a single line saves nothing, because another line takes its place.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "base/stable_sort.h"
+#include "checkers/coordination/client_rules.h"
 #include "checkers/coordination/rules.h"
 #include "checkers/coordination/watches.h"
 
@@ -12,8 +14,6 @@ namespace faultline::coordination {
 namespace {
 
 using MaybeFinding = std::optional<checkers::Finding>;
-
-constexpr std::size_t sequence_digits = 10;
 
 /// Checks that the session keeps its id across connections, and that the zxids of its responses
 /// never decrease.
@@ -28,7 +28,7 @@ MaybeFinding check_order(const SessionHistory& session) {
               session.client, hex(session.id), hex(step.session)));
     }
     // A client does not keep the zxid of an event.
-    if (step.kind == Step::Kind::connected || step.kind == Step::Kind::event) continue;
+    if (!step.is_response()) continue;
     if (newest != nullptr && step.zxid < newest->zxid) {
       return finding_of(anomaly::session_went_back, session, step.path, {newest, &step},
                         fmt::format("{} saw zxid {} after it had seen zxid {}", session.client,
@@ -91,7 +91,7 @@ MaybeFinding check_responses(const SessionHistory& session, const Timeline& time
 // Clients cannot see which requests have reached the quorum, so the checker infers it. A server
 // responds only after the leader has confirmed all requests older than a third of the timeout. Each
 // response therefore proves that those older requests of the connection have arrived.
-MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expiry) {
+MaybeFinding check_expiry(const SessionHistory& session, Time expired_by, Duration clock_lag) {
   const Step* last_heard = nullptr;
   // The index of this connection's first step that is not yet known to have reached the quorum.
   std::size_t unconfirmed = 0;
@@ -101,24 +101,28 @@ MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expi
       last_heard = &step;
       unconfirmed = index + 1;
     }
-    if (step.kind == Step::Kind::connected || step.kind == Step::Kind::event) continue;
-    const bool is_in_time = last_heard != nullptr && step.at < last_heard->sent + session.timeout;
-    for (; is_in_time && session.steps[unconfirmed].at + session.timeout / 3 < step.sent;
+    if (!step.is_response()) continue;
+    const bool is_in_time =
+        last_heard != nullptr && step.at + clock_lag < last_heard->sent + session.timeout;
+    for (; is_in_time && unconfirmed < index &&
+           session.steps[unconfirmed].at + clock_lag + session.timeout / 3 < step.sent;
          ++unconfirmed) {
       if (session.steps[unconfirmed].kind != Step::Kind::event)
         last_heard = &session.steps[unconfirmed];
     }
   }
-  if (last_heard == nullptr || expiry.at >= last_heard->sent + session.timeout) return std::nullopt;
+  if (last_heard == nullptr || expired_by + clock_lag >= last_heard->sent + session.timeout)
+    return std::nullopt;
 
   using std::chrono::milliseconds;
   checkers::Finding finding = finding_of(
       anomaly::session_expired_early, session, "", {last_heard},
       fmt::format("session {} of {} expired {} ms after a request that had reached the quorum, "
                   "with a timeout of {} ms",
-                  hex(session.id), session.client, (expiry.at - last_heard->sent) / milliseconds(1),
+                  hex(session.id), session.client,
+                  (expired_by - last_heard->sent) / milliseconds(1),
                   session.timeout / milliseconds(1)));
-  finding.seen = checkers::Sighting{last_heard->sent, expiry.at};
+  finding.seen = checkers::Sighting{last_heard->sent, expired_by};
   return finding;
 }
 
@@ -149,15 +153,19 @@ MaybeFinding check_ephemerals(const std::vector<Transaction>& transactions) {
 
 /// Checks consecutive writes by different lock holders. The holders must not overlap, and the
 /// earlier holder must write first.
-MaybeFinding check_lock(const std::vector<GuardedWrite>& writes, const Timeline& timeline) {
+MaybeFinding check_locks(
+    std::vector<GuardedWrite> writes,
+    const std::function<bool(const std::string& lock, Zxid zxid)>& existed_at) {
+  stable_sort_by(writes, [](const GuardedWrite& write) {
+    return std::pair(parent_of(write.lock), write.zxid);
+  });
   for (std::size_t i = 1; i < writes.size(); ++i) {
     const GuardedWrite& before = writes[i - 1];
     const GuardedWrite& write = writes[i];
-    if (write.lock == before.lock) continue;
+    if (write.lock == before.lock || parent_of(write.lock) != parent_of(before.lock)) continue;
     const bool is_former = write.acquired < before.acquired;
     const GuardedWrite& first = is_former ? write : before;
-    const bool overlap =
-        timeline.mzxid_at(first.lock, std::max(write.acquired, before.acquired)).has_value();
+    const bool overlap = existed_at(first.lock, std::max(write.acquired, before.acquired));
     if (!overlap && !is_former) continue;
 
     return checkers::Finding{
@@ -175,28 +183,71 @@ MaybeFinding check_lock(const std::vector<GuardedWrite>& writes, const Timeline&
   return std::nullopt;
 }
 
+using AddFinding = std::function<void(MaybeFinding)>;
+
+void check_against_transactions(const History& history, const AddFinding& add) {
+  const Timeline timeline(history.transactions);
+  std::map<SessionId, Time> expiries;
+  for (const Transaction& transaction : history.transactions) {
+    if (transaction.is_expiry && history.has_true_clocks)
+      expiries[transaction.ended] = transaction.at;
+  }
+
+  add(check_ephemerals(history.transactions));
+  for (const SessionHistory& session : history.sessions) {
+    add(check_responses(session, timeline));
+    add(check_watches(session, timeline));
+    if (expiries.contains(session.id))
+      add(check_expiry(session, expiries.at(session.id), history.clock_lag));
+  }
+  add(check_locks(history.guarded_writes, [&](const std::string& lock, Zxid zxid) {
+    return timeline.mzxid_at(lock, zxid).has_value();
+  }));
+}
+
+// Returns a time by which clients knew that the session had expired.
+std::optional<Time> seen_expired(const SessionHistory& session, const ObservedTree& tree) {
+  for (const std::vector<Step>* steps : {&session.steps, &session.unanswered}) {
+    if (std::ranges::count(*steps, Step::Kind::closed, &Step::kind) > 0) return std::nullopt;
+  }
+  const std::optional<Time> by_others = tree.seen_ended(session.id);
+  return by_others ? std::min(*by_others, session.expired_at.value_or(*by_others))
+                   : session.expired_at;
+}
+
+void check_against_clients(const History& history, const AddFinding& add) {
+  const RequestedChanges requested(history);
+  const ObservedTree tree(history, requested);
+  const Timeline timeline = tree.timeline();
+
+  for (const checkers::Finding& contradiction : tree.contradictions()) add(contradiction);
+  add(check_write_order(history, requested));
+  add(check_sequences(requested));
+  add(check_acquisitions(history));
+  add(check_seen_ephemerals(history, requested, tree));
+  for (const SessionHistory& session : history.sessions) {
+    add(check_watches(session, timeline));
+    const std::optional<Time> expired = seen_expired(session, tree);
+    if (expired && history.has_true_clocks) add(check_expiry(session, *expired, history.clock_lag));
+  }
+  add(check_locks(history.guarded_writes, [&](const std::string& lock, Zxid zxid) {
+    return tree.last_seen().contains(lock) && tree.last_seen().at(lock).zxid >= zxid;
+  }));
+}
+
 }  // namespace
 
 std::vector<checkers::Finding> check(const History& history) {
-  const Timeline timeline(history.transactions);
-  std::map<SessionId, const Transaction*> expiries;
-  for (const Transaction& transaction : history.transactions) {
-    if (transaction.is_expiry && history.has_true_clocks)
-      expiries[transaction.ended] = &transaction;
-  }
-
   std::multimap<Time, checkers::Finding> findings;
   const auto add = [&](MaybeFinding finding) {
     if (finding) findings.insert({finding->seen ? finding->seen->at : Time::max(), *finding});
   };
-  add(check_ephemerals(history.transactions));
-  for (const SessionHistory& session : history.sessions) {
-    add(check_order(session));
-    add(check_responses(session, timeline));
-    add(check_watches(session, timeline));
-    if (expiries.contains(session.id)) add(check_expiry(session, *expiries.at(session.id)));
-  }
-  add(check_lock(history.guarded_writes, timeline));
+
+  for (const SessionHistory& session : history.sessions) add(check_order(session));
+  if (history.has_transactions) check_against_transactions(history, add);
+  // The transactions name a mistake more exactly, so it is not reported a second time.
+  if (history.has_requests && (findings.empty() || !history.has_transactions))
+    check_against_clients(history, add);
 
   std::vector<checkers::Finding> in_order;
   for (auto& [at, finding] : findings) in_order.push_back(std::move(finding));
@@ -212,7 +263,7 @@ std::vector<checkers::Examined> examined_in(const History& history) {
   for (const SessionHistory& session : history.sessions) {
     for (const Step& step : session.steps) {
       ++steps[step.kind];
-      responses += step.kind != Step::Kind::connected && step.kind != Step::Kind::event ? 1 : 0;
+      responses += step.is_response() ? 1 : 0;
       watches += step.watch != Watch::none ? 1 : 0;
     }
   }
@@ -223,6 +274,13 @@ std::vector<checkers::Examined> examined_in(const History& history) {
     ended += transaction.ended != 0 ? 1 : 0;
     expired += transaction.is_expiry && history.has_true_clocks ? 1 : 0;
   }
+
+  for (const SessionHistory& session : history.sessions) {
+    if (history.has_transactions || !session.expired_at) continue;
+    ++ended;
+    expired += history.has_true_clocks ? 1 : 0;
+  }
+  if (!history.has_transactions) ended += steps[Step::Kind::closed];
 
   return {
       examined({"connections", {session_replaced}}, steps[Step::Kind::connected]),

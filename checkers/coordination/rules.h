@@ -30,9 +30,9 @@ constexpr checkers::Rule rule(std::string_view name, std::string_view promise,
 }
 
 inline constexpr std::array rules{
-    rule(anomaly::trees_differ,
-         "Two servers that have applied the same zxid hold the same znodes and sessions",
-         "Hunt et al., ZooKeeper, USENIX ATC 2010, section 4"),
+    checkers::Rule{anomaly::trees_differ, checkers::Severity::safety, "replicas",
+                   "Two servers that have applied the same zxid hold the same znodes and sessions",
+                   "Hunt et al., ZooKeeper, USENIX ATC 2010, section 4"},
     rule(anomaly::ephemeral_outlives_session, "An ephemeral znode lives no longer than its session",
          "ZooKeeper Programmer's Guide, Ephemeral Nodes"),
     rule(anomaly::session_expired_early,

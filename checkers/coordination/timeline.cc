@@ -1,4 +1,5 @@
 #include "checkers/coordination/timeline.h"
+#include "base/stable_sort.h"
 
 #include <fmt/format.h>
 
@@ -14,8 +15,7 @@ Timeline::Timeline(const std::vector<Transaction>& transactions) {
   events_.push_back({0, EventType::created, "/zookeeper/config"});
   for (const Transaction& transaction : transactions) {
     for (const Change& change : transaction.changes) {
-      const std::string parent =
-          change.path.substr(0, std::max<std::size_t>(change.path.rfind('/'), 1));
+      const std::string parent = parent_of(change.path);
       Event event{transaction.zxid, change.type, change.path, change.is_public};
       if (change.type == EventType::created) event.older_siblings = children_created[parent]++;
       if (change.type == EventType::deleted) children_created.erase(change.path);
@@ -26,6 +26,17 @@ Timeline::Timeline(const std::vector<Transaction>& transactions) {
     }
   }
   for (const Event& event : events_) by_path_[event.path].push_back(event);
+}
+
+Timeline::Timeline(std::vector<Event> events, MayHide may_hide)
+    : events_(std::move(events)), may_hide_(std::move(may_hide)) {
+  stable_sort_by(events_,
+                 [](const Event& event) { return std::pair(event.zxid, event.after.has_value()); });
+  for (const Event& event : events_) by_path_[event.path].push_back(event);
+}
+
+std::string parent_of(const std::string& path) {
+  return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1));
 }
 
 std::span<const Timeline::Event> Timeline::between(Zxid after, Zxid until) const {

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <deque>
+#include <limits>
 
 #include "checkers/coordination/rules.h"
 
@@ -72,8 +74,10 @@ class WatchChecker {
   // must receive.
   void advance_to(Zxid zxid) {
     for (const Event& event : timeline_.between(armed_.empty() ? zxid : reached_, zxid)) {
-      const auto watch = std::ranges::find_if(
-          armed_, [&](const Step* set) { return fires(*set, event.type, event.path); });
+      const auto watch = std::ranges::find_if(armed_, [&](const Step* set) {
+        return fires(*set, event.type, event.path) &&
+               (!event.after || *event.after >= std::max(set->zxid, restored_at_));
+      });
       if (watch == armed_.end()) continue;
       if (event.is_public) required_.push_back({*watch, &event});
       remove_fired(armed_, event.type, event.path);
@@ -85,9 +89,9 @@ class WatchChecker {
     const auto matches_step = [&](const Event& event) {
       return event.zxid == step.zxid && event.type == step.event && event.path == step.path;
     };
-    if (std::ranges::none_of(required_, [&](const RequiredEvent& required) {
-          return matches_step(*required.event);
-        })) {
+    const auto match = std::ranges::find_if(
+        required_, [&](const RequiredEvent& required) { return matches_step(*required.event); });
+    if (match == required_.end()) {
       const std::vector<Event>& events = timeline_.of(step.path);
       const auto cause = std::ranges::find_if(events, matches_step);
       if (cause == events.end())
@@ -97,8 +101,10 @@ class WatchChecker {
       return unwanted(anomaly::event_invented, step, "although it had no watch for it");
     }
 
-    if (!matches_step(*required_.front().event)) return lost(required_.front(), step);
-    required_.pop_front();
+    const bool is_next = timeline_.is_partial() ? required_.front().event->zxid == step.zxid
+                                                : match == required_.begin();
+    if (!is_next) return lost(required_.front(), step);
+    required_.erase(match);
     remove_fired(held_, step.event, step.path);
     return std::nullopt;
   }
@@ -108,16 +114,36 @@ class WatchChecker {
     const std::vector<Event>& events = timeline_.of(set.path);
     const auto found =
         std::find_if(std::ranges::upper_bound(events, set.zxid, {}, &Event::zxid), events.end(),
-                     [&](const Event& event) { return fires(set, event.type, event.path); });
+                     [&](const Event& event) {
+                       return event.earliest() > set.zxid && fires(set, event.type, event.path);
+                     });
     return found == events.end() ? nullptr : &*found;
+  }
+
+  /// Returns whether a change after the watch was set, and up to `until`, may have fired it.
+  bool may_have_fired(const Step& set, Zxid until) const {
+    const auto is_cause = [&](const Event& event) {
+      return event.zxid > set.zxid && event.earliest() <= until && fires(set, event.type, set.path);
+    };
+    using enum EventType;
+    return std::ranges::any_of(timeline_.of(set.path), is_cause) ||
+           std::ranges::any_of(std::array{created, deleted, data_changed, children_changed},
+                               [&](EventType type) {
+                                 return fires(set, type, set.path) &&
+                                        timeline_.may_hide(type, set.path, set.zxid, until);
+                               });
   }
 
   // Checks an event that the client missed while it was disconnected. A deletion is reported once
   // for the data watch and once for the child watch.
   Finding take_missed_event(const Step& step) {
+    // The event has no zxid, but its cause cannot be newer than the next response.
+    const std::span later(&step, session_.steps.data() + session_.steps.size());
+    const auto response = std::ranges::find_if(later, &Step::is_response);
+    const Zxid until = response == later.end() ? std::numeric_limits<Zxid>::max() : response->zxid;
     const auto has_cause = [&](const Step* set) {
       return fires_once(set->watch) && fires(*set, step.event, step.path) &&
-             first_trigger(*set) != nullptr;
+             may_have_fired(*set, until);
     };
     if (caught_up_on_ != connection_) to_catch_up_ = held_;
     caught_up_on_ = connection_;
@@ -135,12 +161,14 @@ class WatchChecker {
     for (const Step* set : held_) {
       const Event* const trigger = fires_once(set->watch) ? first_trigger(*set) : nullptr;
       const bool is_gone_again =
-          set->watch == Watch::exists && !timeline_.mzxid_at(set->path, step.zxid);
+          set->watch == Watch::exists &&
+          (!timeline_.mzxid_at(set->path, step.zxid) ||
+           timeline_.may_hide(EventType::deleted, set->path, set->zxid, step.zxid));
       if (trigger != nullptr && trigger->zxid <= step.zxid && !is_gone_again)
         return lost({set, trigger}, step);
     }
     armed_ = held_;
-    reached_ = step.zxid;
+    reached_ = restored_at_ = step.zxid;
     return std::nullopt;
   }
 
@@ -148,9 +176,10 @@ class WatchChecker {
     return finding_of(
         anomaly::event_lost, session_, required.event->path, {required.watch, &later},
         fmt::format(
-            "{} has seen zxid {} without the event {} of zxid {}, for which it had set a watch",
+            "{} has seen zxid {} without the event {} of zxid {}{}, for which it had set a watch",
             session_.client, hex(later.zxid),
-            event_text(required.event->type, required.event->path), hex(required.event->zxid)));
+            event_text(required.event->type, required.event->path), hex(required.event->zxid),
+            required.event->after ? " or earlier" : ""));
   }
 
   Finding unwanted(std::string_view anomaly, const Step& event, std::string_view why) const {
@@ -169,6 +198,7 @@ class WatchChecker {
   const Step* connection_ = nullptr;
   const Step* caught_up_on_ = nullptr;  // The connection to which `to_catch_up_` belongs.
   Zxid reached_ = 0;
+  Zxid restored_at_ = 0;
   std::deque<RequiredEvent> required_;
 };
 

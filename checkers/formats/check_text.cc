@@ -22,13 +22,17 @@ Result<> feed_lines(std::string_view json_lines, Converter& converter) {
 }
 
 Result<checkers::Verdict> check_by_model(Model model, std::string_view json_lines,
-                                         std::span<const std::string> tolerated) {
-  OperationConverter converter(model);
+                                         std::span<const std::string> tolerated,
+                                         const TextOptions& options) {
+  InitialValues initial;
+  if (!options.initial.empty()) initial = TRY(InitialValues::parse(options.initial));
+  OperationConverter converter(model, std::move(initial));
   TRY(feed_lines(json_lines, converter));
   const ReadOperations read = std::move(converter).take();
   const bool allowed =
       std::ranges::find(tolerated, checkers::anomaly::not_linearizable) != tolerated.end();
-  checkers::Verdict verdict = to_verdict(check(read, {}), allowed);
+  checkers::Verdict verdict =
+      to_verdict(check(read, options.search), allowed, options.search.names);
   verdict.vacuity = read.vacuity;
   if (verdict.outcome == checkers::Verdict::Outcome::valid &&
       (read.vacuity.ok == 0 || !unread_sets(read).empty())) {
@@ -43,12 +47,13 @@ Result<checkers::Verdict> check_by_model(Model model, std::string_view json_line
 }  // namespace
 
 Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines,
-                                     std::span<const std::string> tolerated) {
+                                     std::span<const std::string> tolerated,
+                                     const TextOptions& options) {
   Workload workload = TRY(workload_of_model(name));
   if (workload == jepsen_set && is_linearizable_set(guess_workload(Format::json, json_lines, true)))
     workload = linearizable_set;
   if (workload.kind == WorkloadKind::model)
-    return check_by_model(workload.model, json_lines, tolerated);
+    return check_by_model(workload.model, json_lines, tolerated, options);
   MessagingConverter converter(workload.checker);
   TRY(feed_lines(json_lines, converter));
   return messaging::check(workload.checker, std::move(converter).take(), tolerated).verdict;

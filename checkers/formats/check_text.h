@@ -8,9 +8,16 @@
 #include <vector>
 
 #include "base/result.h"
+#include "checkers/linearizability/result.h"
 #include "checkers/verdict.h"
 
 namespace faultline::formats {
+
+struct TextOptions {
+  std::string initial{};  // In the syntax of `check --initial`. Empty if objects start empty.
+  /// The limits of the search. If it names processes, a short witness is described with them.
+  linearizability::Options search{};
+};
 
 /// Checks a whole history in the format `json` (one event per line) with the checker that `--model`
 /// calls `name`. Witnesses of findings are operation numbers, counted from 0 in invocation order. A
@@ -20,7 +27,8 @@ namespace faultline::formats {
 /// Errors: invalid_argument if there is no such checker; malformed, as "history:LINE:COLUMN: what
 /// was expected".
 Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines,
-                                     std::span<const std::string> tolerated);
+                                     std::span<const std::string> tolerated,
+                                     const TextOptions& options = {});
 
 /// Returns the names that check_text() and `--model` accept, without their synonyms.
 std::vector<std::string_view> checker_names();

@@ -36,10 +36,10 @@ class Writer {
     for (const std::string& name : history.partitions) partitions_.push_back(json_string(name));
   }
 
-  void run() && {
-    line(R"({{"format":"faultline-history","version":1,"partitions":[{}]{}{}}})",
+  void run(std::string_view header) && {
+    line(R"({{"format":"faultline-history","version":1,"partitions":[{}]{}{}{}}})",
          fmt::join(partitions_, ","), names("clients", history_.names.processes),
-         names("senders", history_.names.senders));
+         names("senders", history_.names.senders), header);
     for (const checkers::FaultInterval& fault : history_.faults) write_fault(fault);
     const std::vector<EventRef> events = events_in_order(history_);
     for (std::uint32_t index = 0; index < events.size(); ++index) write_event(index, events[index]);
@@ -151,6 +151,7 @@ class Writer {
       field(",", operation.end_offset);
       part("]");
     }
+    if (operation.may_be_stale) part(R"(,"deposed":true)");
     write_found_empty(operation);
     if (operation.rebalanced) part(R"(,"rebalanced":true)");
     if (operation.kind == OperationKind::rebalance) write_group(operation);
@@ -230,7 +231,9 @@ class Writer {
 
 }  // namespace
 
-void write_history(const LogHistory& history, const TextSink& sink) { Writer(history, sink).run(); }
+void write_history(const LogHistory& history, const TextSink& sink, std::string_view header) {
+  Writer(history, sink).run(header);
+}
 
 std::string write_history(const LogHistory& history) {
   std::string text;

@@ -16,8 +16,9 @@
 namespace faultline::formats {
 
 /// Writes `history` as JSONL with a final newline, in chunks of about 64 KiB. Bytes that are not
-/// valid UTF-8 are replaced.
-void write_history(const checkers::LogHistory& history, const TextSink& sink);
+/// valid UTF-8 are replaced. `header` has further members of the first line, each after a comma.
+void write_history(const checkers::LogHistory& history, const TextSink& sink,
+                   std::string_view header = {});
 std::string write_history(const checkers::LogHistory& history);
 
 /// Reads what write_history wrote, or what another program wrote in the same format.

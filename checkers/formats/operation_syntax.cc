@@ -194,7 +194,9 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   keyed = target.keyed;
   writes = true;
   input.key = number_of(target.key, context);
-  input.owner = event.process.value_or(0);
+  const Value owner = event.fields.find("owner");
+  input.owner =
+      owner.is_integer() ? static_cast<std::int32_t>(owner.integer()) : event.process.value_or(0);
   return {};
 }
 
@@ -300,6 +302,7 @@ faultline::Result<> read_output(const Value& value, const Event& event,
   if (!value.is_sequence() && !value.is_nil())
     return context.reader.error(event.value, "the completion of a read is a vector of values");
   for (const Value& item : value.items()) output.values.push_back(content(item, context));
+  output.to_end = !event.fields.find("partial").is_true();
   return {};
 }
 

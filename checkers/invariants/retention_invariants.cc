@@ -11,9 +11,9 @@ std::vector<Finding> check_retention(const RetentionStep& step) {
         "retention on {} deletes everything below {}, {}", part::Node{step.node},
         part::Offset{step.log_start}, why);
   };
-  if (step.retention_bytes < 0) {
-    broken("no-limit", "and no limit of its size is set");
-  } else if (step.bytes_left < step.retention_bytes) {
+  if (!step.has_expired && step.retention_bytes < 0) {
+    broken("no-limit", "although not all of it has expired, and no limit of its size is set");
+  } else if (!step.has_expired && step.bytes_left < step.retention_bytes) {
     broken("too-much", say("which leaves {} bytes although {} must be kept", step.bytes_left,
                            step.retention_bytes));
   }

@@ -83,6 +83,24 @@ checkers::Verdict to_verdict(const Result& result, bool tolerated) {
   return verdict;
 }
 
+checkers::Verdict to_verdict(const Result& result, bool tolerated, const checkers::Names& names) {
+  constexpr std::size_t short_witness = 5;
+  checkers::Verdict verdict = to_verdict(result, tolerated);
+  if (verdict.findings.empty() || names.processes.empty() || result.witness.size() > short_witness)
+    return verdict;
+
+  std::string stuck;
+  std::string others;
+  for (const WitnessOperation& operation : result.witness) {
+    const std::string text = "'" + operation.text + "' of " + names.process(operation.process);
+    if (operation.stuck) stuck = text;
+    if (!operation.stuck) others += (others.empty() ? "" : ", ") + text;
+  }
+  if (!stuck.empty() && !others.empty())
+    verdict.findings.front().sentence = stuck + " is impossible in every order with " + others;
+  return verdict;
+}
+
 std::string witness_text(const Result& result, std::size_t lines_max) {
   std::string text;
   const std::size_t left_out = result.witness.size() - std::min(result.witness.size(), lines_max);

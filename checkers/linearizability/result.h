@@ -86,6 +86,8 @@ struct Result {
 /// `not-linearizable`, with the witness's source operations. If `tolerated` is true, the anomaly is
 /// reported but is not a failure.
 checkers::Verdict to_verdict(const Result& result, bool tolerated = false);
+/// Like the function above, but describes a short witness with the names of its clients.
+checkers::Verdict to_verdict(const Result& result, bool tolerated, const checkers::Names& names);
 
 /// Formats the witness as at most `lines_max` lines for a terminal, in order of invocation. Each
 /// line shows the event, the process and the operation.

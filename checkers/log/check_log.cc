@@ -68,7 +68,8 @@ Verdict check_run_log(const LogHistory& history, const LogPromises& promises,
   const std::vector<std::int64_t> required_from = required_offsets(history, promises);
   std::vector<std::string> doubts;
   std::vector<bool> lost(model.values.size(), false);
-  const LogCheck check{history, model, promises, required_from, found, doubts, nullptr, &lost};
+  const LogCheck check{history, model,   promises, required_from, found,
+                       doubts,  nullptr, &lost,    &verdict.lost};
 
   for (const LogRule rule : rules) rule(check);
   verdict.impact = count_impact(check);

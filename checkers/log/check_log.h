@@ -51,6 +51,11 @@ struct RetentionPolicy {
   bool compact = false;
   Duration min_compaction_lag{};  // min.compaction.lag.ms
   Duration delete_retention{};    // The time for which a tombstone is kept (delete.retention.ms).
+  /// Whether a seek without an offset goes to the log start. The records that a consumer skips
+  /// there had been deleted by then.
+  bool resets_to_start = false;
+
+  bool skips_only_a_prefix() const { return resets_to_start && !compact; }
 };
 
 /// Selects the dependencies between operations that the cycle search follows.
@@ -86,9 +91,6 @@ struct RealTimeRules {
   /// The partitions whose settings allow committed records to vanish. Reads prove nothing there, so
   /// only the order of the acknowledged appends is checked.
   std::vector<PartitionIndex> appends_only{};
-  /// The reads of the log end, by ascending operation index, that a deposed leader may have
-  /// answered. If such an end is too low, that is `stale-end` instead of `not-linearizable`.
-  std::vector<std::uint32_t> may_be_stale{};
 };
 
 /// What the configuration under test promises. Sequences, group generations and commits, and the
@@ -129,6 +131,11 @@ struct LogPromises {
   /// operation ended (Jepsen's rule). If false, the consumer's position is then unknown. Kafka's
   /// consumer does not go back unless the application seeks.
   bool rewinds_on_abort = false;
+  /// If true, a consumer has one position, so each poll continues the one before it even if the two
+  /// overlap.
+  bool polls_take_turns = false;
+  /// Whether the groups began without offsets, and the history has each attempt to commit one.
+  bool has_all_commits = false;
 
   /// Whether records with the same key and producer must be stored in the order in which they were
   /// sent.

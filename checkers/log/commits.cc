@@ -37,6 +37,8 @@ struct Attempt {
 // A group's commits for one partition.
 struct Committed {
   std::map<std::int64_t, std::vector<Attempt>> attempts{};  // The attempts for each offset.
+  // The event at which each offset was first sent, with any outcome.
+  std::map<std::int64_t, std::uint32_t> first_sent{};
   // The completed ok commits, keyed by offset. A commit is dropped if another commit has a higher
   // offset and began no earlier. So in this map, a higher offset always belongs to a commit that
   // began earlier.
@@ -78,15 +80,15 @@ class Commits {
   void collect_attempts() {
     for (const LogOperation& operation : history_.operations) {
       const std::uint32_t group = history_.details_of(operation).group;
-      if (operation.kind != OperationKind::commit || operation.outcome == Outcome::fail ||
-          group == 0)
-        continue;
+      if (operation.kind != OperationKind::commit || group == 0) continue;
       const std::uint32_t end =
           operation.outcome == Outcome::ok ? operation.completion_index : no_event;
       for (const LogRecord& record : history_.records_of(operation)) {
         check_.step();
-        std::vector<Attempt>& attempts =
-            committed_[{group, record.partition.value()}].attempts[record.offset];
+        Committed& committed = committed_[{group, record.partition.value()}];
+        committed.first_sent.try_emplace(record.offset, operation.invoke_index);
+        if (operation.outcome == Outcome::fail) continue;
+        std::vector<Attempt>& attempts = committed.attempts[record.offset];
         attempts.push_back({operation.invoke_index,
                             attempts.empty() ? end : std::max(end, attempts.back().until)});
       }
@@ -223,9 +225,13 @@ class Commits {
   void check_fetch(std::uint32_t index, const LogOperation& fetch, std::uint32_t group) {
     for (const LogRecord& record : history_.records_of(fetch)) {
       check_.step();
-      const auto entry = committed_.find({group, record.partition.value()});
-      if (entry == committed_.end()) continue;
-      const auto& [attempts, standing] = entry->second;
+      const auto& [attempts, first_sent, standing] = committed_[{group, record.partition.value()}];
+      const auto sent = first_sent.find(record.offset);
+      if (check_.promises.has_all_commits && record.offset != no_offset &&
+          (sent == first_sent.end() || sent->second > fetch.completion_index)) {
+        report_invented(index, record, group);
+        continue;
+      }
 
       // Of the commits with higher offsets, this commit began last.
       const auto lost = standing.upper_bound(record.offset);
@@ -247,6 +253,20 @@ class Commits {
         entry->second.begin(), entry->second.end(),
         [&](const Attempt& each) { return each.began <= fetch.completion_index; });
     return later == entry->second.begin() ? -1 : std::int64_t{std::prev(later)->until};
+  }
+
+  void report_invented(std::uint32_t index, const LogRecord& record, std::uint32_t group) {
+    check_.found.add(anomaly::lost_commit, [&] {
+      return Finding{
+          .subject = history_.subject(record.partition),
+          .witness = {index},
+          .sentence =
+              say("{} found offset {} committed for {} by group {}, which no client had sent",
+                  part::Operation{index}, part::Offset{record.offset},
+                  history_.partition_name(record.partition), history_.groups[group]),
+          .variant = "invented",
+          .also_about = {{"group", history_.groups[group]}}};
+    });
   }
 
   void report_lost(std::uint32_t index, const LogRecord& record, const Commit& lost,

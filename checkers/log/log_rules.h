@@ -30,6 +30,7 @@ struct LogCheck {
   std::uint64_t* steps = nullptr;
   /// For each value of the model, whether a rule has found the value to be lost.
   std::vector<bool>* lost = nullptr;
+  std::vector<LostRecord>* lost_records = nullptr;  // count_impact() fills it.
 
   void step() const {
     if (steps != nullptr) ++*steps;

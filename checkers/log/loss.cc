@@ -41,7 +41,13 @@ class LossCount {
     for (const LogOperation& send : history_.operations) {
       if (send.told() != Outcome::ok) continue;
       Loss& loss = loss_with_acks(impact, send.acks);
-      for (auto [r, end] = history_.sent_range(send); r < end; ++r) count(send, r, loss);
+      for (auto [r, end] = history_.sent_range(send); r < end; ++r) {
+        const std::uint64_t before = loss.lost;
+        count(send, r, loss);
+        if (loss.lost > before && check_.lost_records != nullptr)
+          check_.lost_records->push_back(
+              {static_cast<std::uint32_t>(&send - history_.operations.data()), r});
+      }
     }
     return impact;
   }

@@ -123,13 +123,16 @@ class OrderCheck {
       });
       first_required_index_.push_back(static_cast<std::uint32_t>(first - begin));
     }
+    has_no_holes_.resize(first_required_index_.size());
+    for (const RetentionPolicy& policy : promises_.retention)
+      has_no_holes_[policy.partition.value()] = policy.skips_only_a_prefix();
   }
 
   void run() {
     for_each_operation(history_, [&](std::uint32_t i, const LogOperation& operation) {
       const std::uint32_t row = processes_.row_of(operation.process);
       std::vector<UnderWay>& under_way = processes_[row].under_way;
-      while (!under_way.empty() && under_way.front().completion_index < operation.invoke_index) {
+      while (!under_way.empty() && precedes(under_way.front(), operation)) {
         end(under_way.front(), row);
         std::pop_heap(under_way.begin(), under_way.end());
         under_way.pop_back();
@@ -143,6 +146,12 @@ class OrderCheck {
   }
 
  private:
+  bool precedes(const UnderWay& earlier, const LogOperation& operation) const {
+    return earlier.completion_index < operation.invoke_index ||
+           (promises_.polls_take_turns && operation.kind == OperationKind::poll &&
+            history_.operations[earlier.operation].kind == OperationKind::poll);
+  }
+
   // Consecutive records of a process usually belong to the same partition.
   std::uint32_t track_row(std::uint32_t process_row, std::uint32_t partition) {
     std::uint32_t& row = processes_[process_row].latest_track;
@@ -326,7 +335,9 @@ class OrderCheck {
       return;
     }
     const std::uint32_t partition = history_.records[to.record].partition.value();
-    const std::uint32_t skipped = std::max(from.index + 1, first_required_index_[partition]);
+    const std::uint32_t required =
+        internal && has_no_holes_[partition] ? 0 : first_required_index_[partition];
+    const std::uint32_t skipped = std::max(from.index + 1, required);
     if (skipped < to.index)
       report_skip(internal ? anomaly::int_poll_skip : anomaly::poll_skip, from, to,
                   model_.at_index(partition, skipped));
@@ -400,6 +411,8 @@ class OrderCheck {
   FindingList& found_;
   // The index of the first required record in each partition.
   std::vector<std::uint32_t> first_required_index_;
+  // Whether the records of one poll are adjacent even below that index.
+  std::vector<bool> has_no_holes_;
   ProcessTable processes_;
   std::vector<Track> tracks_;
   FlatIndex index_;  // A hash index over `tracks_`.

@@ -156,8 +156,7 @@ class RealTimeOrder {
     const LogOperation& done = history_.operations[later.operation];
     if (late.invoke_index < done.completion_index) return;
 
-    const bool is_excused = earlier.kind == Kind::end &&
-                            std::ranges::binary_search(rules_.may_be_stale, earlier.operation);
+    const bool is_excused = earlier.kind == Kind::end && late.may_be_stale;
     check_.found.add(is_excused ? anomaly::stale_end : anomaly::not_linearizable, [&] {
       return Finding{.subject = history_.subject(p),
                      .witness = {later.operation, earlier.operation},

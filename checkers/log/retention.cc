@@ -1,9 +1,9 @@
 // Checks that a log discards only what its policy allows, and that it keeps the last value of each
 // key.
 //
-// A record's age is measured at the invocation of the partition's last final read, because that
-// read reveals which records are missing. The age counts from the record's timestamp or, without a
-// timestamp, from the completion of its send.
+// A record's age counts from its timestamp or, without a timestamp, from the completion of its
+// send. For compaction it is measured at the invocation of the partition's last final read. For
+// retention it is measured at the end of the first read that shows that the record is gone.
 #include <algorithm>
 #include <map>
 
@@ -47,6 +47,9 @@ class PartitionLog {
   /// Returns the keys of records whose position is unknown. Such a record may even come after all
   /// other records with its key.
   const std::vector<std::int64_t>& unplaced_keys() const { return unplaced_keys_; }
+  /// Returns the size of the records without a position, or nothing if it is unknown. A replica may
+  /// have counted them, even if they were truncated later.
+  std::optional<std::int64_t> unplaced_bytes() const { return unplaced_bytes_; }
   std::uint32_t final_read() const { return final_read_; }
   Time now() const { return check_.history.operations[final_read_].invoked; }
 
@@ -88,6 +91,8 @@ class PartitionLog {
     for (const auto& [row, held] : by_value) {
       const LogModel::Value& value = check_.model.values[row];
       if (value.offset_row == no_row) {
+        if (held.bytes == 0) unplaced_bytes_.reset();
+        if (unplaced_bytes_) *unplaced_bytes_ += held.bytes;
         const bool failed =
             value.writer != no_row && history.operations[value.writer].outcome == Outcome::fail;
         if (!failed && held.key != RecordAttributes::no_key) unplaced_keys_.push_back(held.key);
@@ -122,18 +127,19 @@ class PartitionLog {
   const std::uint32_t partition_;
   std::vector<Held> held_;
   std::vector<std::int64_t> unplaced_keys_;
+  std::optional<std::int64_t> unplaced_bytes_ = 0;
   std::uint32_t final_read_ = no_row;
   std::uint32_t first_final_ = no_event;
 };
 
 void add(const LogCheck& check, std::string_view name, std::uint32_t partition, const Held& held,
-         const PartitionLog& log, const Sentence& why) {
+         std::uint32_t read, const Sentence& why) {
   const LogModel::Value& value = check.model.values[held.value_row];
   if (is_loss(name)) check.mark_lost(value);
   check.found.add(name, [&] {
     Finding finding{
         .subject = check.history.subject(partition),
-        .witness = {log.final_read()},
+        .witness = {read},
         .sentence = say("value {} at offset {} of {} {}", part::Value{value.value},
                         part::Offset{held.offset}, check.history.partitions[partition], why)};
     if (value.writer != no_row) finding.witness.insert(finding.witness.begin(), value.writer);
@@ -141,30 +147,97 @@ void add(const LogCheck& check, std::string_view name, std::uint32_t partition, 
   });
 }
 
+// Returns, for each element of held(), the first poll in which a consumer skipped it, or no_row.
+std::vector<std::uint32_t> first_skips(const LogHistory& history, const RetentionPolicy& policy,
+                                       const std::vector<Held>& held) {
+  std::vector<std::uint32_t> skips(held.size(), no_row);
+
+  std::map<std::int32_t, std::int64_t> last_read;  // By process.
+  for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
+    const LogOperation& operation = history.operations[i];
+    const bool polls = operation.kind == OperationKind::poll;
+    if (operation.outcome != Outcome::ok || operation.rebalanced ||
+        history.details_of(operation).group != 0 ||
+        (!polls && operation.kind != OperationKind::seek)) {
+      last_read.erase(operation.process);
+      continue;
+    }
+
+    for (const LogRecord& record : history.records_of(operation)) {
+      if (record.partition != policy.partition) continue;
+      if (record.offset == no_offset) {
+        last_read.erase(operation.process);
+        continue;
+      }
+
+      std::int64_t& last = last_read.try_emplace(operation.process, record.offset).first->second;
+      for (auto skipped = std::ranges::upper_bound(held, last, {}, &Held::offset);
+           polls && skipped != held.end() && skipped->offset < record.offset; ++skipped) {
+        std::uint32_t& first = skips[static_cast<std::size_t>(skipped - held.begin())];
+        first = std::min(first, i);
+      }
+      last = polls ? record.offset : record.offset - 1;
+    }
+  }
+  return skips;
+}
+
 /// Reports records below the log start whose deletion was not justified by age, log size or an
 /// explicit request.
 void check_deletions(const LogCheck& check, const RetentionPolicy& policy) {
   const std::uint32_t p = policy.partition.value();
   const PartitionLog log(check, p);
-  if (log.final_read() == no_row) return;
+  const std::vector<bool> returned = log.returned();
+  const std::vector<std::uint32_t> skips = policy.skips_only_a_prefix()
+                                               ? first_skips(check.history, policy, log.held())
+                                               : std::vector(log.held().size(), no_row);
 
-  std::int64_t later_bytes = 0;
-  bool sizes_known = true;
-  for (auto held = log.held().rbegin(); held != log.held().rend(); ++held) {
-    const bool by_size =
-        policy.retention_bytes && (!sizes_known || later_bytes >= *policy.retention_bytes);
-    const bool by_time = policy.retention && log.now() - held->written > *policy.retention;
-    sizes_known = sizes_known && held->bytes > 0;
-    later_bytes += held->bytes;
-
-    if (held->offset >= policy.log_start || held->offset < policy.deleted_below || by_size ||
-        by_time)
-      continue;
-    if (!log.settled(*held)) continue;
-    add(check, anomaly::deleted_early, p, *held, log,
-        say("is below the log start {}, but nothing allowed its deletion",
-            part::Offset{policy.log_start}));
+  // The records that were written after a skip cannot have caused it.
+  std::map<std::uint32_t, std::int64_t> bytes_after{{no_row, 0}};
+  for (const std::uint32_t skip : skips) {
+    if (!bytes_after.try_emplace(skip).second) continue;
+    for (const Held& held : log.held())
+      bytes_after[skip] += held.written > check.history.operations[skip].completed ? held.bytes : 0;
   }
+
+  std::optional<std::int64_t> later_bytes = log.unplaced_bytes();
+  for (std::size_t i = log.held().size(); i-- > 0;) {
+    const Held& held = log.held()[i];
+    const bool by_size =
+        policy.retention_bytes &&
+        (!later_bytes || *later_bytes - bytes_after[skips[i]] >= *policy.retention_bytes);
+    if (held.bytes == 0) later_bytes.reset();
+    if (later_bytes) *later_bytes += held.bytes;
+    if (held.offset >= policy.log_start || held.offset < policy.deleted_below || by_size) continue;
+    // The log start may have moved on after the final read.
+    if (!log.settled(held) || (returned[i] && skips[i] == no_row)) continue;
+
+    const std::uint32_t read = std::min(skips[i], log.final_read());
+    if (read == no_row) continue;
+    const Duration age = check.history.operations[read].completed - held.written;
+    if (policy.retention && age > *policy.retention) continue;
+
+    Sentence why = say("is below the log start {}, but nothing allowed its deletion",
+                       part::Offset{policy.log_start});
+    if (policy.retention)
+      why += say("; it was {} ms old when {} missed it, and retention.ms is {}", age / 1ms,
+                 part::Operation{read}, *policy.retention / 1ms);
+    if (policy.retention_bytes)
+      why += say("; fewer than retention.bytes, {}, followed it", *policy.retention_bytes);
+    add(check, anomaly::deleted_early, p, held, read, why);
+  }
+}
+
+// Each replica compacts on its own, so a consumer may have missed a record that the final read
+// returns. That is wrong only if no replica was allowed to remove the record.
+void check_skip(const LogCheck& check, const RetentionPolicy& policy, const Held& held,
+                bool is_last, std::uint32_t poll) {
+  const Duration age = check.history.operations[poll].completed - held.written;
+  const bool is_young = age >= Duration::zero() && age < policy.min_compaction_lag;
+  if (!is_young && (!is_last || held.tombstone)) return;
+  add(check, anomaly::poll_skip, policy.partition.value(), held, poll,
+      say("was skipped by {}, although {}", part::Operation{poll},
+          is_young ? "the compaction lag had not passed" : "it is the last of its key"));
 }
 
 void check_compaction(const LogCheck& check, const RetentionPolicy& policy) {
@@ -173,6 +246,7 @@ void check_compaction(const LogCheck& check, const RetentionPolicy& policy) {
   if (log.final_read() == no_row) return;
 
   const std::vector<bool> returned = log.returned();
+  const std::vector<std::uint32_t> skips = first_skips(check.history, policy, log.held());
   // The loop walks the log backwards. This map holds each key seen so far, and whether its newest
   // record is a tombstone that has been removed.
   std::map<std::int64_t, bool> later;
@@ -186,21 +260,23 @@ void check_compaction(const LogCheck& check, const RetentionPolicy& policy) {
 
     const Duration age = log.now() - held.written;
     if (returned[i]) {
+      if (skips[i] != no_row && check.promises.polls_take_turns)
+        check_skip(check, policy, held, last, skips[i]);
       if (!last && entry->second) {
-        add(check, anomaly::key_resurrected, p, held, log,
+        add(check, anomaly::key_resurrected, p, held, log.final_read(),
             say("is back, although the later tombstone of key {} is gone", held.key));
       }
     } else if (!last) {
       if (age <= policy.min_compaction_lag)
-        add(check, anomaly::compacted_early, p, held, log,
+        add(check, anomaly::compacted_early, p, held, log.final_read(),
             "is gone before the compaction lag has passed");
     } else if (!held.tombstone) {
-      add(check, anomaly::key_lost, p, held, log,
+      add(check, anomaly::key_lost, p, held, log.final_read(),
           say("is gone, though it is the last of key {}", held.key));
     } else {
       entry->second = true;
       if (age <= policy.delete_retention)
-        add(check, anomaly::tombstone_lost, p, held, log,
+        add(check, anomaly::tombstone_lost, p, held, log.final_read(),
             "is a tombstone, and gone before readers had the time to see it");
     }
   }

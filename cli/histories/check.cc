@@ -149,6 +149,7 @@ Result<FileTask> common_task(const CheckOptions& options) {
   task.tolerated = options.tolerated;
 
   task.initial = options.initial;
+  task.allows_commands = options.allows_commands;
   for (const std::string& text : options.promised) {
     const Result<> added = add_promise(text, task.promises);
     if (!added)
@@ -337,7 +338,8 @@ bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
   const auto sampled =
       std::ranges::find_if(jobs, [](const Job& job) { return !job.report.dot.empty(); });
   if (sampled == jobs.end()) {
-    std::fprintf(stderr, "%s: not written, there is no finding to draw\n", path.c_str());
+    std::fprintf(stderr, "%s: not written, there is no finding with a graph to draw\n",
+                 path.c_str());
     return true;
   }
 

@@ -27,6 +27,7 @@ struct CheckOptions {
   std::vector<std::string> promised;
   /// The initial values of registers and keys. See checkers/formats/convert/initial_values.h.
   std::optional<std::string> initial;
+  bool allows_commands = false;  // Whether the commands of properties may run.
   bool json = false;
   std::string dot;
   std::string out;      // The folder for the reports, or empty to write no reports.

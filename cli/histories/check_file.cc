@@ -23,6 +23,7 @@
 #include "cli/histories/check_html.h"
 #include "cli/histories/check_report.h"
 #include "cli/histories/history_input.h"
+#include "cli/histories/saved_history.h"
 #include "reports/lanes_dot.h"
 #include "reports/linearizability_json.h"
 #include "reports/spacetime.h"
@@ -63,9 +64,14 @@ class FileChecker {
   Result<FileReport> run() {
     const std::unique_ptr<HistoryInput> input = TRY(HistoryInput::open(task_.paths, task_.format));
     name_ = input->name();
-    const formats::Workload workload = TRY(choose_workload(*input));
     outcome_.format = to_string(input->format());
-    TRY(check_workload(workload, *input));
+    const bool names_other_checker = task_.workload && task_.workload->kind != WorkloadKind::log;
+    if (input->states_guarantees() && !names_other_checker) {
+      TRY(check_saved(*input));
+    } else {
+      const formats::Workload workload = TRY(choose_workload(*input));
+      TRY(check_workload(workload, *input));
+    }
     if (timed_out_)
       return out_of_reach(name_,
                           fmt::format("the time limit of {} s expired while the file was read",
@@ -171,13 +177,41 @@ class FileChecker {
     formats::Event event;
     for (std::uint32_t count = 1; TRY(reader.next(event)); ++count) {
       TRY(converter.add(event, reader));
-      if (!task_.out.empty() && !std::is_same_v<Converter, formats::LogConverter>)
+      if constexpr (std::is_same_v<Converter, checkers::HistoryFileReader>) {
+        if (!reader.header().find("guarantees").contains("log"))
+          transcript_.add_saved(event, reader);
+      } else if (!task_.out.empty() && !std::is_same_v<Converter, formats::LogConverter>) {
         TRY(transcript_.add(event, reader));
+      }
       if (count % events_per_clock_check != 0) continue;
       if (progress) progress->show(input.bytes_read() / mebibyte, "");
       timed_out_ = time_is_over();
       if (timed_out_) return {};
     }
+    return {};
+  }
+
+  linearizability::Options search_limits() const {
+    linearizability::Options options;
+    options.memory_bytes = static_cast<std::size_t>(task_.memory_bytes / search_share);
+    options.keep_going = [this] { return !time_is_over(); };
+    return options;
+  }
+
+  Result<> check_saved(HistoryInput& input) {
+    checkers::HistoryFileReader reader;
+    TRY(feed(reader, input));
+    if (timed_out_) return {};
+    checkers::HistoryFile file = TRY(std::move(reader).take(input.reader()));
+    if (const Result<> checked =
+            check_saved_history(std::move(file), task_, search_limits(), outcome_);
+        !checked)
+      return Error(checked.error().code, name_ + ": " + checked.error().detail);
+
+    const std::vector<checkers::Finding>& findings = outcome_.verdict.findings;
+    if (!outcome_.history) transcript_.count_faults(outcome_.verdict.vacuity);
+    if (task_.picture && outcome_.history && !findings.empty())
+      outcome_.dot = reports::spacetime_dot(*outcome_.history, findings.front());
     return {};
   }
 
@@ -201,7 +235,9 @@ class FileChecker {
       promises->linearizable->duplicates_allowed = tolerates(checkers::anomaly::duplicate);
 
     outcome_.checker = "log";
-    outcome_.verdict = checkers::check_run_log(history, *promises);
+    const checkers::Guarantees guarantees{.tolerated = promises->tolerated, .log = *promises};
+    outcome_.verdict = TRY(checkers::check_history({guarantees, history}));
+    add_unasked(history, *promises, outcome_);
     if (!task_.promises.texts.empty())
       outcome_.said.push_back(
           fmt::format("promised      {}", fmt::join(task_.promises.texts, "  ")));
@@ -221,10 +257,7 @@ class FileChecker {
     const formats::ReadOperations read = std::move(converter).take();
     TRY(report_initial_values(read.initial, read.keys));
 
-    linearizability::Options options;
-    options.memory_bytes = static_cast<std::size_t>(task_.memory_bytes / search_share);
-    options.keep_going = [this] { return !time_is_over(); };
-    const linearizability::Result result = formats::check(read, options);
+    const linearizability::Result result = formats::check(read, search_limits());
 
     outcome_.checker = fmt::format("model {}, linearizable", to_string(model));
     outcome_.verdict = to_verdict(result, tolerates(checkers::anomaly::not_linearizable));

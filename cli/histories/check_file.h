@@ -27,6 +27,7 @@ struct FileTask {
   checkers::Requirements required;
   std::uint64_t memory_bytes = 0;
   std::int64_t timeout_ns = 0;  // The value 0 means no time limit.
+  bool allows_commands = false;
   bool picture = false;
   std::string out;      // The folder for the report, or empty to write no report.
   std::string command;  // The command line that the report shows.

@@ -21,6 +21,21 @@ bool changes_state(const formats::Event& event) {
   });
 }
 
+std::string client_of(const formats::Event& event, const formats::Value& header) {
+  const auto sessions = header.find("zookeeper").find("sessions").items();
+  const formats::Value session = event.fields.find("session");
+  if (const auto index = static_cast<std::size_t>(session.integer());
+      session.is_integer() && index < sessions.size())
+    return std::string(sessions[index].find("client").text());
+  if (!event.process) return std::string(event.value.find("client").text());
+
+  for (const formats::Value& pair : header.find("clients").items()) {
+    if (pair.items().size() == 2 && pair.items()[0] == formats::Value::integer(*event.process))
+      return std::string(pair.items()[1].text());
+  }
+  return fmt::format("process {}", *event.process);
+}
+
 }  // namespace
 
 reports::Diagram diagram_of_log(const checkers::LogHistory& history,
@@ -94,11 +109,48 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
   return {};
 }
 
+void Transcript::add_saved(const formats::Event& event, const formats::EventReader& reader) {
+  zero_ = 0;
+  now_ = Time(Duration(event.time.value_or(0)));
+  if (event.fields.find("process").text() == "nemesis") return faults_.add(event, now_);
+  const formats::Value number = event.fields.find("op");
+  if (!number.is_integer()) return;
+
+  const auto [entry, is_new] = saved_numbers_.try_emplace(number.integer(), operations_.size());
+  if (is_new) operations_.push_back({.lane = client_of(event, reader.header()), .begin = now_});
+  reports::Operation& operation = operations_[entry->second];
+  operation.end = now_;
+  operation.outcome =
+      event.type == formats::EventType::ok ? checkers::Outcome::ok : checkers::Outcome::indefinite;
+  if (event.type == formats::EventType::fail) operation.outcome = checkers::Outcome::fail;
+  if (is_new)
+    operation.writes =
+        event.fields.contains("session") ? event.value.contains("changes") : changes_state(event);
+  if (is_new || event.type == formats::EventType::ok)
+    operation.text = fmt::format("op {}: {} {}", number.integer(), event.f, to_edn(event.value));
+}
+
+void Transcript::count_faults(checkers::Vacuity& vacuity) const {
+  for (const checkers::FaultInterval& fault : formats::FaultCollector(faults_).take(now_)) {
+    ++vacuity.faults;
+    const auto overlaps = [&](const reports::Operation& one) {
+      return one.begin <= fault.end && fault.begin <= one.end;
+    };
+    vacuity.faults_overlapping += std::ranges::any_of(operations_, overlaps) ? 1 : 0;
+  }
+}
+
 reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && {
+  std::vector<std::uint32_t> indices;
+  for (const std::uint32_t number : witness) {
+    if (saved_numbers_.contains(number)) indices.push_back(saved_numbers_.at(number));
+    if (saved_numbers_.empty() && number < operations_.size()) indices.push_back(number);
+  }
+
   reports::Diagram diagram{.has_clock = zero_.has_value(),
                            .faults = std::move(faults_).take(now_),
                            .subjects_title = "Keys"};
-  set_operations(diagram, std::move(operations_), witness);
+  set_operations(diagram, std::move(operations_), indices);
   return diagram;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +22,11 @@ class Transcript {
  public:
   /// Returns the same errors as formats::Pairing.
   Result<> add(const formats::Event& event, const formats::EventReader& reader);
+  /// Use this function instead for the history of a run, which has a number for each operation.
+  /// Requires: HistoryFileReader has accepted the event.
+  void add_saved(const formats::Event& event, const formats::EventReader& reader);
+  /// Requires: the events were added with add_saved().
+  void count_faults(checkers::Vacuity& vacuity) const;
   reports::Diagram diagram(std::span<const std::uint32_t> witness) &&;
 
  private:
@@ -29,6 +35,7 @@ class Transcript {
   formats::Pairing pairing_;
   formats::InitialValues initial_;
   formats::FaultCollector faults_;
+  std::map<std::int64_t, std::uint32_t> saved_numbers_;  // The index of each "op" in `operations_`.
   std::vector<reports::Operation> operations_;
   std::uint32_t events_ = 0;
   /// The first timestamp in the file, if the file has times.

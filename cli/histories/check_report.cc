@@ -45,7 +45,16 @@ Outcome outcome_of(const CheckOutcome& check_outcome) {
 std::string prose_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
   const checkers::Verdict& verdict = check_outcome.verdict;
   std::string text =
-      fmt::format("{}: {}\n", path, outcome_text(outcome_of(check_outcome), verdict.impact));
+      fmt::format("{}: {}", path, outcome_text(outcome_of(check_outcome), verdict.impact));
+  // An allowed loss is not the reason for the verdict.
+  const auto failure = std::ranges::find_if(verdict.counts, &checkers::AnomalyCount::failure);
+  const auto is_failed_loss = [](const auto& one) {
+    return one.failure && checkers::is_loss(one.anomaly);
+  };
+  if (verdict.impact.any() && failure != verdict.counts.end() &&
+      std::ranges::none_of(verdict.counts, is_failed_loss))
+    text += "; " + failure->anomaly;
+  text += "\n";
   text +=
       fmt::format("  checked as    {}, format {}{}\n", check_outcome.checker, check_outcome.format,
                   check_outcome.guessed.empty()
@@ -64,6 +73,8 @@ std::string prose_of(const std::string& path, const CheckOutcome& check_outcome,
 
   text += check_outcome.history ? reports::vacuity_text(verdict.vacuity, verdict.impact)
                                 : tested_text(verdict.vacuity);
+  for (const std::string& what : check_outcome.not_checked)
+    text += fmt::format("  not checked   {}\n", what);
   text += fmt::format("  took          {:.3f} s\n", seconds);
   for (const std::string& line : check_outcome.unmet)
     text += fmt::format("  not enough was tested: {}\n", line);
@@ -115,6 +126,13 @@ void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome)
   check_outcome.verdict = std::move(report.verdict);
 }
 
+void add_unasked(const checkers::LogHistory& history, const checkers::LogPromises& promises,
+                 CheckOutcome& check_outcome) {
+  if (const std::vector<std::string> names = unasked_guarantees(history, promises); !names.empty())
+    check_outcome.not_checked.push_back(
+        fmt::format("{}; --guarantee adds them", fmt::join(names, ", ")));
+}
+
 FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
   FileReport report;
   report.outcome = outcome_of(check_outcome);
@@ -122,6 +140,10 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
     if (entry.failure) report.failures.push_back(entry.anomaly);
   }
   report.text = prose_of(path, check_outcome, seconds);
+  // A history could move the cursor with its texts, and hide the command of a property.
+  std::ranges::replace_if(
+      report.text, [](unsigned char byte) { return (byte < ' ' && byte != '\n') || byte == 0x7f; },
+      '?');
   report.dot = check_outcome.dot;
   report.impact = check_outcome.verdict.impact;
 
@@ -133,6 +155,7 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
   json["verdict"] = to_string(report.outcome);
   if (check_outcome.history) json["impact"] = report.impact;
   if (!check_outcome.unmet.empty()) json["unmet"] = check_outcome.unmet;
+  json["not_checked"] = check_outcome.not_checked;
   json.update(check_outcome.extra);
   report.json = reports::json_text(json);
   return report;

@@ -25,6 +25,7 @@ struct CheckOutcome {
   std::string details;  // The findings in prose, with their witnesses.
   /// Additional lines for the report's header, such as the algorithm and what was ruled out.
   std::vector<std::string> said;
+  std::vector<std::string> not_checked;  // What the verdict says nothing about.
   std::vector<std::string> unmet;
   nlohmann::ordered_json extra = nlohmann::ordered_json::object();
   std::string dot;
@@ -32,6 +33,10 @@ struct CheckOutcome {
 
 /// Puts the verdict, the counts and the latencies of `report` into `check_outcome`.
 void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome);
+
+/// Adds the guarantees of a log that were not asked for to what was not checked.
+void add_unasked(const checkers::LogHistory& history, const checkers::LogPromises& promises,
+                 CheckOutcome& check_outcome);
 
 /// Builds the report for the file `path`. `seconds` is the duration of the check.
 FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds);

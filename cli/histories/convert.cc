@@ -49,6 +49,9 @@ Result<formats::LeftOut> write(const ConvertOptions& options) {
   const formats::WriteOptions what{.workload = TRY(workload_of(options, *input)),
                                    .lossy = options.lossy};
 
+  const bool loses_guarantees =
+      input->states_guarantees() &&
+      (to != Format::jsonl || what.workload.kind != formats::WorkloadKind::log);
   formats::LeftOut left_out;
   const auto convert_into = [&](std::ostream& stream) -> Result<> {
     left_out = TRY(formats::convert(input->reader(), input->format(), to, what,
@@ -57,6 +60,7 @@ Result<formats::LeftOut> write(const ConvertOptions& options) {
   };
   TRY(options.output.empty() ? convert_into(std::cout)
                              : harness::write_named_output(options.output, convert_into));
+  if (loses_guarantees) left_out["the guarantees of the run"] = 1;
   return left_out;
 }
 

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "checkers/clients/history_file.h"
 #include "checkers/formats/merged_reader.h"
 
 namespace faultline::cli {
@@ -67,6 +68,12 @@ Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::st
                          "have the same format",
                          to_string(own), first.name(), to_string(result->format_)));
     }
+    if (paths.size() > 1 && own == formats::Format::jsonl &&
+        checkers::states_guarantees(part.input->window())) {
+      return part.input->error(0,
+                               "this is the whole history of a run, with its own guarantees, so it "
+                               "cannot be merged; pass it alone");
+    }
     readers.push_back({part.input->name(), make_reader(own, *part.input)});
   }
   result->reader_ = readers.size() == 1 ? std::move(readers.front().reader)
@@ -116,6 +123,11 @@ formats::Guess HistoryInput::guess_of(const Part& part) const {
   const std::string sample = std::string(first.substr(0, first.rfind('\n') + 1)) +
                              last_lines(part.file.get(), first.size());
   return formats::guess_workload(format_, sample, true);
+}
+
+bool HistoryInput::states_guarantees() const {
+  return parts_.size() == 1 && format_ == formats::Format::jsonl &&
+         checkers::states_guarantees(parts_.front().input->window());
 }
 
 Result<> HistoryInput::check_supported() const {

@@ -34,6 +34,9 @@ class HistoryInput {
   /// Guesses the history's workload, and gives the reason. If the workload cannot be detected, the
   /// error message ends with `fix`.
   Result<formats::Guess> guess_workload(std::string_view fix) const;
+  /// Returns whether this is the single file of a run, which states its own guarantees.
+  bool states_guarantees() const;
+
   /// Errors: the history clearly has a workload that no checker here supports.
   Result<> check_supported() const;
 

@@ -5,6 +5,7 @@
 #include "cli/common/shared_options.h"
 #include "cli/histories/check.h"
 #include "cli/histories/convert.h"
+#include "cli/testing/consent.h"
 
 namespace faultline::cli {
 namespace {
@@ -87,12 +88,15 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   set_heading(*sub, "Input",
               {"--merge", "--format", "--model", "--log", "--elle-list-append", "--elle-register",
                "--initial"});
-  set_heading(*sub, "What must hold", {"--consistency", "--tolerate", "--guarantee", "--require"});
+  sub->add_flag(consent_option, options.allows_commands,
+                "Run the commands of the properties that a saved history names");
+  set_heading(*sub, "What must hold",
+              {"--consistency", "--tolerate", "--guarantee", "--require", consent_option});
   set_heading(*sub, "Output", {"--dot"});
   set_heading(*sub, "Limits", {"--memory", "--timeout", "--jobs"});
   sub->footer(
       "Format and checker are detected from the file where it is unambiguous, and the output says "
-      "so.\n"
+      "so.\nThe history of a Faultline run states its own guarantees, and needs no option.\n"
       "  faultline check history.edn                         a Jepsen history\n"
       "  faultline check --elle-list-append --consistency snapshot-isolation history.edn\n"
       "  faultline check --model total-queue history.edn     was every acknowledged message "

@@ -188,4 +188,54 @@ Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history,
   return result;
 }
 
+Result<> add_guarantees(std::span<const std::string> texts, const checkers::LogHistory& history,
+                        checkers::Guarantees& guarantees) {
+  GivenPromises alone;
+  GivenPromises all;
+  all.of_all = *guarantees.log;
+  all.of_all.tolerated = guarantees.tolerated;
+  for (const std::string& text : texts) {
+    TRY(add_promise(text, alone));
+    TRY(add_promise(text, all));
+  }
+
+  // Only the added guarantees are validated, since a group of the run may have done nothing.
+  const checkers::LogPromises added = TRY(promises_for(history, alone));
+  checkers::LogPromises& promises = guarantees.log.emplace(all.of_all);
+  promises.retention.insert(promises.retention.end(), added.retention.begin(),
+                            added.retention.end());
+  guarantees.tolerated = promises.tolerated;
+  if (added.key_order) std::erase(guarantees.tolerated, checkers::anomaly::key_reordered);
+  if (!added.at_least_once_groups.empty())
+    std::erase(guarantees.tolerated, checkers::anomaly::lost_by_group);
+  if (added.linearizable) {
+    promises.linearizable.reset();
+    if (!promises.real_time) promises.real_time.emplace();
+    std::erase(guarantees.tolerated, checkers::anomaly::stale_end);
+  }
+  return {};
+}
+
+std::vector<std::string> unasked_guarantees(const checkers::LogHistory& history,
+                                            const checkers::LogPromises& promises) {
+  std::vector<std::string> names;
+  const auto add = [&](bool is_unasked, const char* name) {
+    if (is_unasked) names.emplace_back(name);
+  };
+  const bool has_groups = history.groups.size() > 1;
+  const bool has_keys =
+      std::ranges::any_of(history.attributes, [](const checkers::RecordAttributes& record) {
+        return record.key != checkers::RecordAttributes::no_key;
+      });
+  add(!promises.linearizable && !promises.real_time, "linearizable");
+  add(has_keys && !promises.key_order, "key-order");
+  add(has_groups && promises.at_least_once_groups.empty(), "at-least-once");
+  add(has_groups && promises.exactly_once_groups.empty(), "exactly-once");
+  add(has_groups && !promises.ownership_bound, "ownership");
+  add(!promises.recency_bound, "recency");
+  add(!promises.write_bound, "writes");
+  add(!promises.produce_p99, "produce-p99");
+  return names;
+}
+
 }  // namespace faultline::cli

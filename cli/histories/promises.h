@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "checkers/clients/run_history.h"
 #include "checkers/history.h"
 #include "checkers/log/check_log.h"
 
@@ -40,5 +41,14 @@ Result<> add_promise(std::string_view text, GivenPromises& promises);
 /// lacks.
 Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history,
                                            const GivenPromises& promises);
+
+/// Adds the texts of --guarantee to what a run has stated. There,
+/// "linearizable" also forbids stale ends. Requires: guarantees.log is set. Errors: as above.
+Result<> add_guarantees(std::span<const std::string> texts, const checkers::LogHistory& history,
+                        checkers::Guarantees& guarantees);
+
+/// Names the guarantees that apply to `history` but are not among the promises.
+std::vector<std::string> unasked_guarantees(const checkers::LogHistory& history,
+                                            const checkers::LogPromises& promises);
 
 }  // namespace faultline::cli

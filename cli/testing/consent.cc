@@ -14,6 +14,18 @@
 namespace faultline::cli {
 namespace {
 
+bool user_agrees() {
+  if (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0) return false;
+  fmt::print(stderr, "The program can read your files and your environment. Run it? [y/N] ");
+
+  std::string line;
+  std::getline(std::cin, line);
+  const std::string word = in_lower_case(without_blanks(line));
+  return word == "y" || word == "yes";
+}
+
+}  // namespace
+
 // Control characters could move the cursor, and so hide a part of the command from the reader.
 std::string indented_and_printable(std::string_view text) {
   std::string shown = "  ";
@@ -29,18 +41,6 @@ std::string indented_and_printable(std::string_view text) {
   }
   return shown;
 }
-
-bool user_agrees() {
-  if (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0) return false;
-  fmt::print(stderr, "The program can read your files and your environment. Run it? [y/N] ");
-
-  std::string line;
-  std::getline(std::cin, line);
-  const std::string word = in_lower_case(without_blanks(line));
-  return word == "y" || word == "yes";
-}
-
-}  // namespace
 
 bool is_part_of_report(const std::string& file) {
   std::error_code ignored;
@@ -59,8 +59,7 @@ bool is_part_of_report(const std::string& file) {
 }
 
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given) {
-  const std::vector<harness::ExternalProgram> programs =
-      scenario.system->external_programs(scenario);
+  const std::vector<harness::ExternalProgram> programs = external_programs_of(scenario);
   if (programs.empty()) return {};
 
   fmt::print(stderr, "{} names {} to run on this machine:\n", file,
@@ -81,8 +80,7 @@ Result<> get_consent(const std::string& file, const harness::Scenario& scenario,
 }
 
 std::string consent_suffix(const std::string& file, const harness::Scenario& scenario) {
-  const bool is_needed =
-      is_part_of_report(file) && !scenario.system->external_programs(scenario).empty();
+  const bool is_needed = is_part_of_report(file) && !external_programs_of(scenario).empty();
   return is_needed ? std::string(" ") + consent_option : "";
 }
 

@@ -24,6 +24,9 @@ bool is_part_of_report(const std::string& file);
 /// Errors: invalid_argument, with the fix, if the programs must not run.
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given);
 
+/// Returns the description of a command, indented, and without control characters.
+std::string indented_and_printable(std::string_view text);
+
 /// Returns the option to append to a suggested command so that it runs `file` without a prompt, or
 /// "" if none is needed. Reports never include this option.
 std::string consent_suffix(const std::string& file, const harness::Scenario& scenario);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "base/shell_quote.h"
 #include "base/text.h"
@@ -19,6 +20,14 @@ bool keeps_run(const FailureArgument& argument, const reports::Summary& summary)
          (!argument.seed || argument.seed == summary.seed);
 }
 
+std::string variant_in(const reports::Summary& summary) {
+  for (auto& finding : nlohmann::ordered_json::parse(summary.findings, nullptr, false)) {
+    if (finding.is_object() && finding["anomaly"] == summary.anomaly)
+      return finding["variant"].is_string() ? finding["variant"].get<std::string>() : "";
+  }
+  return {};
+}
+
 Result<harness::Failure> failure_in_report(const FailureArgument& argument, const std::string& file,
                                            const std::string& page) {
   const Result<reports::Summary> summary = reports::summary_in(page);
@@ -31,9 +40,17 @@ Result<harness::Failure> failure_in_report(const FailureArgument& argument, cons
   harness::Failure failure{.seed = *summary->seed};
   failure.scenario =
       TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
-  if (summary->is_real)
-    fmt::print(stderr, "{}: a real run does not replay; only its scenario and seed are used\n",
+  if (summary->is_real && !argument.searches_seed)
+    fmt::print(stderr,
+               "{}: a real run does not replay; only its scenario and seed are used. `shrink` "
+               "searches for a seed that fails alike\n",
                file);
+  if (summary->is_real && argument.searches_seed) {
+    const std::string& as_run = summary->scenario_as_run;
+    failure.as_run = TRY(parse_scenario(
+        argument.program, as_run.empty() ? summary->scenario : as_run, file, argument.settings));
+    failure.real_reason = {summary->anomaly, variant_in(*summary)};
+  }
   if (summary->is_real || !keeps_run(argument, *summary)) return failure;
 
   failure.rule = summary->anomaly;

@@ -26,6 +26,7 @@ struct FailureArgument {
   /// Whether the user gave the file's folder instead of the file. That folder may be a report whose
   /// report.html is missing.
   bool is_from_folder = false;
+  bool searches_seed = false;  // Whether the command needs Failure::as_run of a real run's report.
 };
 
 /// Returns the file that `path` refers to. For a folder, that is its report.html.

@@ -7,10 +7,12 @@
 #include "cli/testing/hunt.h"
 #include "cli/testing/known_bugs.h"
 #include "cli/testing/main.h"
+#include "cli/testing/real_runs.h"
 #include "cli/testing/report.h"
 #include "cli/testing/run.h"
 #include "cli/testing/shrink.h"
 #include "cli/testing/why.h"
+#include "harness/real/own_servers.h"
 #include "harness/system.h"
 
 namespace faultline::cli {
@@ -92,7 +94,10 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_option("--trace", options.trace,
                   "Write every event of the run to this file (one seed only)")
       ->type_name("FILE");
-  set_heading(*sub, "Output", {"--verbose", "--live", "--trace"});
+  sub->add_option("--history", options.history,
+                  "Write what the clients saw to this file, for `check` (one seed only)")
+      ->type_name("FILE");
+  set_heading(*sub, "Output", {"--verbose", "--live", "--trace", "--history"});
 
   sub->add_flag("--real", options.real,
                 "Run the servers as real processes on loopback, in real time; does not replay")
@@ -107,7 +112,8 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
       "nothing tested, 2 bad usage or file,\n"
       "3 liveness violated (no progress), 4 not deterministic, 5 internal error (a crash among "
       "them),\n"
-      "6 no verdict: a property's command failed, or a saved fault can no longer be injected,\n"
+      "6 no verdict: the history or a property was not checked, or a saved fault can no longer be "
+      "injected,\n"
       "130 interrupted with no failure so far.");
   sub->callback([&, sub] {
     if (options.scenarios.empty() && !options.list) throw CLI::RequiredError("SCENARIO");
@@ -120,7 +126,9 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   CLI::App* sub =
       app.add_subcommand("shrink", "Reduce a failure to the smallest scenario that still fails");
-  add_failure(*sub, options.failure);
+  add_failure(*sub, options.failure,
+              "A report.html, its folder, or a scenario. For a real run, a seed that fails alike "
+              "is searched first");
   sub->add_option(
          "--rule", options.rule,
          "The failure to preserve: lost-write, crash, not-deterministic; default: the worst")
@@ -328,5 +336,14 @@ int faultline::harness::main(int argc, char** argv, const System& system) {
   return cli::run_program(argc, argv, [&](CLI::App& app, cli::CommandLine& line) {
     app.description("Tests one system in Faultline's deterministic simulator");
     cli::add_testing_commands(app, line, {&system});
+
+    auto& serving = line.keep<cli::ServeOptions>();
+    serving.program = {line.program, {&system}};
+    CLI::App* serve =
+        app.add_subcommand(serve_command, "Run one server of `run --real`")->group("");
+    serve->add_option("SCENARIO", serving.scenario)->required();
+    serve->add_option("SEED", serving.seed)->required();
+    serve->add_option("SERVER", serving.server)->required();
+    serve->callback([&] { line.command = [&] { return serve_node(serving); }; });
   });
 }

@@ -5,9 +5,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/testing/failure_input.h"
 #include "harness/real/fit.h"
+#include "harness/real/own_servers.h"
 #include "harness/report/real_run.h"
 #include "reports/json_text.h"
+#include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
 
@@ -30,12 +33,30 @@ Result<> make_real(harness::Failure& failure, const std::string& file,
   return {};
 }
 
-std::string run_real_seed(const harness::Failure& failure, const harness::RunOptions& watching,
-                          const std::string& folder) {
+std::string run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
+                          const std::string& folder,
+                          const std::function<void(const harness::RunResult&)>& on_result) {
+  if (failure.scenario.real->runs_nodes) watching.deploy = harness::deploy_own_servers;
   const harness::RealRun run = harness::run_on_real_servers(failure, watching, folder);
+  on_result(run.result);
   return reports::json_text(nlohmann::ordered_json::array(
       {harness::to_json(harness::report_of(run.result)), reports::summary_json(run.summary),
        run.written ? "" : run.written.error().detail}));
+}
+
+ExitCode serve_node(const ServeOptions& options) {
+  const auto run_on_machine = [&](const sim::Program& server) -> Result<> {
+    RealOptions machine;
+    machine.data_directory = "data/" + options.server;
+    TRY(RealWorld::open(machine))->run(server);
+    return {};
+  };
+  const Result<harness::Failure> read = read_failure({options.program, options.scenario});
+  const Result<> served =
+      read ? harness::serve_own_server(read->scenario, options.seed, options.server, run_on_machine)
+           : read.error();
+  if (!served) fmt::print(stderr, "{}\n", to_string(served.error()));
+  return served ? ExitCode::ok : ExitCode::internal;
 }
 
 RealSeed real_seed_from(const std::string& text) {

@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <string>
 
+#include "cli/testing/test_program.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/why/investigate.h"
+#include "reports/exit_code.h"
 
 namespace faultline::cli {
 
@@ -24,8 +26,19 @@ struct RealSeed {
 
 /// Runs the seed in this process, and writes its artifact unless `folder` is empty. Returns: the
 /// text for real_seed_from().
-std::string run_real_seed(const harness::Failure& failure, const harness::RunOptions& watching,
-                          const std::string& folder);
+std::string run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
+                          const std::string& folder,
+                          const std::function<void(const harness::RunResult&)>& on_result);
 RealSeed real_seed_from(const std::string& text);
+
+struct ServeOptions {
+  TestProgram program;
+  std::string scenario;
+  std::uint64_t seed = 1;
+  std::string server;
+};
+
+/// Runs one server of a user's own system in this process (harness/real/own_servers.h).
+ExitCode serve_node(const ServeOptions& options);
 
 }  // namespace faultline::cli

@@ -105,6 +105,14 @@ std::string artifact_folder(const RunOptions& options, const harness::Scenario& 
          std::to_string(seed);
 }
 
+void save_run_history(const RunOptions& options, const harness::RunResult& result) {
+  if (options.history.empty()) return;
+  const std::string text = result.history_text();
+  const Result<> saved = text.empty() ? Error(Errc::not_found, "this run has recorded none")
+                                      : harness::save_named_output(options.history, text);
+  if (!saved) fmt::print(stderr, "no history: {}\n", saved.error().detail);
+}
+
 // Runs one seed in a worker, and returns the response for its parent.
 std::string run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
   const harness::Scenario& scenario = input.failure.scenario;
@@ -112,12 +120,15 @@ std::string run_seed(const RunOptions& options, const RunInput& input, std::uint
     harness::Failure failure = input.failure;
     failure.seed = seed;
     failure.command = command_for(options, input.file, seed);
-    return run_real_seed(failure, watching(options),
-                         options.out.empty() ? "" : artifact_folder(options, scenario, seed));
+    return run_real_seed(
+        failure, watching(options),
+        options.out.empty() ? "" : artifact_folder(options, scenario, seed),
+        [&](const harness::RunResult& result) { save_run_history(options, result); });
   }
 
-  harness::SeedReport report =
-      harness::report_of(harness::run_scenario(scenario, seed, watching(options)));
+  const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
+  save_run_history(options, result);
+  harness::SeedReport report = harness::report_of(result);
   if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
   return harness::to_json(report);
 }
@@ -221,8 +232,12 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
         several_seeds ? ": one seed at a time, as in --seed 7" : ": one scenario at a time";
     if (!options.trace.empty())
       return Error(Errc::invalid_argument, "--trace " + options.trace + advice);
+    if (!options.history.empty())
+      return Error(Errc::invalid_argument, "--history " + options.history + advice);
     if (options.live) return Error(Errc::invalid_argument, "--live" + advice);
   }
+
+  if (!options.history.empty()) TRY(check_named_output("--history", options.history));
 
   std::vector<RunInput> inputs;
   std::vector<std::string> problems;
@@ -359,6 +374,9 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
   } else if (!options.out.empty()) {
     output.notes.push_back({"report", page});
     (shown != nullptr ? json["failure"] : json)["report"] = page;
+    if (!failure.rule.empty())
+      output.notes.push_back(
+          {"find a seed", shell_quote(options.program.name) + " shrink " + shell_quote(page)});
   } else if (shown != nullptr) {
     output.notes.push_back({"no report", "--out DIR keeps the report, history and logs of a run"});
   }
@@ -385,7 +403,9 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   // artifact, or for shrinking.
   const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
   if (shown == nullptr && input.seeds.size() == 1 && !options.out.empty() && !totals.interrupted)
-    output.notes.push_back({"no report", "nothing was found; `report` writes one for any run"});
+    output.notes.push_back(
+        {"no report",
+         "nothing was found; `report` writes one for any run, and --history its history"});
   if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return output;
 
   const auto began = std::chrono::steady_clock::now();

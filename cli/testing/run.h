@@ -31,6 +31,7 @@ struct RunOptions {
   bool no_shrink = false;  // Skip even the few seconds of shrinking that each failure gets.
   /// The file that receives every event of the seed. If this is empty, no trace is written.
   std::string trace;
+  std::string history;  // Likewise, the file for the history.
   bool json = false;
   CiOptions ci;
   std::vector<std::string> settings;  // KEY=VALUE

@@ -134,7 +134,7 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
     const std::filesystem::path folder =
         is_file ? std::filesystem::absolute(file, ignored).parent_path()
                 : std::filesystem::current_path(ignored);
-    (*system)->resolve_paths(read.scenario, folder.lexically_normal().string());
+    harness::resolve_paths(read.scenario, folder.lexically_normal().string());
     // Faultline itself has written the scenario of a report.
     for (const harness::Problem& note :
          is_part_of_report(file) ? std::vector<harness::Problem>() : read.notes)

@@ -16,6 +16,8 @@
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/shrink/real_failure.h"
+#include "reports/explanation_text.h"
 #include "reports/impact_json.h"
 #include "reports/json_text.h"
 
@@ -57,17 +59,47 @@ Result<> check_out(const ShrinkOptions& options, const std::string& out) {
                  out + " would be overwritten: name another file with --out");
   }
 
+  return check_named_output("--out", out);
+}
+
+// Returns a simulated failure with the finding of a real run. Errors: not_found.
+Result<harness::Failure> simulated_failure(harness::Failure real, const ShrinkOptions& options) {
+  constexpr Duration usual_budget = 45s;
+  if (!options.rule.empty()) real.real_reason = {options.rule, ""};
+  const checkers::Rule* const rule = checkers::find_rule(real.real_reason.rule);
+  if (rule == nullptr || rule->severity == checkers::Severity::vacuous ||
+      rule->severity == checkers::Severity::unknown)
+    return Error(Errc::not_found,
+                 "the real run has no such failure, so there is nothing to shrink");
+
+  const Duration budget = options.budget_ns > 0 ? Duration(options.budget_ns) : usual_budget;
+  const auto deadline = std::chrono::steady_clock::now() + budget;
+  fmt::print(stderr, "searching the simulator for the real run's {}, for up to {} s\n",
+             rule->anomaly, budget / 1s);
+  harness::RealFailureSearch search = harness::search_seed_for(
+      real, options.jobs, [&] { return std::chrono::steady_clock::now() >= deadline; });
+  if (search.found) return *std::move(search.found);
+  return Error(
+      Errc::not_found,
+      fmt::format(
+          "no seed found: none of {} simulated runs with these faults has {}.\n"
+          "That may be a gap in the simulator, or a rare timing: --budget 10m searches longer.",
+          search.runs, rule->anomaly));
+}
+
+}  // namespace
+
+Result<> check_named_output(const std::string& option, const std::string& out) {
+  std::error_code failure;
   const std::string folder = std::filesystem::path(out).parent_path().string();
   const bool exists = std::filesystem::exists(out, failure);
   const std::string parent = folder.empty() ? "." : folder + "/.";
   const std::string changed = exists ? out : parent;
   if (std::filesystem::is_directory(out, failure) || ::access(changed.c_str(), W_OK) != 0) {
-    return Error(Errc::invalid_argument, "--out " + out + ": cannot be written");
+    return Error(Errc::invalid_argument, option + " " + out + ": cannot be written");
   }
   return harness::is_stream(out) ? Result<>() : harness::check_output(out);
 }
-
-}  // namespace
 
 std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed) {
   return fmt::format("{}-seed-{}.toml", scenario.name, seed);
@@ -127,7 +159,9 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
 }
 
 ExitCode shrink(const ShrinkOptions& options) {
-  Result<harness::Failure> failure = load_failure(options.failure);
+  FailureArgument argument = options.failure;
+  argument.searches_seed = true;
+  Result<harness::Failure> failure = load_failure(argument);
   if (!failure) {
     std::fprintf(stderr, "%s\n", failure.error().detail.c_str());
     return ExitCode::usage;
@@ -142,6 +176,13 @@ ExitCode shrink(const ShrinkOptions& options) {
   if (!prepare_runs(failure->scenario)) return ExitCode::usage;
 
   failure->rule = options.rule;
+  const bool is_real = failure->as_run.has_value();
+  if (is_real) failure = simulated_failure(*failure, options);
+  if (!failure) {
+    fmt::print(stderr, "{}\n", failure.error().detail);
+    return ExitCode::failed;
+  }
+
   const auto started = std::chrono::steady_clock::now();
   const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
   const Result<harness::Failure> small = investigate_in_terminal(
@@ -163,8 +204,15 @@ ExitCode shrink(const ShrinkOptions& options) {
                                                               : ExitCode::internal;
   }
 
-  std::printf("%s", options.json ? (reports::json_text(shrunk_json(*result), 2) + "\n").c_str()
-                                 : shrunk_text(*result).c_str());
+  nlohmann::ordered_json json = shrunk_json(*result);
+  std::string text = shrunk_text(*result);
+  if (is_real) {
+    json["origin"] = failure->origin;
+    json["why"] = nlohmann::ordered_json::parse(explained_json(*small));
+    text = fmt::format("{}\nWhy {}:\n{}\n{}", failure->origin, small->rule,
+                       reports::chain_text(small->explanation), text);
+  }
+  fmt::print("{}", options.json ? reports::json_text(json, 2) + "\n" : text);
   return ExitCode::ok;
 }
 

@@ -27,6 +27,10 @@ struct ShrinkOptions {
 
 ExitCode shrink(const ShrinkOptions& options);
 
+/// Checks that the file of this option can be written, and is no file of the user.
+/// Errors: invalid_argument, already_exists.
+Result<> check_named_output(const std::string& option, const std::string& out);
+
 /// A shrunk scenario that was written to a file.
 struct ShrunkFile {
   harness::Shrunk shrunk;

@@ -47,8 +47,9 @@ class DrillRunner {
     drill_.tested =
         checkers::measure_vacuity(drill_.history, checkers::build_log_model(drill_.history));
     drill_.service = checkers::measure_service(drill_.history, drill_.load_end);
+    // A client cannot see whether the broker that gave a stale end had been deposed.
     for (const auto& answer : recording_.end_reader.add_to(drill_.history, Time{}))
-      drill_.end_reads.push_back(answer.operation);
+      drill_.history.operations[answer.operation].may_be_stale = true;
     return std::move(drill_);
   }
 

@@ -30,7 +30,6 @@ struct Drill {
   /// The settings that the user gave, and the settings that affect data loss.
   std::map<std::string, std::string> topic_settings;
   checkers::LogHistory history;
-  std::vector<std::uint32_t> end_reads;  // The operations that asked a broker for a log's end.
   // What the other clients have done and experienced.
   checkers::Vacuity tested;
   checkers::Service service;

@@ -6,9 +6,11 @@
 
 #include "base/shell_quote.h"
 #include "base/text.h"
+#include "checkers/clients/history_file.h"
 #include "cli/histories/check_html.h"
 #include "cli/histories/check_report.h"
 #include "harness/campaign/files.h"
+#include "harness/campaign/output_files.h"
 #include "harness/systems/kafka/verify/outages.h"
 #include "reports/finding.h"
 #include "reports/html/report.h"
@@ -29,7 +31,7 @@ class DrillChecker {
     TRY(check());
     outages_ = harness::verify::write_outages(history(), drill_.load_end, outage_length_min);
     report_ = report_of(options_.history_file(), outcome_, 0);
-    return DrillReport{exit_code(), text(), json(), html()};
+    return DrillReport{exit_code(), text(), json(), html(), saved_};
   }
 
  private:
@@ -69,28 +71,31 @@ class DrillChecker {
   bool tolerates_duplicates() const { return plan_.acks != checkers::Acks::all; }
 
   Result<> check() {
-    GivenPromises given;
-    for (const std::string& text : promised()) TRY(add_promise(text, given));
-    checkers::LogPromises promises = TRY(promises_for(drill_.history, given));
-    promises.dependencies = checkers::Dependencies::reads;
-    if (tolerates_duplicates()) promises.tolerated.emplace_back(checkers::anomaly::duplicate);
-    // A client cannot see whether the broker that gave a stale end had been deposed.
-    promises.real_time = {.may_be_stale = drill_.end_reads};
-    if (!std::exchange(promises.linearizable, std::nullopt))
-      promises.tolerated.emplace_back(checkers::anomaly::stale_end);
+    checkers::Guarantees guarantees{
+        .tolerated = checkers::LogPromises::idempotent().tolerated,
+        .log = checkers::LogPromises{.polls_take_turns = true,
+                                     .dependencies = checkers::Dependencies::reads,
+                                     .real_time = checkers::RealTimeRules()},
+        .incomplete = doubt()};
+    guarantees.tolerated.emplace_back(checkers::anomaly::stale_end);
+    if (tolerates_duplicates()) guarantees.tolerated.emplace_back(checkers::anomaly::duplicate);
+    const Result<> promised_all = add_guarantees(promised(), drill_.history, guarantees);
+
+    // The history is saved first, so that it survives a wrong option or a check that is killed.
+    const checkers::RunHistory whole{guarantees, drill_.history};
+    saved_ = harness::write_output(options_.history_file(), [&](std::ostream& file) {
+      write_history_file(whole, [&](std::string_view piece) { file << piece; });
+      return Result<>();
+    });
+    if (!promised_all) return promised_all.error();
 
     outcome_.format = "jsonl";
     outcome_.checker = "log";
-    outcome_.verdict = checkers::check_run_log(drill_.history, promises);
+    outcome_.verdict = TRY(check_history(whole));
     outcome_.verdict.vacuity = drill_.tested;
     outcome_.history = std::move(drill_.history);
     outcome_.details = reports::findings_text(outcome_.verdict, &history());
 
-    if (const std::string reason = doubt();
-        !reason.empty() && outcome_.verdict.outcome == Outcome::valid) {
-      outcome_.verdict.outcome = Outcome::unknown;
-      outcome_.verdict.reason = reason;
-    }
     return {};
   }
 
@@ -125,15 +130,7 @@ class DrillChecker {
   }
 
   std::string check_command() const {
-    std::string command =
-        shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
-    for (const std::string& text : promised()) command += " --guarantee " + shell_quote(text);
-    // Without this guarantee, `check` does not look at real-time order.
-    if (outcome_.verdict.count(checkers::anomaly::not_linearizable) > 0 &&
-        std::ranges::count(promised(), "linearizable") == 0)
-      command += " --guarantee linearizable";
-    if (tolerates_duplicates()) command += " --tolerate duplicate";
-    return command;
+    return shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
   }
 
   std::string headline() const {
@@ -394,6 +391,7 @@ class DrillChecker {
   const VerifyOptions& options_;
   // These members change, and exist only in memory.
   Drill drill_;
+  Result<> saved_;
   const harness::verify::Plan& plan_;
   CheckOutcome outcome_;
   FileReport report_;

@@ -17,8 +17,10 @@ struct DrillReport {
   std::string text;  // The report for a terminal.
   std::string json;  // The report as one JSON object.
   std::string html;
+  Result<> history_saved;
 };
 
+/// Saves the history with its guarantees, and checks it.
 /// Requires: the load had started. Errors: invalid_argument: a --guarantee names something that is
 /// not in the history.
 Result<DrillReport> check_drill(const VerifyOptions& options, Drill drill);

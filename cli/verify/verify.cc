@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 #include <ostream>
 
-#include "checkers/formats/history_jsonl.h"
 #include "cli/histories/promises.h"
 #include "cli/verify/drill_report.h"
 #include "harness/campaign/output_files.h"
@@ -77,13 +76,6 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options,
   return plan;
 }
 
-Result<> save_history(const std::string& path, const checkers::LogHistory& history) {
-  return harness::write_output(path, [&](std::ostream& file) {
-    formats::write_history(history, [&](std::string_view piece) { file << piece; });
-    return Result<>();
-  });
-}
-
 /// Reports the drill to CI as one test case. The first line of `text` is the verdict.
 ExitCode report_drill_to_ci(const VerifyOptions& options, ExitCode code, const std::string& text) {
   using Status = reports::TestCase::Status;
@@ -114,9 +106,9 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
     drill.history.faults.push_back({"fault_command", cluster_lane, drill.fault->begin(), end});
   }
 
-  Result<> saved = save_history(options.history_file(), drill.history);
   const Result<DrillReport> report = check_drill(options, std::move(drill));
   if (!report) return session.usage(report.error().detail);
+  Result<> saved = report->history_saved;
   if (saved) saved = harness::save_output(options.report_file(), report->html);
 
   std::fputs((options.json ? report->json : report->text).c_str(), stdout);

@@ -12,6 +12,13 @@ using namespace faultline;
 using namespace primary_backup;
 using Kind = Message::Kind;
 
+namespace primary_backup {
+// The keys that a scenario has for this system.
+static void describe(harness::Fields& fields, Settings& settings) {
+  fields.add("local_reads", settings.local_reads);
+}
+}  // namespace primary_backup
+
 namespace {
 
 class RegisterDeployment : public harness::Deployment {
@@ -22,7 +29,9 @@ class RegisterDeployment : public harness::Deployment {
       const Observer observer = [this, id](bool leads, const Message& view) {
         note_view(id, leads, view);
       };
-      run.add_node(replica_host(id), [id, observer](Env& env) { run_replica(env, id, observer); });
+      run.add_node(replica_host(id), [&run, id, observer](Env& env) {
+        run_replica(env, id, run.scenario.spec.as<Settings>(), observer);
+      });
     }
     for (const std::string& client : run.topology.clients)
       run.add_node(client, [this](Env& env) { run_client(env); });
@@ -74,6 +83,8 @@ class RegisterDeployment : public harness::Deployment {
 class RegisterSystem : public harness::System {
  public:
   RegisterSystem() : System({.bugs = {&stale_read}}) {}
+
+  harness::Spec default_spec() const override { return harness::Spec(Settings()); }
 
   harness::Topology topology(const harness::Scenario&) const override {
     return {.servers = {"replica-0", "replica-1", "arbiter"},

@@ -68,9 +68,10 @@ void serve(Env& env, const std::function<Result<Message>(const Message&)>& handl
 
 class Replica {
  public:
-  Replica(Env& env, int self, const Observer& observer, Store store)
+  Replica(Env& env, int self, const Settings& settings, const Observer& observer, Store store)
       : env_(env),
         self_(static_cast<std::uint16_t>(self)),
+        settings_(settings),
         observer_(observer),
         store_(std::move(store)) {}
 
@@ -78,6 +79,8 @@ class Replica {
     if (request.kind == Kind::ping) return Message();
     const Mutex::Guard guard = TRY(mutex_.lock());
     if (request.kind == Kind::replicate) return accept(request);
+    if (settings_.local_reads && request.kind == Kind::read)
+      return Message{.value = store_.saved.value};
     if (!leads_) return Message{.kind = Kind::refused};
     const std::int64_t value = request.kind == Kind::write ? request.value : store_.saved.value;
     if (bug(stale_read) && request.kind == Kind::read) return Message{.value = value};
@@ -150,6 +153,7 @@ class Replica {
 
   Env& env_;
   const std::uint16_t self_;
+  const Settings settings_;
   const Observer& observer_;
   Store store_;  // The stored number, with the view and sequence in which it was written.
   Mutex mutex_;
@@ -184,10 +188,10 @@ void run_arbiter(Env& env) {
   });
 }
 
-void run_replica(Env& env, int self, const Observer& observer) {
+void run_replica(Env& env, int self, const Settings& settings, const Observer& observer) {
   Result<Store> store = Store::open(env.disk);
   if (!store) return;
-  Replica replica(env, self, observer, std::move(*store));
+  Replica replica(env, self, settings, observer, std::move(*store));
   TaskGroup tasks(env.tasks);
   tasks.spawn("maintain", [&] {
     do (void)replica.maintain();

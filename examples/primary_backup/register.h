@@ -58,8 +58,13 @@ std::string replica_host(int replica);
 /// serving.
 using Observer = std::function<void(bool leads, const Message& view)>;
 
+struct Settings {
+  /// A faulty variant: each replica serves reads from its own copy, even if it has been replaced.
+  bool local_reads = false;
+};
+
 void run_arbiter(faultline::Env& env);
-void run_replica(faultline::Env& env, int self, const Observer& observer);
+void run_replica(faultline::Env& env, int self, const Settings& settings, const Observer& observer);
 
 /// Sends a request and returns the response. Errors: any connection error, after which the request
 /// may still have taken effect.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "harness/campaign/tested_rows.h"
 #include "reports/impact_json.h"
@@ -97,6 +98,19 @@ std::pair<std::string, std::string> complaint_about(const SeedReport& report,
   }
   if (!report.divergence.empty()) return {"not-deterministic", "two runs of the seed differ"};
   return {"failure", std::string(to_string(report.outcome))};
+}
+
+// Lists the broken rules that only the simulator can check, because they look into the servers.
+std::string inner_rules_text(const std::map<std::uint64_t, SeedReport>& seeds) {
+  std::set<std::string> names;
+  for (const auto& [seed, report] : seeds) {
+    for (const checkers::AnomalyCount& count : report.counts) {
+      if (count.failure && !count.is_in_history &&
+          is_about_inner_state(checkers::rule_of(count.anomaly)))
+        names.insert(count.anomaly);
+    }
+  }
+  return fmt::format("{}", fmt::join(names, ", "));
 }
 
 }  // namespace
@@ -283,9 +297,24 @@ Campaign::Verdict Campaign::verdict() const {
     for (const std::string& warning : warnings()) metrics += "; " + warning;
   }
 
-  const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
-    return std::ranges::count(entry.second.exemptions, data_and_service, &Exemption::subject) > 0;
-  });
+  const auto exempt_from = [&](std::string_view subject) {
+    return std::ranges::count_if(reports_, [&](const auto& entry) {
+      return std::ranges::count(entry.second.exemptions, subject, &Exemption::subject) > 0;
+    });
+  };
+  const auto beyond_model = exempt_from(data_and_service);
+  const auto unchecked = exempt_from(history_of_clients);
+  if (word == verdict_text("valid", impact()) &&
+      (unchecked > 0 || std::cmp_equal(beyond_model, size()))) {
+    word = "no verdict on the clients";
+    for (const auto& [seed, report] : reports_) {
+      const auto why =
+          std::ranges::find(report.exemptions, history_of_clients, &Exemption::subject);
+      if (why == report.exemptions.end()) continue;
+      metrics = fmt::format("{} of {}; {}", unchecked, seeds_text(size()), why->reason);
+      break;
+    }
+  }
   if (beyond_model > 0 && rule.empty())
     metrics +=
         fmt::format("; {} went beyond the fault model, where data may be lost and service may stop",
@@ -379,6 +408,8 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   rows.push_back({"seeds", counts_text(verdicts), verdicts.size() > 1});
   if (const std::string anomalies = anomalies_text(reports_); !anomalies.empty())
     rows.push_back({"found", anomalies, true});
+  if (const std::string inner = inner_rules_text(reports_); !inner.empty())
+    rows.push_back({"inner state", "seen inside the servers, not in the history: " + inner, true});
 
   std::ranges::move(tested_rows(reports_), std::back_inserter(rows));
   rows.push_back({"injected", counts_text(statistics_.faults), true});

@@ -48,13 +48,16 @@ void list_fields(const JsonFields& field, CodeLeads& it) {
   field("libraries", it.libraries)("opened_files", it.opened_files);
 }
 
+void list_fields(const JsonFields& field, LossStep& it) {
+  field("event", it.event)("records", it.records)("since_ns", it.since);
+}
 void list_fields(const JsonFields& field, Violation& it) {
   field("rule", it.rule)("subjects", it.subjects)("text", it.text)("from_ns", it.from)("at_ns",
                                                                                        it.at);
   field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
       "witness", it.witness)("spans", it.spans);
   field("interests", it.interests)("fix", it.fix)("history", it.history)("leads", it.leads);
-  field("sequences", it.sequences);
+  field("sequences", it.sequences)("losses", it.losses);
 }
 
 void list_fields(const JsonFields& field, RunRecord& it) {

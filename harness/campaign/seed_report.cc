@@ -162,6 +162,7 @@ ordered_json public_json(const SeedReport& report) {
     json["anomalies"].push_back({{"name", count.anomaly},
                                  {"failure", count.failure},
                                  {"count", count.count},
+                                 {"in_history", count.is_in_history},
                                  {"checker", checkers::rule_of(count.anomaly).checker}});
   }
 
@@ -197,7 +198,8 @@ SeedReport seed_report_from_json(const std::string& text) {
   json.at("seed").get_to(report.seed);
   report.outcome = static_cast<SeedReport::Outcome>(json.at("outcome").get<int>());
   for (const ordered_json& count : json.at("anomalies")) {
-    report.counts.push_back({count.at("name"), count.at("failure"), count.at("count")});
+    report.counts.push_back(
+        {count.at("name"), count.at("failure"), count.at("count"), count.at("in_history")});
   }
 
   json.at("mask").get_to(report.mask);

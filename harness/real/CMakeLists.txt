@@ -1,1 +1,1 @@
-faultline_component(real COLD DEPS harness process proxy PRIVATE_LIBS fmt::fmt)
+faultline_component(real COLD DEPS harness campaign process proxy PRIVATE_LIBS fmt::fmt)

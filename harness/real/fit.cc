@@ -73,13 +73,4 @@ Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site) {
   return scenario;
 }
 
-std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::string& unchecked) {
-  std::vector<reports::Row> rows{
-      {"real run", "real processes, sockets, files and time, so this run does not replay", true},
-      {"not checked", unchecked + " (simulator only)", true}};
-  if (!scenario.real->left_out.empty())
-    rows.push_back(reports::list_row("left out", scenario.real->left_out));
-  return rows;
-}
-
 }  // namespace faultline::harness

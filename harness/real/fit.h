@@ -7,7 +7,6 @@
 
 #include "base/result.h"
 #include "harness/scenario/scenario.h"
-#include "reports/row.h"
 
 namespace faultline::harness {
 
@@ -17,9 +16,5 @@ bool can_hit_real_servers(FaultKind kind);
 /// Returns the scenario for real servers at `site`. Its RealSite::left_out has what was removed.
 /// Errors: unsupported, with a message for the user, if it cannot run even without those parts.
 Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site);
-
-/// Returns the rows of System::conditions() for a real run. `unchecked` names the checks that need
-/// the simulator. Requires: scenario.real is set.
-std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::string& unchecked);
 
 }  // namespace faultline::harness

@@ -8,6 +8,7 @@
 #include <deque>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 
 #include "harness/real/server_process.h"
 #include "harness/run/restart_delay.h"
@@ -45,7 +46,9 @@ class RealServer {
   /// Says how the server has first failed without a fault. Empty if it has not.
   const std::string& failure() const { return failure_; }
 
-  void start(std::vector<sim::proxy::Route> routes, std::vector<std::string> arguments) {
+  void start(std::vector<sim::proxy::Route> routes, std::vector<std::string> arguments,
+             decltype(RealPlan::on_line) on_line) {
+    on_line_ = std::move(on_line);
     routes_ = std::move(routes);
     arguments_ = std::move(arguments);
     run_.world.restart(node_, Duration{});
@@ -117,8 +120,31 @@ class RealServer {
     return {};
   }
 
+  Result<> open_route(sim::proxy::ProxyNode& node, std::string_view ports) {
+    std::uint16_t usual = 0;
+    std::uint16_t back = 0;
+    if (!(std::istringstream(std::string(ports)) >> usual >> back)) return Error(Errc::malformed);
+    const Endpoint front{host_, TRY(sim::proxy::FreePorts().next())};
+    TRY(node.open({front, {"127.0.0.1", back}, usual}));
+
+    // The rename keeps a peer from reading half of the address.
+    std::ofstream(folder_ + "/route.new") << front.host << ' ' << front.port;
+    std::error_code failure;
+    std::filesystem::rename(folder_ + "/route.new", folder_ + "/" + route_file({name_, usual}),
+                            failure);
+    return failure ? Result<>(Error(Errc::io_error, failure.message())) : Result<>();
+  }
+
   Result<> read_output(sim::proxy::ProxyNode& node) {
-    const sim::process::OnLine on_line = [this](sim::process::Output, std::string_view line) {
+    const sim::process::OnLine on_line = [&](sim::process::Output, std::string_view line) {
+      // The server's own code may have left its last line unfinished.
+      if (const std::size_t at = line.find(listening_prefix); at != std::string_view::npos) {
+        if (const Result<> opened = open_route(node, line.substr(at + listening_prefix.size()));
+            !opened)
+          fail("the proxy could not open a port for it: " + to_string(opened.error()));
+        return;
+      }
+      if (on_line_ && on_line_(name_, line)) return;
       if (line.starts_with("faultline ") && line.find(" ready on ") != std::string_view::npos)
         is_ready_ = !restart_after_;
       last_line_ = line;
@@ -165,6 +191,7 @@ class RealServer {
   // These members are constant after start().
   std::vector<sim::proxy::Route> routes_;
   std::vector<std::string> arguments_;
+  decltype(RealPlan::on_line) on_line_;
 
   std::unique_ptr<ServerProcess> process_;  // The latest one, which may have ended.
   bool is_started_ = false;
@@ -240,6 +267,8 @@ class RealServers final : public ExternalServers {
     if (server != servers_.end()) server->signal(is_paused ? SIGSTOP : SIGCONT);
   }
 
+  Duration clock_lag() const override { return proxy_.lag_max(); }
+
   void check() override {
     std::uint64_t starts = 0;
     for (const RealServer& server : servers_) starts += server.starts();
@@ -279,7 +308,7 @@ class RealServers final : public ExternalServers {
     proxy_.skip_idle_time();
     run_.world.advance_wall_clocks(wall_time - run_.world.options().wall_start.time_since_epoch());
     for (RealServer& server : servers_)
-      server.start(routes.at(server.name()), plan.servers.at(server.name()));
+      server.start(routes[server.name()], plan.servers.at(server.name()), plan.on_line);
     return {};
   }
 

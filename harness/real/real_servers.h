@@ -27,7 +27,14 @@ struct RealPlan {
   std::map<std::string, std::string> files;
   std::vector<std::vector<std::string>> set_up;  // These commands run once, in order.
   std::map<std::string, std::vector<std::string>> servers;
+  /// Gets each line that a server prints. Returns: whether it was a message, and no line of a log.
+  std::function<bool(const std::string& server, std::string_view line)> on_line{};
 };
+
+/// A server whose ports are not known in advance prints this, the port by which the others know it,
+/// and its real port. The proxy then writes its own address for that port into the file below.
+inline constexpr std::string_view listening_prefix = "faultline listens: ";
+inline std::string route_file(const Endpoint& known_as) { return "route-" + to_string(known_as); }
 
 /// Adds the servers of the topology. The simulated clients reach them at their names and
 /// `usual_ports`. Requires: run.scenario.real is set.

@@ -54,7 +54,7 @@ void print_trace(std::ostream& file, const sim::RunLog& trace) {
 Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary,
                        const reports::Diagram& diagram, std::span<const RunEvent> events,
                        const std::string& timeline) {
-  keep_public(summary.scenario);
+  keep_public(summary.scenario + summary.scenario_as_run);
   const std::string head = head_text(summary);
   TRY(save_output(folder / "scenario.toml", head_text(summary, "# ") + summary.scenario));
   TRY(save_output(folder / "events.txt", head + events_text(events)));

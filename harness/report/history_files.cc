@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
-#include "checkers/formats/history_jsonl.h"
 #include "reports/spacetime.h"
 #include "reports/text.h"
 #include "reports/timeline.h"
@@ -69,8 +68,8 @@ std::string witnesses_of(const RunResult& result) {
 }  // namespace
 
 HistoryFiles history_files(const RunResult& result, std::span<const RunEvent> events) {
-  if (!result.is_log) return {"", witnesses_of(result), ""};
-  return {formats::write_history(result.history), timelines_of(result, events),
+  if (!result.is_log) return {result.history_text(), witnesses_of(result), ""};
+  return {result.history_text(), timelines_of(result, events),
           result.findings.empty() ? "" : picture_of(result, events)};
 }
 

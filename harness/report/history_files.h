@@ -9,7 +9,7 @@
 namespace faultline::harness {
 
 struct HistoryFiles {
-  std::string history;  // The history as JSON lines. It is empty unless the run has a log history.
+  std::string history;    // The history as JSON lines. It is empty if the run has none.
   std::string timelines;  // The timelines of the findings.
   std::string picture;    // The Graphviz source of the picture, which may be empty.
 };

@@ -4,6 +4,7 @@
 
 #include "harness/report/artifact.h"
 #include "harness/report/run_summary.h"
+#include "harness/shrink/real_failure.h"
 #include "harness/why/experiments.h"
 
 namespace faultline::harness {
@@ -25,6 +26,7 @@ RealRun run_on_real_servers(Failure failure, const RunOptions& watching,
   };
   RecordedRun run = record_in_this_process(failure.scenario, failure.seed, watching, keeps);
   const RunRecord record = run.record;
+  failure.as_run = scenario_as_run(run.result.sampled, record.events);
 
   failure.rule = finding_to_report(failure, run.result).anomaly;
   if (record.violation_of(failure.rule) != nullptr)

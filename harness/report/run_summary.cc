@@ -47,6 +47,7 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
                            .needs = failure.needs,
                            .command = failure.command,
                            .matrix = failure.matrix};
+  if (summary.is_real && failure.as_run) summary.scenario_as_run = write_scenario(*failure.as_run);
   for (const std::string& setting : failure.settings)
     summary.settings.push_back("--set " + setting);
   for (const std::string& name : sampled.bugs) {

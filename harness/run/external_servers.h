@@ -25,6 +25,8 @@ class ExternalServers {
   /// Adds the counters to the result, and a finding if a server could not be tested.
   virtual void check() = 0;
   virtual std::vector<reports::Row> status() const = 0;
+  /// Returns how far the run's clock may be behind that of the servers by now.
+  virtual Duration clock_lag() const { return {}; }
 };
 
 }  // namespace faultline::harness

@@ -17,7 +17,9 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/formats/write/model_syntax.h"
 #include "checkers/linearizability/models.h"
+#include "harness/run/operation_events.h"
 #include "harness/run/run.h"
 
 namespace faultline::harness {
@@ -38,7 +40,7 @@ class LinearizableHistory {
   /// in the run.
   std::size_t invoke(Input input) {
     const sim::NodeId client = run_.world.current_node();
-    const Time now = run_.since_begin(run_.world.now());
+    const Time now = workload_time();
     const auto index = static_cast<std::uint32_t>(shown_.size());
     operations_[index] = {.process = static_cast<std::int32_t>(client.value()),
                           .invoke_index = events_++,
@@ -54,7 +56,6 @@ class LinearizableHistory {
   void ok(std::size_t operation, Output output) {
     operations_[operation].outcome = linearizability::Outcome::ok;
     operations_[operation].output = std::move(output);
-    operations_[operation].completion_index = events_++;
     end(operation, checkers::Outcome::ok);
   }
 
@@ -74,14 +75,8 @@ class LinearizableHistory {
       if (operation.ok()) ++succeeded;
     }
 
-    const linearizability::Result checked = linearizability::check(model_, possible);
-    const bool is_tolerated =
-        std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
-    checkers::Verdict verdict = to_verdict(checked, is_tolerated);
-    if (const std::optional<std::string> sentence = sentence_of(checked))
-      verdict.findings.at(0).sentence = *sentence;
-    run_.report(verdict);
-
+    add_to_history();
+    if constexpr (!is_built_in) check_own_model(possible);
     run_.count(linearizable_operations, possible.size());
     if (succeeded == 0)
       run_.report({.anomaly = std::string(checkers::anomaly::vacuous),
@@ -93,19 +88,45 @@ class LinearizableHistory {
  private:
   using Operation = linearizability::Operation<Input, Output>;
 
-  // Rewords a short witness with the clients' names instead of the checker's process and event
-  // numbers. Returns nothing if the witness is unsuitable.
-  std::optional<std::string> sentence_of(const linearizability::Result& checked) const {
-    std::string stuck;
-    std::string others;
-    for (const linearizability::WitnessOperation& operation : checked.witness) {
-      const std::string text = "'" + operation.text + "' of " + shown_[operation.source].lane;
-      if (operation.stuck) stuck = text;
-      if (!operation.stuck) others += (others.empty() ? "" : ", ") + text;
+  // A history file can name a built-in model, and so the verdict on the history checks it.
+  static constexpr bool is_built_in =
+      requires(const Model& model) { formats::syntax_of(model, {}); };
+
+  void add_to_history() {
+    std::map<std::uint32_t, const Operation*> events;
+    formats::UsedKeys keys;
+    for (const auto& [index, operation] : operations_) {
+      events[operation.invoke_index] = events[operation.completion_index] = &operation;
+      if constexpr (is_built_in && requires { operation.input.key; })
+        keys.insert(operation.input.key);
+      if constexpr (is_built_in && requires { operation.input.accesses; }) {
+        for (const auto& access : operation.input.accesses) keys.insert(access.key);
+      }
     }
-    if (checked.outcome != checkers::Verdict::Outcome::invalid) return std::nullopt;
-    if (stuck.empty() || others.empty() || checked.witness.size() > 5) return std::nullopt;
-    return stuck + " is impossible in every order with " + others;
+    events.erase(linearizability::no_event);
+
+    checkers::ObjectHistory& object = run_.result.objects.emplace_back();
+    if constexpr (is_built_in) {
+      const auto [name, initial] = formats::syntax_of(model_, keys);
+      object = {name, initial};
+    }
+    for (const auto& [event, operation] : events) {
+      const bool completes = event != operation->invoke_index;
+      std::string members;
+      if constexpr (is_built_in)
+        members = formats::event_members(
+            operation->input, completes && operation->ok() ? &operation->output : nullptr);
+      add_operation_event(object, run_.result, operation->source, completes, members);
+    }
+  }
+
+  void check_own_model(const std::vector<Operation>& possible) {
+    checkers::Names names;
+    for (const Operation& operation : possible)
+      names.processes[operation.process] = shown_[operation.source].lane;
+    const bool is_tolerated =
+        std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
+    run_.report(to_verdict(linearizability::check(model_, possible), is_tolerated, names));
   }
 
   // Sums metrics with the same id, because a run may have several histories.
@@ -117,7 +138,13 @@ class LinearizableHistory {
 
   void end(std::size_t operation, checkers::Outcome outcome) {
     shown_[operation].outcome = outcome;
-    shown_[operation].end = run_.since_begin(run_.world.now());
+    shown_[operation].end = workload_time();
+    operations_[operation].completion_index = events_++;
+  }
+
+  // The workload's clock has not begun during the set-up.
+  Time workload_time() const {
+    return run_.has_begun() ? run_.since_begin(run_.world.now()) : Time{};
   }
 
   Run& run_;

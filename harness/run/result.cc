@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "checkers/clients/history_file.h"
+#include "checkers/formats/history_jsonl.h"
 #include "checkers/rules.h"
+#include "harness/run/operation_events.h"
 
 namespace faultline::harness {
 
@@ -19,6 +22,18 @@ std::vector<checkers::Finding> RunResult::tolerated_losses() const {
     if (!finding.failure && checkers::is_loss(finding.anomaly)) losses.push_back(finding);
   }
   return losses;
+}
+
+std::string RunResult::history_text() const {
+  if (has_client_history()) return checkers::history_file_text(client_history());
+  if (is_log) return formats::write_history(history);
+  if (operations.empty()) return {};
+
+  RunResult described;
+  described.operations = operations;
+  described.history.faults = fault_times;
+  add_described_operations(described);
+  return described.history_text();
 }
 
 std::uint64_t RunResult::metric(std::string_view id) const {

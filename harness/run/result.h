@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/clients/run_history.h"
 #include "checkers/examined.h"
 #include "checkers/history.h"
 #include "checkers/service.h"
@@ -44,6 +45,8 @@ struct Exemption {
 
 /// The `Exemption::subject` that marks a run as having gone beyond the fault model.
 inline constexpr std::string_view data_and_service = "data and service";
+/// The `Exemption::subject` of a run whose scenario switches off the check of its history.
+inline constexpr std::string_view history_of_clients = "the clients' history";
 
 /// The metric that counts the operations of a log that were checked for linearizability, and the
 /// beginning of the `Exemption::subject` of a partition that was not checked in full.
@@ -82,7 +85,10 @@ struct RunResult {
   /// `operations`.
   bool is_log = false;
   checkers::LogHistory history;
-  checkers::Verdict log;  // The verdict on `history`.
+  std::vector<checkers::ObjectHistory> objects;
+  std::optional<coordination::History> sessions;
+  checkers::Guarantees guarantees;
+  checkers::Verdict log;  // The verdict on client_history().
   ProgramEvidence program;
   /// The leaders of the logs as a client has observed them, if the servers cannot be looked into.
   std::vector<reports::LogTimeline> observed_logs;
@@ -93,6 +99,14 @@ struct RunResult {
   /// `operations`.
   std::optional<checkers::Service> service;
 
+  /// Returns all that the verdict on the clients depends on.
+  checkers::RunHistory client_history() const {
+    return {guarantees, history, objects, sessions ? &*sessions : nullptr};
+  }
+  /// Returns whether the harness has anything to check or to save.
+  bool has_client_history() const { return guarantees.log || !objects.empty() || sessions; }
+  /// Returns the content of history.jsonl, or an empty string if the run has no history.
+  std::string history_text() const;
   /// Returns nullptr unless `is_log` is set.
   const checkers::LogHistory* log_history() const { return is_log ? &history : nullptr; }
   /// Returns the findings that report lost records but are not failures.

@@ -4,7 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/run/operation_events.h"
 #include "harness/run/operation_service.h"
+#include "harness/run/property_commands.h"
 
 namespace faultline::harness {
 namespace {
@@ -33,6 +35,11 @@ std::vector<const Bug*> bugs_of(const Scenario& scenario) {
   for (const std::string& name : scenario.bugs)
     bugs.push_back(scenario.system->catalog().find_bug(name));
   return bugs;
+}
+
+bool is_of_command(const checkers::Finding& finding) {
+  return finding.anomaly == checkers::anomaly::property_violated ||
+         finding.anomaly == checkers::anomaly::property_not_checked;
 }
 
 // The most severe finding decides the outcome of a run.
@@ -112,6 +119,7 @@ Run::Run(sim::World& simulated, const SampledScenario& sampled, const RunOptions
 
 sim::NodeId Run::add_node(const std::string& name, sim::Program program) {
   const bool is_server = std::ranges::count(topology.servers, name) > 0;
+  if (is_server && place_server) return place_server(name, std::move(program));
   return world.add_node(name, {name}, std::move(program),
                         {.disk = world.options().disk, .clock = {}, .start = is_server});
 }
@@ -128,15 +136,14 @@ bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
 /// still count: findings that predate that moment, those of the history checker, and those of the
 /// user's own commands.
 bool Run::is_waived(const checkers::Finding& finding) const {
-  const bool is_of_command = finding.anomaly == checkers::anomaly::property_violated ||
-                             finding.anomaly == checkers::anomaly::property_not_checked;
   const bool always_holds = finding.anomaly == checkers::anomaly::erased_without_order ||
                             checkers::rule_of(finding.anomaly).checker == checkers::history_checker;
-  if (!is_beyond_fault_model() || is_of_command || always_holds) return false;
+  if (!is_beyond_fault_model() || is_of_command(finding) || always_holds) return false;
   return !finding.seen || finding.seen->at >= since_begin(beyond_since());
 }
 
 void Run::report(checkers::Finding finding) {
+  if (options_.on_finding) options_.on_finding(finding);
   if (is_waived(finding)) return;
   if (is_watched_ && !finding.seen) {
     const Time now = since_begin(world.now());
@@ -145,7 +152,8 @@ void Run::report(checkers::Finding finding) {
 
   const bool is_failure = std::ranges::count(scenario.tolerate, finding.anomaly) == 0;
   Broken& rule = broken_[checkers::rank_of(finding.anomaly)];
-  if (rule.counts.empty()) rule.counts.push_back({finding.anomaly, is_failure, 0});
+  if (rule.counts.empty())
+    rule.counts.push_back({finding.anomaly, is_failure, 0, is_of_command(finding)});
   ++rule.counts.front().count;
   if (is_failure && rule.findings.size() < findings_spelled_out)
     rule.findings.push_back(std::move(finding));
@@ -158,9 +166,94 @@ void Run::report(const checkers::Verdict& verdict) {
     if (finding.failure) broken_[checkers::rank_of(finding.anomaly)].findings.push_back(finding);
   }
   if (verdict.outcome != checkers::Verdict::Outcome::unknown) return;
-  report({.anomaly = std::string(checkers::anomaly::unexpected_error),
-          .sentence = verdict.reason,
-          .variant = "no-verdict"});
+  report({.anomaly = std::string(checkers::anomaly::not_checked), .sentence = verdict.reason});
+}
+
+void Run::check_history() {
+  if (std::exchange(has_checked_history_, true)) return;
+  checkers::Guarantees& guarantees = result.guarantees;
+  for (const std::string& anomaly : scenario.tolerate) {
+    if (std::ranges::count(guarantees.tolerated, anomaly) == 0)
+      guarantees.tolerated.push_back(anomaly);
+  }
+  for (const Property& property : scenario.properties) {
+    if (!property.command.words.empty())
+      guarantees.commands.push_back(
+          {property.name, property.command.words, property.directory, property.timeout});
+  }
+  if (is_beyond_fault_model())
+    guarantees.waived = "the faults went beyond the fault model, so clients were promised nothing";
+  if (!is_set_up_) guarantees.incomplete = "the system did not become ready";
+  result.history.faults = result.fault_times;
+
+  Result<checkers::Verdict> verdict = checkers::check_history(result.client_history());
+  if (verdict) {
+    result.log = *std::move(verdict);
+  } else {
+    result.log.outcome = checkers::Verdict::Outcome::unknown;
+    result.log.reason = "the checker refuses the " + verdict.error().detail;
+  }
+}
+
+void Run::check_property_commands() {
+  static constexpr checkers::RuleSet checked_histories{
+      "histories that a property's command has checked", {checkers::anomaly::property_violated}};
+  const std::size_t operations =
+      result.is_log ? result.history.operations.size() : result.operations.size();
+  PropertyResults ran = run_property_commands(result.client_history(), operations);
+  for (checkers::Finding& finding : ran.findings) {
+    if (finding.witness.empty()) finding.seen = checkers::Sighting{Time{}, Time(scenario.duration)};
+    report(std::move(finding));
+  }
+
+  if (ran.checks == 0) return;
+  count(checked_histories, ran.checks);
+  result.metrics.push_back({"property_checks", "checks by a command", ran.checks});
+  if (ran.with_errors > 0)
+    result.metrics.push_back(
+        {"property_checks_with_stderr", "of them wrote to stderr", ran.with_errors});
+}
+
+void Run::report_history() {
+  const auto give_no_verdict = [this](const std::string& why) {
+    report({.anomaly = std::string(checkers::anomaly::not_checked), .sentence = why});
+  };
+  // Any other deployment that records operations has checked them itself.
+  const bool needs_history = !scenario.properties.empty() || scenario.real;
+  if (needs_history && !result.has_client_history() && !result.operations.empty()) {
+    add_described_operations(result);
+    if (scenario.properties.empty() && counted_.empty())
+      result.guarantees.incomplete =
+          "no rule has counted these operations with Run::count(), and real servers cannot be "
+          "looked into";
+  }
+  if (!result.has_client_history()) {
+    if (is_set_up_ && !scenario.properties.empty())
+      give_no_verdict("this system records no history, so no [[property]] can be checked");
+    if (is_set_up_ && scenario.real)
+      give_no_verdict("this system records no history, and real servers cannot be looked into");
+    return;
+  }
+
+  check_history();
+  if (is_set_up_) check_property_commands();
+  checkers::Verdict found;
+  found.findings = result.log.findings;
+  found.counts = result.log.counts;
+  for (checkers::AnomalyCount& count : found.counts) count.is_in_history = true;
+  report(found);
+
+  // A failure, or a run that has tested too little, says already why the run is not valid.
+  const bool is_explained = std::ranges::any_of(broken_, [](const auto& rule) {
+    return !rule.second.findings.empty() ||
+           rule.first == checkers::rank_of(checkers::anomaly::vacuous);
+  });
+  const bool is_exempt =
+      !result.guarantees.waived.empty() ||
+      std::ranges::count(result.exemptions, history_of_clients, &Exemption::subject) > 0;
+  if (result.log.outcome == checkers::Verdict::Outcome::unknown && !is_explained &&
+      (!is_exempt || scenario.real))
+    give_no_verdict(result.log.reason);
 }
 
 std::uint64_t Run::faults_begun() const {
@@ -190,7 +283,8 @@ bool Run::begin(Deployment& deployment) {
   }
 
   nemesis_.emplace(world, scenario, seed, topology, nodes_, deployment, options_.on_injection);
-  if (options_.on_built) options_.on_built(world, deployment);
+  if (options_.on_built)
+    options_.on_built(world, scenario.real ? deployment.of_servers() : deployment);
   is_set_up_ = deployment.set_up();
   return is_set_up_;
 }
@@ -288,6 +382,7 @@ RunResult Run::conclude() {
   if (!is_set_up_ && deployment_ != nullptr && broken_.empty())
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "the system did not become ready"});
+  report_history();
 
   for (auto& [rank, rule] : broken_) {
     std::ranges::move(rule.counts, std::back_inserter(result.counts));

@@ -52,6 +52,11 @@ struct RunOptions {
   /// harness/campaign/branching.h forks the process at these points.
   std::vector<Branch> branch_points{};
   std::function<bool(std::size_t index)> on_branch_point{};
+
+  /// If set, this function is called in place of System::deploy().
+  std::function<std::unique_ptr<Deployment>(Run& run)> deploy{};
+  /// Receives each single finding that is passed to Run::report().
+  std::function<void(const checkers::Finding& finding)> on_finding{};
 };
 
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
@@ -94,6 +99,7 @@ class Run {
   bool traces_calls() const { return options_.traces_calls; }
   /// Returns when the workload began, or the start of the run if the workload has not begun yet.
   Time began() const { return began_; }
+  bool has_begun() const { return is_set_up_; }
   /// Converts a time on the world's clock to the time used in results.
   Time since_begin(Time at) const { return at - (began_ - Time{}); }
   /// Returns whether the workload phase has ended, in which case clients should finish.
@@ -132,6 +138,13 @@ class Run {
   /// Requires: `set` outlives the run.
   void count(const checkers::RuleSet& set, std::uint64_t things = 1);
 
+  /// Puts the verdict on `result.client_history()` into `result.log`, which conclude() reports.
+  /// A deployment calls this only if it needs the verdict. Requires: the history is complete.
+  void check_history();
+
+  /// If set, add_node() leaves each server to this function, which runs it outside the world.
+  std::function<sim::NodeId(const std::string& name, sim::Program program)> place_server;
+
   // --- the phases, for System::run() ---
 
   /// Returns whether the set-up succeeded. Requires: the world has all nodes of the topology.
@@ -159,6 +172,8 @@ class Run {
   void schedule_branches();
   void take(const Branch& branch);
   void measure_faults();
+  void report_history();
+  void check_property_commands();
 
   // These members never change.
   const RunOptions& options_;
@@ -176,6 +191,7 @@ class Run {
   bool is_watched_ = false;  // True from the start of the workload to the audit.
   bool is_set_up_ = false;
   bool is_over_ = false;
+  bool has_checked_history_ = false;
 };
 
 }  // namespace faultline::harness

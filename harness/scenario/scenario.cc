@@ -103,6 +103,7 @@ void describe(Fields& fields, Scenario& scenario) {
   fields.table("checks").add("tolerate", scenario.tolerate, rule_name);
   fields.table("liveness").add("bound", scenario.liveness_bound, at_least_one);
   scenario.spec.add_to(fields);
+  fields.add("property", scenario.properties, fixed);
 
   Fields& chaos = fields.table("chaos", fixed);
   chaos.add("from", scenario.chaos.from);

@@ -17,6 +17,7 @@
 #include "base/time.h"
 #include "harness/faults/fault_kind.h"
 #include "harness/scenario/fields.h"
+#include "harness/scenario/property.h"
 
 namespace faultline::harness {
 
@@ -173,6 +174,8 @@ struct RealSite {
   int lifeline = -1;      // The folder stays for as long as a process has this descriptor.
   int process_group = 0;  // All servers join it.
   std::vector<std::string> left_out{};  // The parts of the file that need the simulator.
+  /// Whether the servers are the functions that were given to Run::add_node() (real/own_servers.h).
+  bool runs_nodes = false;
 
   bool operator==(const RealSite&) const = default;
 };
@@ -212,6 +215,7 @@ struct Scenario {
   /// program. It is the time of the request that triggered the first fault.
   std::optional<Duration> retarget_from;
   std::vector<Branch> branches;
+  std::vector<Property> properties;
   std::vector<std::string> tolerate;  // Anomalies that are counted but are not failures.
   /// The system must catch up within this time after everything has healed.
   Duration liveness_bound = 30s;

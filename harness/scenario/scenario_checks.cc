@@ -230,6 +230,7 @@ class ScenarioChecker {
 
 void check_scenario(const Scenario& scenario, Problems& problems) {
   scenario.system->check(scenario, problems);
+  if (problems.all_was_read()) check_properties(scenario, problems);
   ScenarioChecker(scenario, problems).run();
 }
 

@@ -95,12 +95,20 @@ Scenario without_settings(Scenario scenario, const std::vector<bool>& out) {
   return smaller;
 }
 
+std::size_t count_properties(const Scenario& scenario) { return scenario.properties.size(); }
+
+Scenario without_properties(Scenario scenario, const std::vector<bool>& out) {
+  erase_marked(scenario.properties, out);
+  return scenario;
+}
+
 }  // namespace
 
 std::vector<Division> divisions_of(const System& system) {
   std::vector<Division> all{{"faults", count_faults, without_faults},
                             {"settings", count_settings, without_settings}};
   for (const Division& own : system.divisions()) all.push_back(own);
+  all.push_back({"properties", count_properties, without_properties});
   all.push_back({"branches", count_branches, without_branches});
   return all;
 }

@@ -40,6 +40,8 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect
   std::erase(rules, checkers::anomaly::vacuous);
   if (std::erase(rules, checkers::anomaly::property_not_checked) > 0 && rules.empty())
     return Error(Errc::not_found, "the command of a property has failed, so there is no verdict");
+  if (std::erase(rules, checkers::anomaly::not_checked) > 0 && rules.empty())
+    return Error(Errc::not_found, "the history could not be checked, so there is no verdict");
   if (rules.empty()) {
     return Error(Errc::not_found,
                  outcome.failed.empty()

@@ -147,7 +147,7 @@ harness::Expect expectation_of(const RunOutcome& failures, const std::string& ru
 // acknowledge no record, but it must still pass once the bug is fixed. A run of an external program
 // is also vacuous if the program cannot start, so such a scenario never tolerates that.
 void excuse_vacuity(harness::Scenario& scenario) {
-  if (!scenario.system->external_programs(scenario).empty()) return;
+  if (!external_programs_of(scenario).empty()) return;
 
   std::erase(scenario.expect.also, checkers::anomaly::vacuous);
   std::erase(scenario.tolerate, checkers::anomaly::vacuous);

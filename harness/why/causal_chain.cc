@@ -68,6 +68,7 @@ class ChainMaker {
 
     std::vector<reports::Cause> chain;
     for (const std::size_t index : chosen_) chain.push_back(cause_of(links_[index]));
+    for (const LossStep& loss : violation_.losses) add_loss(loss, chain);
     if (violation_.root) {
       const reports::Cause root = cause_of({*violation_.root});
       chain.insert(std::ranges::upper_bound(chain, root.at, {}, &reports::Cause::at), root);
@@ -266,6 +267,21 @@ class ChainMaker {
     for (const auto& [rank, position] : ranked) {
       if (chosen_.size() < up_to) chosen_.insert(position);
     }
+  }
+
+  void add_loss(const LossStep& loss, std::vector<reports::Cause>& chain) const {
+    if (loss.event.at > violation_.at) return;
+    Link link{loss.event};
+    if (!loss.event.node.empty()) link.nodes = {loss.event.node};
+    const reports::Cause cause = cause_of(link);
+    auto shown = std::ranges::find_if(chain, [&](const reports::Cause& one) {
+      return one.at == cause.at && one.id == cause.id && one.subject == cause.subject;
+    });
+    if (shown == chain.end())
+      shown =
+          chain.insert(std::ranges::upper_bound(chain, cause.at, {}, &reports::Cause::at), cause);
+    shown->records_lost += loss.records;
+    shown->lost_since = loss.since - Time{};
   }
 
   static reports::Cause cause_of(const Link& link) {

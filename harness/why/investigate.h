@@ -52,6 +52,10 @@ struct Failure {
   std::string folder{};  // The artifact's folder, or an empty string for a standalone page.
   std::string build{};
   std::string hash{};
+
+  /// Only the failure of a real run has this: its faults as they happened (shrink/real_failure.h).
+  std::optional<Scenario> as_run{};
+  Reason real_reason{};
 };
 
 struct InvestigateOptions {

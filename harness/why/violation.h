@@ -32,6 +32,13 @@ struct WitnessSpan {
 /// this subject in addition to the subjects of its content.
 inline Subject client_subject(std::string node) { return {"client", std::move(node)}; }
 
+/// An event that has lost acknowledged records.
+struct LossStep {
+  RunEvent event{};
+  std::uint64_t records = 0;
+  Time since{};  // When the first of them was sent.
+};
+
 struct Violation {
   std::string rule{};
   std::vector<Subject> subjects{};
@@ -52,6 +59,7 @@ struct Violation {
   /// If empty, the chain uses events about `subjects`, or all events if there are no subjects
   /// either.
   std::vector<Interest> interests{};
+  std::vector<LossStep> losses{};  // The chain shows all of these.
 };
 
 /// `witness_times` says when the operations of the finding's witness ended. `end` is the end of the

@@ -45,6 +45,8 @@ struct Summary {
   std::string scenario{};
   std::optional<std::uint64_t> seed{};
   bool is_real = false;  // Its servers were real processes, so it has no hash and does not replay.
+  /// For a real run, the scenario with the times and the nodes at which its faults have hit.
+  std::string scenario_as_run{};
   std::string hash{};
   std::vector<std::string> settings{};
   std::vector<std::string> mistakes{};  // The planted bugs.

@@ -25,6 +25,8 @@ void list_fields(const JsonFields& field, Facts::value_type& it) {
 void list_fields(const JsonFields& field, Cause& it) {
   field("kind", it.kind)("at_ns", it.at)("node", it.node)("subject", it.subject)("text", it.text)(
       "id", it.id)("is_damage", it.is_damage);
+  if (field.reading || it.records_lost > 0)
+    field("records_lost", it.records_lost)("lost_since_ns", it.lost_since);
 }
 void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs", it.runs); }
 void list_fields(const JsonFields& field, PartExperiment& it) {
@@ -73,6 +75,7 @@ void list_fields(const JsonFields& field, Summary& it) {
       "needs", it.needs);
   field("explanation", it.explanation)("service", it.service)("covered", it.covered);
   field("details", it.details)("scenario", it.scenario)("real", it.is_real);
+  if (it.is_real) field("scenario_as_run", it.scenario_as_run);
   if (field.reading || !it.matrix.rows.empty()) field("matrix", it.matrix);
 }
 

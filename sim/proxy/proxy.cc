@@ -39,6 +39,8 @@ Proxy::~Proxy() {
   world_.set_pace(nullptr);
 }
 
+Duration Proxy::lag_max() const { return time_lost_ + lateness_max; }
+
 Time Proxy::wait_for(Time due) {
   const Time now = real_time();
   if (now > due && now - due > lateness_max) {

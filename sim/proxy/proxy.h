@@ -49,6 +49,8 @@ class Proxy {
   void skip_idle_time() { origin_ += real_time() - world_.now(); }
   /// Returns how long the world's clock has been paused, because this process got no processor.
   Duration time_lost() const { return time_lost_; }
+  /// Returns how far the world's clock can be behind real time at most.
+  Duration lag_max() const;
   /// Describes a connection between two servers that does not pass the proxy, and that no fault
   /// would hit. Returns: an empty string if there is none. Errors: unsupported.
   Result<std::string> bypass() const;

@@ -75,8 +75,8 @@ MUST_NOT_SEE = {
         "cli",
         "tests",
     ],
-    "cli/common": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "tests"],
-    "cli/testing": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "tests"],
+    "cli/common": ["quorum", *SERVICES, "harness/systems", "tests"],
+    "cli/testing": ["quorum", *SERVICES, "harness/systems", "tests"],
 }
 
 # Functions of their arguments: they see neither the seam nor anything that is built on it.
@@ -106,6 +106,7 @@ PURE = [
     "checkers/isolation",
     "checkers/log",
     "checkers/formats",
+    "checkers/clients",
     "checkers/coordination",
     "checkers/messaging",
     "reports",

@@ -17,6 +17,9 @@ NAMES = (
     "transactions/zombie-producer",
     "zookeeper/isolated-leader",
     "zookeeper/flaky-network",
+    "zookeeper/lock-without-fencing",
+    "zookeeper/watchers",
+    "replication/retention-by-time",
 )
 
 

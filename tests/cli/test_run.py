@@ -8,7 +8,7 @@ import shlex
 import subprocess
 from xml.etree import ElementTree
 
-from support.program import FAULTLINE, InFolder
+from support.program import FAULTLINE, InFolder, faultline
 
 FAULT_FREE = (
     'duration = "1s"\ntopic = [{ name = "t" }]\nproducer = [{ name = "writer", every = "20ms" }]\n'
@@ -198,3 +198,16 @@ class Run(InFolder):
         self.assertIn(
             "scenarios/disk/power-loss.toml", self.call(2, "scenarios/power-loss.toml").stderr
         )
+
+
+def test_a_wait_for_a_connection_counts_as_an_outage(folder):
+    (folder / "s.toml").write_text(
+        'system = "zookeeper"\nduration = "4s"\nclient = [{ workload = "register", count = 2 }]\n'
+        'fault = [{ at = "1s", kind = "kill", node = "all servers", restart_after = "2s" }]'
+    )
+    service = faultline("run", "s.toml", "--json").json["seeds"][0]["service"]
+    assert min(service["write_outage_ns"], service["read_outage_ns"]) > 1.8e9
+
+
+def test_cutting_off_a_batch_with_a_flipped_epoch_is_no_erasure(folder):
+    faultline("run", "hunt/damage", "--seed", 7310015, "--no-shrink")

@@ -4,10 +4,13 @@ harness, and links no broker."""
 import json
 import subprocess
 
-from support.program import BUILD, ROOT, InFolder, build_description
+import pytest
+
+from support.program import BUILD, ROOT, InFolder, build_description, faultline
 
 PROGRAM = BUILD / "examples/primary_backup/primary_backup"
 SCENARIO = ROOT / "examples/primary_backup/faults.toml"
+CUT_OFF = SCENARIO.with_name("cut-off.toml")
 BUG = ["--bug", "stale-read"]
 
 
@@ -51,3 +54,21 @@ class PrimaryBackup(InFolder):
         self.assertEqual(
             json.loads((page.parent / "report.json").read_text())["anomaly"], "not-linearizable"
         )
+
+
+@pytest.mark.parametrize("world", [[], pytest.param(["--real"], marks=pytest.mark.ci)])
+def test_the_faulty_variant_is_found_in_both_worlds_and_in_its_history(world, folder):
+    def run(status, *words):
+        words = "run", CUT_OFF, "--history", "h.jsonl", "--no-shrink", *world, *words
+        return faultline(*words, program=[PROGRAM], status=status).stdout
+
+    (folder / "s.toml").write_text(CUT_OFF.read_text() + 'property = [{ command = "cat > seen" }]')
+    faultline("run", "s.toml", *world, program=[PROGRAM])
+    assert '"f":"write"' in (folder / "seen").read_text()
+
+    said = run(1, "--set", "local_reads=true", "--out", "out")
+    assert "not-linearizable" in said
+    assert "not-linearizable" in faultline("check", "h.jsonl", status=1).stdout
+    (report,) = folder.glob("out/*/")
+    assert "replica-1: was paused" in (report / "events.txt").read_text()
+    assert faultline("shrink", report, "--json", program=[PROGRAM]).json["faults"] == 1

@@ -74,6 +74,7 @@ Result<> Client::converse(const Endpoint& server) {
       after(env_.clock.now(), timeout_ / std::max<std::ptrdiff_t>(std::ssize(config_.servers), 2));
   const std::unique_ptr<Stream> stream = TRY(env_.network.connect(server, deadline));
   FrameReader frames(*stream, response_bytes_max);
+  config_.on_connecting();
   TRY(shake_hands(*stream, frames, deadline));
 
   restore();

@@ -32,6 +32,7 @@ struct ClientConfig {
   Duration backoff = 20ms;        // The pause between two connection attempts.
 
   // The listeners are called in the order of the messages on the wire, and must not suspend.
+  std::function<void()> on_connecting = [] {};
   std::function<void(const Endpoint& server)> on_connected = [](const Endpoint&) {};
   std::function<void(const WatchEvent& event, Zxid zxid)> on_event = [](const WatchEvent&, Zxid) {};
   /// Called for every request that was sent, including the client's own pings and setWatches.

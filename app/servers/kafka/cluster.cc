@@ -89,7 +89,7 @@ class KafkaCluster final : public SimulatedCluster {
     const bool has_other_clients = !spec.producers.empty() || !spec.consumers.empty() ||
                                    !spec.admins.empty() || !spec.groups.empty() ||
                                    !spec.pipelines.empty();
-    if (has_other_clients || !spec.properties.empty())
+    if (has_other_clients || !scenario.properties.empty())
       problems.add("program",
                    "a scenario with applications has no other clients, and no [[property]]");
   }

@@ -10,6 +10,7 @@
 #include "checkers/formats/convert/kafka_events.h"
 #include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/history_jsonl.h"
+#include "checkers/formats/write/write_value.h"
 
 namespace faultline::formats {
 
@@ -31,6 +32,11 @@ Result<> copy_initial_values(const EventReader& reader, EventWriter& writer) {
 Result<LeftOut> copy(EventReader& reader, EventWriter& writer) {
   Event event;
   for (bool first = true; TRY(reader.next(event)); first = false) {
+    if (first && (reader.header().contains("zookeeper") ||
+                  reader.header().find("objects").items().size() > 1))
+      return reader.error(
+          "a history with sessions or several objects cannot be converted; `faultline check` reads "
+          "it as it is");
     if (first) TRY(copy_initial_values(reader, writer));
     TRY(writer.add(event, reader));
   }
@@ -42,7 +48,10 @@ Result<LeftOut> convert_log(EventReader& reader, Format to, const WriteOptions& 
                             const TextSink& sink) {
   const checkers::LogHistory history = TRY(read_log(reader));
   if (to == Format::jsonl) {
-    write_history(history, sink);
+    std::string header;
+    if (const Value guarantees = reader.header().find("guarantees"); !guarantees.is_nil())
+      append_json(guarantees, header += R"(,"guarantees":)");
+    write_history(history, sink, header);
     return LeftOut();
   }
   const std::unique_ptr<EventWriter> writer = TRY(make_writer(to, options, sink));

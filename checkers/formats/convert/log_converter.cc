@@ -48,12 +48,13 @@ enum Field : std::size_t {
   decided,
   read_committed,
   found_empty,
-  acks
+  acks,
+  deposed
 };
-constexpr std::array<std::string_view, 18> field_names{
-    "index", "time",       "op",      "process",        "type",  "f",
-    "value", "error",      "final",   "rebalanced",     "end",   "polled",
-    "group", "generation", "decided", "read_committed", "empty", "acks"};
+constexpr std::array<std::string_view, 19> field_names{
+    "index",   "time",           "op",         "process", "type",   "f",     "value",
+    "error",   "final",          "rebalanced", "end",     "polled", "group", "generation",
+    "decided", "read_committed", "empty",      "acks",    "deposed"};
 
 struct Fields {
   std::bitset<field_names.size()> present;
@@ -223,7 +224,7 @@ class OwnConverter final : public LogConverter {
     TRY(builder_.pairing().open(*event_, builder_.next(), *reader_));
     const bool final_read = TRY(flag(final));
     if (final_read && kind != OperationKind::poll) return fail(final, "only a poll can be final");
-    TRY(forbid({end, rebalanced, error, polled, found_empty}, "belongs to a completion"));
+    TRY(forbid({end, rebalanced, error, polled, found_empty, deposed}, "belongs to a completion"));
     const bool records_in_completion = kind == OperationKind::poll || is_listing(kind);
     if (records_in_completion) TRY(forbid({value}, "of this operation belongs to its completion"));
     if (!records_in_completion) TRY(read_records(value, has_values(kind)));
@@ -301,7 +302,7 @@ class OwnConverter final : public LogConverter {
 
     TRY(forbid({final, read_committed, acks}, "belongs to the invocation"));
     if (kind != OperationKind::poll && kind != OperationKind::txn)
-      TRY(forbid({end, found_empty}, "belongs to a poll"));
+      TRY(forbid({end, found_empty, deposed}, "belongs to a poll"));
     if (!has_values(kind)) TRY(forbid({rebalanced}, "belongs to a send, a poll or a txn"));
     if (TRY(flag(rebalanced))) builder_.recorder().set_rebalanced(id);
     if (kind != OperationKind::txn) TRY(forbid({polled}, "belongs to a txn"));
@@ -359,6 +360,7 @@ class OwnConverter final : public LogConverter {
 
   Result<> read_poll_fields(OperationId id) {
     if (fields_.has(found_empty)) TRY(read_found_empty(id));
+    if (TRY(flag(deposed))) builder_.recorder().set_may_be_stale(id);
     if (!fields_.has(end)) return {};
     const std::span<const Value> items = fields_.values[end].items();
     const bool shaped = fields_.values[end].is_sequence() && items.size() == 2 &&

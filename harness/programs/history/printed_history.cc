@@ -6,8 +6,6 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "checkers/formats/check_text.h"
-
 namespace faultline::harness::programs {
 namespace {
 
@@ -48,7 +46,7 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
   if (type != "invoke" && type != "ok" && type != "fail" && type != "info")
     return refuse("the type must be invoke, ok, fail or info");
   if (!event["f"].is_string()) return refuse("expected the name of the operation in \"f\"");
-  if (lines_.size() > history_bytes_max) return refuse("the history is larger than 256 MiB");
+  if (history_bytes_ > history_bytes_max) return refuse("the history is larger than 256 MiB");
 
   const Process fresh{std::ssize(processes_)};
   Process& process =
@@ -63,8 +61,10 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
   const std::string function = event["f"];
   const std::string value = event["value"].is_null() ? "" : " " + shown(event["value"]);
   std::vector<reports::Operation>& operations = run_.result.operations;
+  event["op"] = process.operation.value_or(operations.size());
   if (type == "invoke") {
     process.operation = operations.size();
+    history_.operations.push_back(static_cast<std::uint32_t>(operations.size()));
     operations.push_back({.lane = node.name(),
                           .begin = now,
                           .end = now,
@@ -86,8 +86,9 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
   event["process"] = process.number;
   event["time"] = (now - Time{}).count();
   if (is_final) event["final?"] = true;
-  for (const char* own : {"index", "op"}) event.erase(own);
-  lines_ += event.dump(-1, ' ', true) + "\n";
+  for (const char* own : {"index", "object"}) event.erase(own);
+  history_.events.push_back({now, event.dump(-1, ' ', true)});
+  history_bytes_ += history_.events.back().json.size();
   return true;
 }
 
@@ -96,22 +97,19 @@ void PrintedHistory::run_checker(const std::string& checker) {
     run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = why});
   };
   if (!mistake_.empty()) return report_vacuous(mistake_);
-  if (lines_.empty()) return report_vacuous("no client has printed an operation");
+  if (history_.events.empty()) return report_vacuous("no client has printed an operation");
 
-  const Result<checkers::Verdict> verdict =
-      formats::check_text(checker, lines_, run_.scenario.tolerate);
-  if (!verdict)
-    return report_vacuous("checker = \"" + checker + "\" refuses the " + verdict.error().detail);
-
-  run_.result.log = *verdict;
+  history_.model = checker;
+  run_.result.objects.push_back(std::move(history_));
+  run_.check_history();
+  const checkers::Verdict& verdict = run_.result.log;
   run_.result.metrics.push_back({"operations", "operations", run_.result.operations.size()});
   run_.result.metrics.push_back(
-      {"acknowledged", "acknowledged writes", verdict->vacuity.acknowledged});
+      {"acknowledged", "acknowledged writes", verdict.vacuity.acknowledged});
 
-  if (verdict->outcome == checkers::Verdict::Outcome::unknown)
-    return report_vacuous(verdict->reason);
-  run_.report(*verdict);
-  if (verdict->vacuity.acknowledged == 0) report_vacuous("no write of a client has succeeded");
+  if (verdict.outcome == checkers::Verdict::Outcome::unknown) return report_vacuous(verdict.reason);
+
+  if (verdict.vacuity.acknowledged == 0) report_vacuous("no write of a client has succeeded");
 }
 
 }  // namespace faultline::harness::programs

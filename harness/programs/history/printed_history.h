@@ -39,8 +39,9 @@ class PrintedHistory {
   /// The processes, keyed by node, start number and the "process" field.
   std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;
   std::set<std::string> successful_;  // The nodes that have printed "ok".
-  std::string lines_;                 // The history in the `json` format of `faultline check`.
-  std::string mistake_;               // The first error found in the printed lines.
+  checkers::ObjectHistory history_;
+  std::size_t history_bytes_ = 0;
+  std::string mistake_;  // The first error found in the printed lines.
 };
 
 }  // namespace faultline::harness::programs

@@ -23,6 +23,10 @@ class ProgramsSystem final : public System {
   std::unique_ptr<Deployment> deploy(Run& run) const override { return deploy_programs(run); }
   bool is_forkable(const Scenario&) const override { return false; }
 
+  Result<std::vector<std::string>> fit_to_real_servers(Scenario&) const override {
+    return Error(Errc::unsupported, "programs run only in the simulator");
+  }
+
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     std::vector<ExternalProgram> programs;
     for (const Program& one : programs_spec_of(scenario).programs)

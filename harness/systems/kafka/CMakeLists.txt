@@ -1,10 +1,10 @@
 faultline_component(kafka
   SUBFOLDERS . cluster faults liveness topics spec workloads monitors explain property scripts
   COLD system.cc cluster/program_brokers.cc cluster/secure_cluster.cc monitors/file_monitor.cc
-    monitors/property_commands.cc cluster/leader_observer.cc cluster/real_brokers.cc
+    cluster/leader_observer.cc cluster/real_brokers.cc
     cluster/external_brokers.cc workloads/access_load.cc workloads/conformance*.cc explain/*.cc
     property/*.cc scripts/*.cc spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc
-    spec/keys.cc spec/property_bounds.cc spec/shrinking.cc
+    spec/keys.cc spec/shrinking.cc
   WARM deployment.cc findings.cc linearizability.cc cluster/*.cc faults/*.cc topics/*.cc
     spec/like.cc spec/topology.cc workloads/*.cc
   ALONE built_in_scenarios.cc scripts/files.cc

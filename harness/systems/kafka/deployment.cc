@@ -187,7 +187,7 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   void check() override {
-    if (is_set_up_) properties_.check(on_samples);
+    if (is_set_up_) properties_.check();
 
     std::vector<Metric>& metrics = run_.result.metrics;
     metrics.push_back({"broker_starts", "starts of servers", broker_starts()});
@@ -210,6 +210,7 @@ class ClusterDeployment final : public KafkaDeployment {
                               .core_failure = core_ ? core_->failure() : LivenessFailure(),
                               .proof = {run_.began(), std::min(proved_, world_.now())},
                               .set_up = is_set_up_});
+    if (is_set_up_) properties_.show_samples(on_samples);
   }
 
   void report_unexpected_errors() override {

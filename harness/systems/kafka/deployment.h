@@ -4,14 +4,18 @@
 #include <functional>
 #include <memory>
 
+#include "checkers/log/bounds.h"
 #include "harness/run/run.h"
-#include "harness/systems/kafka/spec/property_bounds.h"
 
 namespace faultline {
 class Broker;
 }
 
 namespace faultline::harness {
+
+/// Receives the samples of one property. Their times count from the start of the workload.
+using OnSamples =
+    std::function<void(const Property& property, std::span<const checkers::MeasureSample> samples)>;
 
 /// Returns the broker on a node. Returns nullptr if the node is a client, or if the broker has not
 /// opened its files yet.

@@ -9,10 +9,10 @@
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/linearizability.h"
-#include "harness/systems/kafka/monitors/property_commands.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
 #include "harness/systems/kafka/topics/compacted_topics.h"
+#include "harness/systems/kafka/topics/retained_topics.h"
 
 namespace faultline::harness {
 namespace {
@@ -28,6 +28,8 @@ checkers::LogPromises promises_of(RunState& state) {
   // A send may consist of several batches, and the rules treat a send with acks=0 or 1 as
   // indefinite.
   promises.indefinite_in_order = false;
+  promises.polls_take_turns = true;
+  promises.has_all_commits = state.spec.programs.empty();
 
   // A duplicate is a failure for idempotent producers, or for all producers if the scenario forbids
   // duplicates.
@@ -37,13 +39,7 @@ checkers::LogPromises promises_of(RunState& state) {
     promises.idempotent_processes = state.idempotent_processes;
   }
 
-  const auto retains_from = [&](checkers::PartitionIndex partition, std::int64_t offset) {
-    promises.retention.push_back(
-        {.partition = partition, .log_start = offset, .deleted_below = offset});
-  };
-  for (const auto& [partition, offset] : state.deleted_below)
-    retains_from(state.history_partition(partition), offset);
-  for (const auto& [partition, offset] : state.entered_at) retains_from(partition, offset);
+  promise_retention(state, promises);
   promise_compaction(state, promises);
 
   promises.produce_p99 = spec_of(scenario).checks.produce_p99;
@@ -69,6 +65,32 @@ checkers::LogPromises promises_of(RunState& state) {
       promises.member_epoch_groups.push_back(group->name);
   }
   return promises;
+}
+
+checkers::Guarantees guarantees_of(const RunState& state, const checkers::LogPromises& promises,
+                                   const Evidence& evidence) {
+  checkers::Guarantees guarantees{.tolerated = promises.tolerated, .log = promises};
+  if (!state.spec.checks.log) guarantees.waived = "the scenario has checks.log = false";
+  if (!evidence.clients.reads().done && !state.run.is_beyond_fault_model())
+    guarantees.incomplete =
+        "the final reads did not finish, so it is unknown whether records are lost";
+
+  const checkers::LogHistory& history = state.run.result.history;
+  for (const Property& property : state.scenario.properties) {
+    if (!evidence.set_up || property.measure == Measure::none ||
+        is_sampled_in_cluster(property.measure))
+      continue;
+    checkers::MeasureBound& bound =
+        guarantees.bounds.emplace_back(measure_bound_of(property, state.scenario.duration));
+    for (const auto& [index, partition] : history.topic_partitions) {
+      if (property.topics.empty() || std::ranges::count(property.topics, partition.topic) > 0)
+        bound.partitions.push_back(index);
+    }
+    for (const auto& [process, name] : history.names.processes) {
+      if (name == end_reader_name) bound.observers.push_back(process);
+    }
+  }
+  return guarantees;
 }
 
 /// Returns the progress that the healed system has failed to make. The result is empty if nothing
@@ -155,6 +177,7 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   result.history = std::move(state.recorder).take();
   checkers::count_times_from(state.run.began(), result.history);
   result.history.faults = result.fault_times;
+  add_ages_and_sizes(state, promises, result.history);
   result.is_log = true;
 
   // The end reader is none of the scenario's clients, so it has no part in their metrics.
@@ -165,19 +188,21 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   if (end_reader.read_count() > 0)
     tested = checkers::measure_vacuity(result.history, checkers::build_log_model(result.history));
   const std::vector<EndReader::Answer> answers = end_reader.add_to(result.history, run.began());
-  if (checks_linearizability(scenario))
-    promises.real_time = real_time_rules(state, result.history, answers);
+  if (checks_linearizability(scenario)) promises.real_time = real_time_rules(state, result.history);
 
-  const bool checks_log = spec_of(scenario).checks.log && !run.is_beyond_fault_model();
-  result.log = checks_log ? check_run_log(result.history, promises)
-                          : check_run_log(result.history, promises, {});
+  result.guarantees = guarantees_of(state, promises, evidence);
+  if (!result.guarantees.waived.empty()) {
+    result.exemptions.push_back({std::string(history_of_clients), result.guarantees.waived});
+  } else if (!result.guarantees.incomplete.empty() &&
+             tolerates(state.scenario, anomaly::no_progress)) {
+    result.exemptions.push_back({std::string(history_of_clients), result.guarantees.incomplete});
+  }
+  run.check_history();
   if (tested) result.log.vacuity = *std::move(tested);
   name_answering_brokers(state, answers, result.log);
   count_examined(state, promises, evidence);
   report_linearizability(state);
-  if (evidence.set_up) check_property_commands(run);
 
-  run.report(result.log);
   run.report(seen_inside(state));
   if (const LivenessFailure missing = missing_progress(scenario, state.groups, evidence);
       !missing.empty()) {

@@ -24,8 +24,8 @@ bool loses_page_cache(FaultKind kind) {
          (kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush);
 }
 
-// Returns whether the end of the topic's logs may go back without a defect. That loses committed
-// records, but perhaps none that a client knows of, so the history need not show a loss.
+}  // namespace
+
 bool may_lose_committed(const RunState& state, const std::string& topic) {
   const Scenario& scenario = state.scenario;
   if (state.allows_unclean_election(topic) || tolerates(scenario, checkers::anomaly::lost_write))
@@ -37,8 +37,6 @@ bool may_lose_committed(const RunState& state, const std::string& topic) {
            (!state.syncs(topic) && loses_page_cache(fault.kind));
   });
 }
-
-}  // namespace
 
 bool checks_linearizability(const Scenario& scenario) {
   const KafkaSpec& spec = spec_of(scenario);
@@ -73,14 +71,11 @@ EndReader::Options end_reader_options(RunState& state) {
   return options;
 }
 
-checkers::RealTimeRules real_time_rules(const RunState& state, const checkers::LogHistory& history,
-                                        std::span<const EndReader::Answer> answers) {
+checkers::RealTimeRules real_time_rules(const RunState& state,
+                                        const checkers::LogHistory& history) {
   checkers::RealTimeRules rules;
   for (const auto& [index, partition] : history.topic_partitions) {
     if (may_lose_committed(state, partition.topic)) rules.appends_only.push_back(index);
-  }
-  for (const EndReader::Answer& answer : answers) {
-    if (answer.may_be_deposed) rules.may_be_stale.push_back(answer.operation);
   }
   return rules;
 }

@@ -13,11 +13,14 @@ namespace faultline::harness {
 
 bool checks_linearizability(const Scenario& scenario);
 
+/// Returns whether the end of the topic's logs may go back without a defect. That loses committed
+/// records, but perhaps none that a client knows of, so the history need not show a loss.
+bool may_lose_committed(const RunState& state, const std::string& topic);
+
 /// Returns what the end reader of this run reads, and from whom.
 EndReader::Options end_reader_options(RunState& state);
 
-checkers::RealTimeRules real_time_rules(const RunState& state, const checkers::LogHistory& history,
-                                        std::span<const EndReader::Answer> answers);
+checkers::RealTimeRules real_time_rules(const RunState& state, const checkers::LogHistory& history);
 
 /// Adds to each finding about a stale end which broker has answered, and whether it was deposed.
 void name_answering_brokers(const RunState& state, std::span<const EndReader::Answer> answers,

@@ -69,6 +69,7 @@ void RunState::topic_goes(const std::string& topic, const std::string& node) {
   const auto of_topic = [&](const auto& entry) { return entry.first.topic == topic; };
   std::erase_if(acknowledged, of_topic);
   std::erase_if(deleted_below, of_topic);
+  std::erase_if(requested_below, of_topic);
   std::erase_if(gone_below, of_topic);
 }
 

@@ -125,6 +125,8 @@ struct RunState final : ClientHistory {
   /// Returns the id of the topic with this name, once only one incarnation can accept writes.
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
   std::function<Stability()> stability;
+  /// Returns how far the run's clock may be behind that of real servers.
+  std::function<Duration()> clock_lag = [] { return Duration{}; };
   /// This function is empty if the brokers are a program.
   std::function<std::vector<ServedLog>(const TopicPartition&)> served_logs;
 
@@ -133,8 +135,11 @@ struct RunState final : ClientHistory {
   /// The times in these findings count from the start of the run.
   checkers::FindingList seen_inside;
   std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
-  /// Deletion was requested up to this offset, so records below it are no longer expected.
+  /// Retention or a request may have deleted the records below this offset.
   std::map<TopicPartition, std::int64_t> deleted_below;
+  std::map<TopicPartition, std::int64_t> requested_below;  // As above, by a request alone.
+  /// The most that a record can take in a log, by its number (topics/retained_topics.h).
+  std::map<std::int64_t, std::int32_t> record_bytes;
   /// A response confirmed deletion up to this offset, so records below it must not be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
   /// The settings of the topics that clients have made during the run, by topic. topic_setting()

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "base/shell_quote.h"
 #include "broker/catalog/catalog.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/cluster/external_brokers.h"
@@ -18,7 +17,8 @@ Catalog KafkaSystem::kafka_catalog() {
                   .bugs = {broker_bugs().begin(), broker_bugs().end()},
                   .probes = {broker_probes().begin(), broker_probes().end()},
                   .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},
-                  .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}}};
+                  .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}},
+                  .has_measures = true};
 
   // Only ApplicationSystem can run a scenario with programs.
   std::erase_if(catalog.scenarios, [](const ScenarioFile& file) {
@@ -39,13 +39,6 @@ Result<std::vector<std::string>> KafkaSystem::fit_to_real_servers(Scenario& scen
 
 std::unique_ptr<Deployment> KafkaSystem::deploy(Run& run) const { return deploy_brokers(run); }
 
-void KafkaSystem::resolve_paths(Scenario& scenario, const std::string& folder) const {
-  for (Property& property : spec_of(scenario).properties) {
-    if (property.command.words.empty() || property.directory.starts_with('/')) continue;
-    property.directory = property.directory.empty() ? folder : folder + "/" + property.directory;
-  }
-}
-
 bool KafkaSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
   return probe.on_client || (!has_program_brokers(scenario) && !scenario.real);
 }
@@ -56,13 +49,6 @@ std::vector<ExternalProgram> KafkaSystem::external_programs(const Scenario& scen
     programs.push_back(external_program(spec_of(scenario).cluster.program));
   for (const Program& program : spec_of(scenario).programs)
     programs.push_back(external_program(program));
-  for (const Property& property : spec_of(scenario).properties) {
-    if (property.command.words.empty()) continue;
-    std::string text;
-    for (const std::string& word : property.command.words) text += shell_quote(word) + " ";
-    programs.push_back({text + "\nin " + property.directory +
-                        ", as the check of a property, with your files and your network"});
-  }
   return programs;
 }
 

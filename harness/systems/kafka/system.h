@@ -21,7 +21,7 @@ class KafkaSystem : public System {
 
   Spec default_spec() const override;
   void check(const Scenario& scenario, Problems& problems) const override;
-  void resolve_paths(Scenario& scenario, const std::string& folder) const override;
+
   void sample(SampledScenario& sampled) const override;
 
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;

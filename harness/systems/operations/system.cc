@@ -58,6 +58,10 @@ class OperationsSystem final : public System {
                    "this system takes no faults; give a [[step]] a mistake instead");
   }
 
+  Result<std::vector<std::string>> fit_to_real_servers(Scenario&) const override {
+    return Error(Errc::unsupported, "an operator's procedures run only in the simulator");
+  }
+
   std::vector<Division> divisions() const override {
     return {{"steps",
              [](const Scenario& scenario) { return operations_spec_of(scenario).steps.size(); },

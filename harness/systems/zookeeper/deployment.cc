@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "checkers/coordination/check.h"
 #include "checkers/coordination/rules.h"
 #include "harness/systems/zookeeper/liveness.h"
 #include "harness/systems/zookeeper/server_host.h"
@@ -77,7 +76,7 @@ class EnsembleDeployment final : public Deployment {
     Run& run = state_.run;
     state_.report_quorum_log();
     coordination::History& history = state_.history;
-    history.sessions.assign(state_.sessions.begin(), state_.sessions.end());
+
     history.has_true_clocks =
         std::ranges::none_of(run.scenario.faults, [&](const FaultSpec& fault) {
           return (fault.kind == FaultKind::clock_drift || fault.kind == FaultKind::clock_freeze) &&
@@ -87,13 +86,9 @@ class EnsembleDeployment final : public Deployment {
       run.result.exemptions.push_back({std::string(coordination::anomaly::session_expired_early),
                                        "a server's clock ran at a wrong rate"});
 
-    if (run.is_beyond_fault_model()) return add_metrics();
-    for (checkers::Finding& finding : coordination::check(history)) run.report(std::move(finding));
-    if (has(Workload::registers)) state_.registers.check();
-    if (has(Workload::multi)) state_.multis.check();
-
-    add_metrics();
-    run.result.examined = coordination::examined_in(history);
+    state_.report_sessions();
+    if (run.is_beyond_fault_model()) return;
+    state_.report_objects();
     std::ranges::move(votes_.examined(), std::back_inserter(run.result.examined));
   }
 
@@ -242,27 +237,6 @@ class EnsembleDeployment final : public Deployment {
   void compare_all() {
     for (const ServerHost& host : hosts_)
       replicas_.compare(host.name(), host.service()->replica.state());
-  }
-
-  void add_metrics() {
-    const coordination::History& history = state_.history;
-    std::array<std::uint64_t, 3> steps{};  // The numbers of connections, events and responses.
-    for (const coordination::SessionHistory& session : history.sessions) {
-      for (const coordination::Step& step : session.steps)
-        ++steps[std::min<std::size_t>(static_cast<std::size_t>(step.kind), 2)];
-    }
-    RunResult& result = state_.run.result;
-    const auto expiries = static_cast<std::uint64_t>(
-        std::ranges::count(history.transactions, true, &coordination::Transaction::is_expiry));
-    result.metrics.insert(result.metrics.begin(),
-                          {{"transactions", "transactions", history.transactions.size()},
-                           {"responses", "responses", steps[2]},
-                           {"watch_events", "watch events", steps[1]},
-                           {"connections", "connections", steps[0]},
-                           {"expiries", "sessions expired", expiries}});
-    if (has(Workload::lock))
-      result.metrics.push_back(
-          {"fenced_writes", "writes of former lock holders refused", state_.fenced_writes});
   }
 
   RunState state_;

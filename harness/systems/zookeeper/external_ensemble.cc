@@ -42,8 +42,13 @@ class ExternalEnsemble final : public Deployment {
     Run& run = state_.run;
     servers_->check();
     if (run.result.operations.empty()) return;
-    if (has_workload(state_.spec, Workload::registers)) state_.registers.check();
-    if (has_workload(state_.spec, Workload::multi)) state_.multis.check();
+    // Other servers than ours may send watch events without a zxid.
+    if (run.scenario.real) {
+      state_.history.has_transactions = false;
+      state_.history.clock_lag = servers_->clock_lag();
+      state_.report_sessions();
+    }
+    state_.report_objects();
     state_.report_quorum_log();
   }
 

@@ -56,16 +56,14 @@ Result<std::vector<std::string>> fit_to_real_ensemble(Scenario& scenario) {
   if (has_program_servers(scenario))
     return Error(Errc::unsupported, "[ensemble.program] works only in the simulator");
   ZooKeeperSpec& spec = scenario.spec.as<ZooKeeperSpec>();
-  if (std::ranges::none_of(spec.clients, is_checked_from_outside, &ClientSpec::workload))
-    return Error(Errc::unsupported,
-                 "only the simulator can check its workloads; add a [[client]] with workload = "
-                 "\"register\" or \"multi\"");
-
   std::vector<std::string> left_out;
   for (const Workload workload : {Workload::reconfig, Workload::script}) {
     if (std::erase_if(spec.clients, [&](const auto& one) { return one.workload == workload; }) > 0)
       left_out.push_back(fmt::format("the workload {}", name_of(workload)));
   }
+  if (spec.clients.empty())
+    return Error(Errc::unsupported, "all of its workloads need the simulator");
+
   // No key of zoo.cfg sets this.
   const Range<std::int64_t> piece_bytes = Ensemble().snapshot_piece_bytes;
   if (std::exchange(spec.ensemble.snapshot_piece_bytes, piece_bytes) != piece_bytes)

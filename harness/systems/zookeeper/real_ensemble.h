@@ -12,8 +12,7 @@
 namespace faultline::harness::zk {
 
 /// The checks that need the order of transactions, for the row "not checked".
-inline constexpr const char* checks_inside_servers =
-    "sessions, watches, recipes, replicas, final power loss";
+inline constexpr const char* checks_inside_servers = "replicas, votes, erasures, final power loss";
 
 /// Implements System::fit_to_real_servers().
 Result<std::vector<std::string>> fit_to_real_ensemble(Scenario& scenario);

@@ -63,7 +63,8 @@ Result<> Worker::use_lock() {
     }
 
     state_.highest_token = std::max(state_.highest_token, hold.token);
-    state_.history.guarded_writes.push_back({spec_.name, hold.path, hold.acquired, operation});
+    state_.history.guarded_writes.push_back(
+        {spec_.name, hold.path, hold.acquired, operation, state_.now()});
     done();
   }
 
@@ -78,8 +79,13 @@ Result<> Worker::lead() {
   const Hold hold = TRY(acquire("/election"));
   state_.elected.insert(spec_.name);
   while (state_.run.is_over() || !random_.chance({1, mean_steps_per_session})) {
-    TRY(call({.operation = {.code = OpCode::multi},
+    const Response written = TRY(
+        call({.operation = {.code = OpCode::multi},
               .multi = {{.code = OpCode::check, .path = hold.path}, next_value_for("/elected")}}));
+    if (written.first_error() == ErrorCode::ok)
+      state_.history.guarded_writes.push_back({spec_.name, hold.path, hold.acquired,
+                                               session_.last_operation(), state_.now(),
+                                               written.zxid});
     TRY(pause());
   }
   state_.elected.erase(spec_.name);

@@ -24,14 +24,42 @@ Watch watch_set_by(const zookeeper::Operation& operation, zookeeper::ErrorCode e
   return operation.code == OpCode::get_children2 ? Watch::children : Watch::data;
 }
 
-Step step_of(const zookeeper::Operation& operation, const zookeeper::Response& response) {
+void add_change(const zookeeper::Operation& operation, coordination::SessionId session,
+                Step& step) {
+  using coordination::EventType;
+  using zookeeper::OpCode;
+  const std::string data(operation.data ? as_text(*operation.data) : "");
+  if (operation.code == OpCode::remove)
+    step.changes.push_back({EventType::deleted, operation.path});
+  if (operation.code == OpCode::set_data)
+    step.changes.push_back({.type = EventType::data_changed, .path = operation.path, .data = data});
+  if (!is_create(operation.code)) return;
+  step.changes.push_back({.type = EventType::created,
+                          .path = operation.path,
+                          .owner = is_ephemeral(operation.mode) ? session : 0,
+                          .is_public = operation.acl.front().id.scheme == "world",
+                          .data = data,
+                          .is_prefix = is_sequential(operation.mode),
+                          .expires = operation.mode >= zookeeper::CreateMode::container});
+}
+
+Step answered(Step step, const zookeeper::Operation& operation,
+              const zookeeper::Response& response) {
   using zookeeper::ErrorCode;
   using zookeeper::OpCode;
-  Step step{.zxid = response.zxid,
-            .path = operation.path,
-            .watch = watch_set_by(operation, response.error)};
+  step.zxid = response.zxid;
+  step.watch = watch_set_by(operation, response.error);
+  if (response.first_error() != ErrorCode::ok) {
+    step.error = to_string(response.first_error());
+    step.changes.clear();
+  }
+
   const bool is_ok = response.error == ErrorCode::ok;
-  if (is_ok) step.mzxid = response.stat.mzxid;
+  const bool reads = operation.code == OpCode::exists || operation.code == OpCode::get_data ||
+                     operation.code == OpCode::get_children2;
+  if (is_ok && reads) step.mzxid = response.stat.mzxid;
+  if (is_ok && operation.code == OpCode::get_data)
+    step.data = response.data ? as_text(*response.data) : "";
   if (!is_ok && response.error != ErrorCode::no_node) return step;
 
   if (operation.code == OpCode::exists || operation.code == OpCode::get_data)
@@ -45,7 +73,8 @@ Step step_of(const zookeeper::Operation& operation, const zookeeper::Response& r
   }
   if (is_ok && is_sequential(operation.mode)) {
     step.kind = Step::Kind::numbered;
-    step.path = response.path;
+    step.path = step.changes.front().path = response.path;
+    step.changes.front().is_prefix = false;
   }
   return step;
 }
@@ -59,6 +88,10 @@ RecordedClient::RecordedClient(Env& env, RunState& state, const ClientSpec& spec
       history_(state.sessions.emplace_back(coordination::SessionHistory{.client = spec.name})),
       client_(env, config(), random) {}
 
+RecordedClient::~RecordedClient() {
+  if (client_.has_ended() && !has_sent_close_) history_.expired_at = state_.now();
+}
+
 zookeeper::ClientConfig RecordedClient::config() {
   zookeeper::ClientConfig config{
       .servers = {}, .session_timeout = spec_.session_timeout, .backoff = 50ms};
@@ -69,6 +102,7 @@ zookeeper::ClientConfig RecordedClient::config() {
   if (spec_.workload == Workload::reconfig)
     config.credentials = {{"digest", std::string(super_credentials)}};
 
+  config.on_connecting = [this] { connecting_since_ = state_.now(); };
   config.on_connected = [this](const Endpoint& server) { connected(server); };
   config.on_sent = [this](const zookeeper::Request& request) { sent(request); };
   config.on_response = [this](const zookeeper::Request& request,
@@ -115,37 +149,52 @@ void RecordedClient::connected(const Endpoint& server) {
   history_.steps.push_back(
       {.kind = Step::Kind::connected,
        .operation = add_operation("connect: " + what, "", checkers::Outcome::ok),
-       .sent = state_.bound_at[client_.session()],
+       .sent = std::max(connecting_since_, state_.bound_at[client_.session()]),
        .at = state_.now(),
-       .session = client_.session()});
+       .session = client_.session(),
+       .request = "connect"});
 }
 
 void RecordedClient::sent(const zookeeper::Request& request) {
-  Sent& noted = sent_.emplace_back(Sent{state_.now(), std::nullopt});
+  const std::string text = to_string(request);
+  Step& step = history_.unanswered.emplace_back(Step{.sent = state_.now(),
+                                                     .at = state_.now(),
+                                                     .path = request.operation.path,
+                                                     .request = text.substr(0, text.find(' '))});
+  add_change(request.operation, client_.session(), step);
+  for (const zookeeper::Operation& part : request.multi) add_change(part, client_.session(), step);
+  if (request.code() == zookeeper::OpCode::close) {
+    step.kind = Step::Kind::closed;
+    has_sent_close_ = true;
+  }
+
+  bool& is_listed = under_way_.emplace_back(false);
   if (request.code() == zookeeper::OpCode::ping || request.code() == zookeeper::OpCode::auth)
     return;
-  noted.is_listed = !whole_ || request.xid < 0;
-  if (!noted.is_listed) {
-    noted.operation = *whole_;
+  is_listed = !whole_ || request.xid < 0;
+  if (!is_listed) {
+    step.operation = *whole_;
     return;
   }
 
-  noted.operation =
-      add_operation(to_string(request), request.operation.path, checkers::Outcome::indefinite);
+  step.operation = add_operation(text, request.operation.path, checkers::Outcome::indefinite);
   state_.run.result.operations.back().writes = is_logged(request.code());
 }
 
 // Our servers respond in order, and a closed connection fails its pending requests in order.
 void RecordedClient::on_response(const zookeeper::Request& request,
                                  const zookeeper::Response& response) {
-  const Sent noted = sent_.front();
-  sent_.pop_front();
+  const auto step = history_.unanswered.end() - std::ssize(under_way_);
+  step->at = state_.now();
+  const bool is_listed = under_way_.front();
+  under_way_.pop_front();
   const bool is_lost = response.error == zookeeper::ErrorCode::connection_loss;
 
-  if (noted.is_listed) {
-    reports::Operation& operation = state_.run.result.operations[*noted.operation];
+  if (is_listed) {
+    reports::Operation& operation = state_.run.result.operations[*step->operation];
     operation.end = state_.now();
     operation.gist = operation.text;
+    last_operation_ = *step->operation;
     if (!is_lost) {
       operation.text += ": " + to_string(response);
       operation.outcome = checkers::Outcome::ok;
@@ -162,11 +211,10 @@ void RecordedClient::on_response(const zookeeper::Request& request,
                          spec_.name, to_string(request))});
   }
 
-  if (is_lost || request.code() == zookeeper::OpCode::auth) return;
-  Step& step = history_.steps.emplace_back(step_of(request.operation, response));
-  step.operation = noted.operation;
-  step.sent = noted.at;
-  step.at = state_.now();
+  if (is_lost) return;
+  if (request.code() != zookeeper::OpCode::auth)
+    history_.steps.push_back(answered(std::move(*step), request.operation, response));
+  history_.unanswered.erase(step);
 }
 
 }  // namespace faultline::harness::zk

@@ -15,7 +15,13 @@ class RecordedClient {
   /// `state` and `spec` must outlive the client.
   RecordedClient(Env& env, RunState& state, const ClientSpec& spec, RandomStream random);
 
+  ~RecordedClient();
+  RecordedClient(const RecordedClient&) = delete;
+  RecordedClient& operator=(const RecordedClient&) = delete;
+
   zookeeper::Client& client() { return client_; }
+  /// Returns the index of the last listed operation that has got its response.
+  std::uint32_t last_operation() const { return last_operation_; }
   /// Returns the number of events received.
   std::int64_t event_count() const { return event_count_; }
   /// Attributes the following requests to `operation` in the linearizability history, instead of
@@ -25,12 +31,6 @@ class RecordedClient {
   std::uint32_t add_operation(std::string text, const std::string& path, checkers::Outcome outcome);
 
  private:
-  struct Sent {
-    Time at;
-    std::optional<std::uint32_t> operation;
-    bool is_listed = false;  // Whether the request is listed as a separate operation.
-  };
-
   zookeeper::ClientConfig config();
   void connected(const Endpoint& server);
   void sent(const zookeeper::Request& request);
@@ -39,9 +39,14 @@ class RecordedClient {
   RunState& state_;
   const ClientSpec& spec_;
   coordination::SessionHistory& history_;
-  std::deque<Sent> sent_;
+  /// For each request under way, whether it is listed as a separate operation. These requests are
+  /// the last ones in `history_.unanswered`.
+  std::deque<bool> under_way_;
   std::optional<std::size_t> whole_;
   std::int64_t event_count_ = 0;
+  std::uint32_t last_operation_ = 0;
+  Time connecting_since_{};
+  bool has_sent_close_ = false;
   zookeeper::Client client_;  // This member is declared last, because it calls the functions above.
 };
 

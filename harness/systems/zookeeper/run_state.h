@@ -54,6 +54,8 @@ struct RunState {
   /// The time at which each client last finished a step of its workload.
   std::map<std::string, Time> step_done_at;
   std::set<std::string> lock_holders;
+  /// The periods in which a client held back its next request, because it had no connection.
+  std::vector<reports::Operation> connection_waits;
   std::set<std::string> elected;
   std::map<std::string, std::string> registered_as;
   std::map<std::string, std::vector<std::string>> discovered;
@@ -63,6 +65,15 @@ struct RunState {
 
   /// Returns the current time relative to the start of the workload.
   Time now() const { return run.since_begin(run.world.now()); }
+  /// Adds the operations on registers and accounts to the run's history.
+  void report_objects() {
+    if (has_workload(spec, Workload::registers)) registers.check();
+    if (has_workload(spec, Workload::multi)) multis.check();
+  }
+
+  /// Moves `history` into the run's result, and counts what it has.
+  void report_sessions();
+
   /// Moves `quorum_log` into the run's result.
   void report_quorum_log() {
     reports::LogTimeline& log = quorum_log.log;

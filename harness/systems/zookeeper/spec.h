@@ -68,7 +68,7 @@ std::vector<ClientSpec> single_clients(const ZooKeeperSpec& spec);
 inline bool has_workload(const ZooKeeperSpec& spec, Workload workload) {
   return std::ranges::count(spec.clients, workload, &ClientSpec::workload) > 0;
 }
-/// Returns whether the clients' history alone decides the workload's safety.
+/// Returns whether the workload can be checked without zxids, and so on any ZooKeeper server.
 inline bool is_checked_from_outside(Workload workload) {
   return workload == Workload::registers || workload == Workload::multi;
 }

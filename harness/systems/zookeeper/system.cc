@@ -7,8 +7,8 @@
 
 #include "checkers/coordination/rules.h"
 #include "harness/programs/server_programs.h"
-#include "harness/real/fit.h"
 #include "harness/scenario/sampling.h"
+#include "harness/system.h"
 #include "harness/systems/zookeeper/built_in_scenarios.h"
 #include "harness/systems/zookeeper/decoder.h"
 #include "harness/systems/zookeeper/deployment.h"

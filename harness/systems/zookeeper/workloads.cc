@@ -56,7 +56,17 @@ Result<> Worker::run() {
     TRY(pause());
     // A request that waits for a connection would stay open for a long time, and make the search
     // for a linearization hard.
-    TRY(session_.client().wait_until([this] { return session_.client().is_connected(); }));
+    const bool was_connected = session_.client().is_connected();
+    const std::size_t wait = state_.connection_waits.size();
+    if (!was_connected)
+      state_.connection_waits.push_back({.lane = spec_.name,
+                                         .begin = state_.now(),
+                                         .end = no_deadline,
+                                         .outcome = checkers::Outcome::fail});
+    const Result<> connected =
+        session_.client().wait_until([this] { return session_.client().is_connected(); });
+    if (!was_connected) state_.connection_waits[wait].end = state_.now();
+    TRY(connected);
     TRY(step());
   }
 }

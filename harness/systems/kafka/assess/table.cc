@@ -115,7 +115,7 @@ Failure failure_of(const Setup& setup, const FaultRow& row, Column column,
   };
   const auto demand = [&](Measure measure, Duration most) {
     failure.rule = anomaly::property_broken;
-    spec.properties.push_back(bound_on(measure, most));
+    failure.scenario.properties.push_back(bound_on(measure, most));
   };
 
   const Duration outage = is_outage(column)

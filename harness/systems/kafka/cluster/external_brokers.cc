@@ -17,6 +17,7 @@ class ExternalBrokers final : public KafkaDeployment {
   ExternalBrokers(Run& run, std::unique_ptr<ExternalServers> servers)
       : run_(run), state_(run), retention_(state_), servers_(std::move(servers)), clients_(state_) {
     broker_on = [](sim::NodeId) { return nullptr; };
+    state_.clock_lag = [this] { return servers_->clock_lag(); };
     observer_node_ =
         run.add_node(std::string(leader_observer_name), [this](Env& env) { observer_.run(env); });
   }
@@ -49,7 +50,7 @@ class ExternalBrokers final : public KafkaDeployment {
   void check() override {
     servers_->check();
     if (!are_ready_) return;
-    if (is_set_up_) properties_.check(on_samples);
+    if (is_set_up_) properties_.check();
     run_.result.observed_logs = observer_.timelines();
     collect_findings(state_, {.clients = clients_,
                               .retention = retention_,
@@ -57,6 +58,7 @@ class ExternalBrokers final : public KafkaDeployment {
                               .core_failure = {},
                               .proof = {run_.began(), state_.now()},
                               .set_up = is_set_up_});
+    if (is_set_up_) properties_.show_samples(on_samples);
   }
 
   void report_unexpected_errors() override { harness::report_unexpected_errors(state_); }

@@ -4,7 +4,6 @@
 
 #include "harness/programs/server_programs.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/property_bounds.h"
 
 namespace faultline::harness {
 namespace {
@@ -43,8 +42,8 @@ void check_program_brokers(const Scenario& scenario, Problems& problems) {
   refuse(!cluster.first_config.empty(), "cluster.first_config");
   refuse(spec.spare_last_copy, "disk.spare_last_copy");
   refuse(spec.liveness.core != CoreKind::all, "liveness.core");
-  for (std::size_t i = 0; i < spec.properties.size(); ++i)
-    refuse(is_sampled_in_cluster(spec.properties[i].measure), item_path("property", i));
+  for (std::size_t i = 0; i < scenario.properties.size(); ++i)
+    refuse(is_sampled_in_cluster(scenario.properties[i].measure), item_path("property", i));
   refuse(!scenario.bugs.empty(), "bugs");
   refuse(any_admin_does(scenario, AdminAction::recreate_topic) ||
              any_admin_does(scenario, AdminAction::change_voters),

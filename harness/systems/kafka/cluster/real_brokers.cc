@@ -9,7 +9,6 @@
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/property_bounds.h"
 
 namespace faultline::harness {
 namespace {
@@ -110,7 +109,7 @@ Result<std::vector<std::string>> fit_to_real_brokers(Scenario& scenario) {
   spec.liveness.min_demanded = 0;
   spec.spare_last_copy = false;
 
-  std::erase_if(spec.properties, [&](const Property& property) {
+  std::erase_if(scenario.properties, [&](const Property& property) {
     if (!is_sampled_in_cluster(property.measure)) return false;
     left_out.push_back(fmt::format("the property {}", name_of(property.measure)));
     return true;

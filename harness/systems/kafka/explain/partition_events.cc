@@ -34,9 +34,10 @@ bool PartitionEvents::Lasting::is_due(bool holds, Time now) {
 }
 
 void PartitionEvents::say(std::string kind, Weight weight, const Timeline& timeline,
-                          std::string node, std::string text, RunEvent::Role role) const {
+                          std::string node, std::string text, RunEvent::Role role,
+                          std::vector<std::int64_t> offsets) const {
   tell_({std::move(kind), std::move(node), std::move(text), about::log_of(timeline.name), weight,
-         role});
+         role, Time{}, std::move(offsets)});
 }
 
 void PartitionEvents::started(const std::string& node) {
@@ -178,7 +179,8 @@ void PartitionEvents::check_return(const Timeline& timeline, const std::string& 
     }
     say("replica.back_with_less", of_them.empty() ? notable : alarming, timeline, node,
         fmt::format("came back without {} at the end of {}{}",
-                    counted(before.end - copy.end, "record"), timeline.name, of_them));
+                    counted(before.end - copy.end, "record"), timeline.name, of_them),
+        RunEvent::Role::change, {copy.end, before.end});
   } else if (copy.aborts < before.aborts) {
     say("replica.forgot_aborts", alarming, timeline, node,
         fmt::format("came back, and had forgotten {} of {}",
@@ -214,7 +216,8 @@ void PartitionEvents::check_log(Timeline& timeline, const std::string& node, con
       fmt::format("cut {} off its log of {}, back to offset {}{}{}",
                   counted(before.end - copy.end, "record"), timeline.name, copy.end,
                   committed > 0 && copy.end == before.watermark ? " (its own high watermark)" : "",
-                  committed > 0 ? fmt::format(", {} of them committed", committed) : ""));
+                  committed > 0 ? fmt::format(", {} of them committed", committed) : ""),
+      RunEvent::Role::change, {copy.end, before.end});
 }
 
 void PartitionEvents::check_leader(Timeline& timeline, const std::string& node, const Copy& before,

@@ -74,7 +74,8 @@ class PartitionEvents {
                      std::int64_t from) const;
   void check_follower(Timeline& timeline, std::int32_t broker, const Copy& before, Time now) const;
   void say(std::string kind, Weight weight, const Timeline& timeline, std::string node,
-           std::string text, RunEvent::Role role = RunEvent::Role::change) const;
+           std::string text, RunEvent::Role role = RunEvent::Role::change,
+           std::vector<std::int64_t> offsets = {}) const;
 
   const EventListener& tell_;
   std::map<TopicIdPartition, Timeline> timelines_;

@@ -7,10 +7,10 @@
 namespace faultline::harness {
 
 reports::Plot property_plot(const harness::Property& property,
-                            std::span<const harness::MeasureSample> samples, Time zero) {
+                            std::span<const checkers::MeasureSample> samples) {
   constexpr std::int64_t steps = 300;
-  const harness::Bounds bounds(property);
-  const bool of_time = harness::measures_time(property.measure);
+  const checkers::MeasureBound bounds = measure_bound_of(property, {});
+  const bool of_time = measures_time(property.measure);
   const std::string measure(harness::name_of(property.measure));
   reports::Plot plot{"Property: " + (property.name.empty() ? measure : property.name),
                      of_time ? "ms" : "records",
@@ -19,14 +19,14 @@ reports::Plot property_plot(const harness::Property& property,
   if (property.at_least) plot.series.emplace_back("at least");
 
   Duration width = 1ms;
-  for (const harness::MeasureSample& sample : samples)
-    width = std::max(width, (sample.until - zero) / steps);
+  for (const checkers::MeasureSample& sample : samples)
+    width = std::max(width, (sample.until - Time{}) / steps);
 
   std::map<std::int64_t, std::int64_t> worst;
-  for (const harness::MeasureSample& sample : samples) {
-    if (sample.value == harness::MeasureSample::endless) continue;
+  for (const checkers::MeasureSample& sample : samples) {
+    if (sample.value == checkers::MeasureSample::endless) continue;
     std::int64_t& value =
-        worst.try_emplace((sample.until - zero) / width, sample.value).first->second;
+        worst.try_emplace((sample.until - Time{}) / width, sample.value).first->second;
     if (bounds.excess(sample.value) > bounds.excess(value)) value = sample.value;
   }
 

@@ -3,14 +3,14 @@
 
 #include <span>
 
-#include "harness/systems/kafka/spec/property_bounds.h"
+#include "checkers/log/bounds.h"
+#include "harness/scenario/property.h"
 #include "reports/html/diagram.h"
 
 namespace faultline::harness {
 
-/// Each point is the worst sample in its time interval. Failed sends get no point. `zero` is the
-/// start of the workload.
+/// Each point is the worst sample in its time interval. Failed sends get no point.
 reports::Plot property_plot(const harness::Property& property,
-                            std::span<const harness::MeasureSample> samples, Time zero);
+                            std::span<const checkers::MeasureSample> samples);
 
 }  // namespace faultline::harness

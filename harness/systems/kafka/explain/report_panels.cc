@@ -92,9 +92,9 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
   const auto observer =
       std::make_shared<ClusterObserver>(record, log_to_follow(scenario, record, explanation));
   const auto plots = std::make_shared<std::vector<reports::Plot>>();
-  const OnSamples plot = [plots, zero = Time(record.set_up_time)](
-                             const Property& property, std::span<const MeasureSample> samples) {
-    plots->push_back(property_plot(property, samples, zero));
+  const OnSamples plot = [plots](const Property& property,
+                                 std::span<const checkers::MeasureSample> samples) {
+    plots->push_back(property_plot(property, samples));
   };
 
   options.on_built = [observer, plot, earlier = options.on_built](sim::World& world,

@@ -10,6 +10,7 @@
 #include "harness/faults/words.h"
 #include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/explainer.h"
+#include "harness/systems/kafka/explain/loss_steps.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
 #include "reports/finding.h"
 #include "reports/scene.h"
@@ -161,6 +162,11 @@ bool is_about_removal(std::string_view rule) {
              rule) > 0;
 }
 
+bool is_plain_loss(std::string_view rule) {
+  using namespace checkers::anomaly;
+  return rule == lost_write || rule == lost_acks_1 || rule == lost_acks_0;
+}
+
 }  // namespace
 
 Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
@@ -182,9 +188,8 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
         finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
 
   // The other loss rules keep their own sentences, which explain why the record had to be retained.
-  const bool plain_loss = finding.anomaly == lost_write || finding.anomaly == lost_acks_1 ||
-                          finding.anomaly == lost_acks_0;
-  if (plain_loss && result.log.impact.any()) violation.text = impact_text(result.log.impact);
+  if (is_plain_loss(finding.anomaly) && result.log.impact.any())
+    violation.text = impact_text(result.log.impact);
   if (const std::int64_t offset = reports::record_of(finding, result.history);
       offset != checkers::no_offset)
     violation.offset = offset;
@@ -195,6 +200,20 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
 void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& finding,
                                  const RunResult& result, std::span<const RunEvent> events) const {
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
+  if (is_plain_loss(finding.anomaly) || finding.anomaly == checkers::anomaly::unseen)
+    violation.losses = loss_steps(result, events);
+  // The chain of a plain loss ends in the total, so it follows the partition that has lost most.
+  if (is_plain_loss(finding.anomaly) && !violation.losses.empty()) {
+    const LossStep& largest = violation.losses.front();
+    if (!largest.event.is_about(finding.subject)) {
+      violation.subjects = largest.event.subjects;
+      violation.from = largest.since;
+      violation.offset.reset();
+      violation.root.reset();
+    }
+    violation.at = std::max(violation.at, largest.event.at);
+  }
+
   const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
   const std::optional<Subject> group = first_like(finding.also_about, about::group());
   const auto in_transaction = [&](const RunEvent& event) {

@@ -22,7 +22,7 @@ std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition,
   if (record == nullptr) return std::nullopt;
 
   std::optional<std::int64_t> leader_end;
-  std::int64_t least_end = MeasureSample::endless;
+  std::int64_t least_end = checkers::MeasureSample::endless;
   for (const RunningServer& server : servers) {
     if (std::ranges::count(record->replicas, server.broker->node_id()) == 0) continue;
     const auto replica = server.broker->replicas().partition(topic->id, partition.partition);
@@ -37,24 +37,19 @@ std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition,
 }  // namespace
 
 void PropertyMonitor::start() {
-  const Duration duration = state_.scenario.duration;
-  const Time began = state_.run.began();
-  for (const Property& property : state_.spec.properties) {
-    if (property.measure == Measure::none) continue;
-    const Duration until = std::min(property.until.value_or(duration), duration);
-    watches_.push_back(
-        {&property, {began + property.from, began + until, began + duration, property.topics}});
+  for (const Property& property : state_.scenario.properties) {
+    if (is_sampled_in_cluster(property.measure))
+      watches_.push_back({&property, measure_bound_of(property, state_.scenario.duration)});
   }
-  for (Watch& watch : watches_) {
-    if (is_sampled_in_cluster(watch.property->measure))
-      state_.world.schedule(watch.span.from, [this, &watch] { sample(watch); });
-  }
+  for (Watch& watch : watches_)
+    state_.world.schedule(state_.run.began() + watch.property->from,
+                          [this, &watch] { sample(watch); });
 }
 
 void PropertyMonitor::sample(Watch& watch) {
-  const Time now = state_.now();
+  const Time now = state_.run.since_begin(state_.now());
   const std::vector<RunningServer> servers = running_servers(hosts_);
-  for (const TopicPartition& partition : state_.partitions_of(watch.span.topics)) {
+  for (const TopicPartition& partition : state_.partitions_of(watch.property->topics)) {
     const std::optional<std::int64_t> lag = lag_behind_leader(partition, servers);
     Time& led_at = watch.led_at.try_emplace(partition, now).first->second;
     if (lag) led_at = now;
@@ -64,21 +59,31 @@ void PropertyMonitor::sample(Watch& watch) {
       watch.samples.push_back({now, now, *lag, partition});
     }
   }
-  if (now + sample_interval <= watch.span.until)
-    state_.world.schedule(now + sample_interval, [this, &watch] { sample(watch); });
+  if (now + sample_interval <= watch.bound.until)
+    state_.world.schedule(state_.now() + sample_interval, [this, &watch] { sample(watch); });
 }
 
-void PropertyMonitor::check(const OnSamples& on_samples) {
-  for (Watch& watch : watches_) {
-    const Measure measure = watch.property->measure;
-    if (!is_sampled_in_cluster(measure))
-      watch.samples = client_samples(measure, state_.recorder.history(), watch.span);
-    if (on_samples) on_samples(*watch.property, watch.samples);
+void PropertyMonitor::check() {
+  const Duration set_up_time = state_.run.began() - Time{};
+  for (const Watch& watch : watches_) {
     state_.run.count(rule_sets::properties, watch.samples.size());
-    std::optional<checkers::Finding> finding = check_samples(*watch.property, watch.samples);
+    std::optional<checkers::Finding> finding = check_samples(watch.bound, watch.samples);
     if (!finding) continue;
-    if (watch.samples.empty()) finding->seen = {watch.span.from, watch.span.until};
+    finding->seen = {finding->seen->from + set_up_time, finding->seen->at + set_up_time};
     state_.seen_inside.add({*std::move(finding)});
+  }
+}
+
+void PropertyMonitor::show_samples(const OnSamples& on_samples) const {
+  const RunResult& result = state_.run.result;
+  auto watch = watches_.begin();
+  auto bound = result.guarantees.bounds.begin();
+  for (const Property& property : state_.scenario.properties) {
+    if (property.measure == Measure::none) continue;
+    const bool is_watched = is_sampled_in_cluster(property.measure);
+    const auto samples = is_watched ? (watch++)->samples : client_samples(*bound++, result.history);
+    if (!is_watched) state_.run.count(rule_sets::properties, samples.size());
+    if (on_samples) on_samples(property, samples);
   }
 }
 

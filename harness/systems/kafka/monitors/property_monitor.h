@@ -1,14 +1,15 @@
 // Checks a run against the [[property]] tables of its scenario. The monitor samples leaders and
 // replica lag, which are visible only inside the cluster. The other measures come from the history
-// (client_measures.h).
+// (checkers/log/bounds.h).
 #pragma once
 
 #include <cstddef>
 #include <map>
 #include <vector>
 
+#include "checkers/log/bounds.h"
+#include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/liveness/majority_proof.h"
-#include "harness/systems/kafka/monitors/client_measures.h"
 #include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {
@@ -19,14 +20,16 @@ class PropertyMonitor {
 
   /// Call this when the workload begins.
   void start();
-  /// Adds the findings to the RunState. Requires: start().
-  void check(const OnSamples& on_samples);
+  /// Adds the findings about the cluster to the RunState. Requires: start().
+  void check();
+  /// Passes on the samples of all measures. Requires: the run's history has been checked.
+  void show_samples(const OnSamples& on_samples) const;
 
  private:
   struct Watch {
     const Property* property;
-    MeasuredSpan span;
-    std::vector<MeasureSample> samples{};
+    checkers::MeasureBound bound;
+    std::vector<checkers::MeasureSample> samples{};
     std::map<TopicPartition, Time> led_at{};  // The last time at which each partition had a leader.
   };
 

@@ -5,6 +5,7 @@
 
 #include "checkers/invariants/retention_invariants.h"
 #include "harness/systems/kafka/explain/server_log.h"
+#include "harness/systems/kafka/topics/retained_topics.h"
 #include "reserve/disk_reserve.h"
 
 namespace faultline::harness {
@@ -47,12 +48,10 @@ void RetentionMonitor::check(const LogName& log, Broker* broker, const Retention
   step.retention_bytes = std::stoll(std::string(
       state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
 
-  // The monitor does not know the ages of records, so it skips the size check if the topic has
-  // retention by time. The other rules still apply.
+  // The history has no records of the topics that tests make, so their ages are unknown.
   const auto made = state_.made_topics.find(name.topic);
-  if (made != state_.made_topics.end() && made->second.contains("retention.ms"))
-    step.retention_bytes = 0;
-
+  step.has_expired = (made != state_.made_topics.end() && made->second.contains("retention.ms")) ||
+                     has_expired_below(state_, name, step.log_start);
   announced_[log] = step.log_start;
   std::vector<checkers::Finding> found = checkers::check_retention(step);
   const bool allowed = found.empty();

@@ -9,7 +9,6 @@
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/spec/group_checks.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/property_bounds.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/system.h"
@@ -52,8 +51,8 @@ class SpecChecker {
     check_security();
     check_conformance_tests();
     check_compaction();
-    check_clients("property", spec_.properties);
-    if (problems_.all_was_read()) check_properties(scenario_, problems_);
+    check_clients("property", scenario_.properties);
+
     if (problems_.count() == 0) note_lack_of_writes();
   }
 

@@ -41,7 +41,7 @@ std::string same_role_in(const Scenario& scenario, const std::string& node) {
 bool KafkaSystem::promises_timing(const Scenario& scenario) const {
   const KafkaSpec& spec = spec_of(scenario);
   return spec.liveness.write_stall || spec.checks.produce_p99 ||
-         std::ranges::any_of(spec.properties, is_bound);
+         std::ranges::any_of(scenario.properties, is_bound);
 }
 
 // Events cost ten times as much in two cases. In a secure cluster, handshakes and logins take 90%
@@ -69,7 +69,7 @@ void KafkaSystem::add_usual_faults(Scenario& scenario) const {
   KafkaSpec& spec = spec_of(scenario);
   spec.liveness.write_stall.reset();
   spec.checks.produce_p99.reset();
-  std::erase_if(spec.properties, is_bound);
+  std::erase_if(scenario.properties, is_bound);
 }
 
 }  // namespace faultline::harness

@@ -102,18 +102,6 @@ EnumNames<CoreKind> names_of(CoreKind) {
   return names;
 }
 
-EnumNames<Measure> names_of(Measure) {
-  using enum Measure;
-  static constexpr auto names = std::to_array<std::pair<Measure, std::string_view>>(
-      {{produce_latency, "produce_latency"},
-       {end_to_end_latency, "end_to_end_latency"},
-       {throughput, "throughput"},
-       {consumer_lag, "consumer_lag"},
-       {replica_lag, "replica_lag"},
-       {time_without_leader, "time_without_leader"}});
-  return names;
-}
-
 static void read_value(const Source& source, Knob& knob) {
   if (source.node.kind == Node::Kind::array) {
     read_value({source.problems, source.node, source.path, any_sign}, knob.range);
@@ -239,33 +227,6 @@ static void describe(Fields& fields, Pipeline& pipeline) {
   fields.add("delivery_timeout", pipeline.delivery_timeout, at_least_one);
 }
 
-static void read_value(const Source& source, CommandWords& command) {
-  if (source.node.kind == Node::Kind::text) {
-    if (source.node.text.find_first_not_of(" \t\n") != std::string::npos)
-      command.words = {"sh", "-c", source.node.text};
-  } else {
-    read_value(source, command.words);
-  }
-  if (source.problems.was_read(source.path) && command.words.empty())
-    source.complain("expected a program to run");
-}
-
-static Node node_of(const CommandWords& command) { return node_of(command.words); }
-
-static void describe(Fields& fields, Property& property) {
-  fields.add("name", property.name);
-  fields.add("measure", property.measure);
-  fields.add("at_most", property.at_most);
-  fields.add("at_least", property.at_least);
-  fields.add("share", property.share);
-  fields.add("topics", property.topics);
-  fields.add("from", property.from);
-  fields.add("until", property.until);
-  fields.add("command", property.command);
-  fields.add("directory", property.directory);
-  fields.add("timeout", property.timeout, at_least_one);
-}
-
 static void describe_requirements(Fields& fields, checkers::Requirements& require) {
   fields.add("min_acknowledged", require.min_acknowledged);
   fields.add("min_records_read", require.min_records_read);
@@ -315,7 +276,7 @@ void describe(Fields& fields, KafkaSpec& spec) {
   fields.add("pipeline", spec.pipelines);
   fields.add("program", spec.programs);
   fields.add("checks", spec.checks);
-  fields.add("property", spec.properties, fixed);
+
   fields.add("liveness", spec.liveness);
 }
 

@@ -7,7 +7,7 @@
 #include <array>
 
 #include "harness/programs/server_programs.h"
-#include "harness/real/fit.h"
+#include "harness/system.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/real_brokers.h"

@@ -160,15 +160,6 @@ bool is_endangered(const Scenario& scenario, const Topic& topic) {
   });
 }
 
-std::size_t count_properties(const Scenario& scenario) {
-  return spec_of(scenario).properties.size();
-}
-
-Scenario without_properties(Scenario scenario, const std::vector<bool>& out) {
-  erase_marked(spec_of(scenario).properties, out);
-  return scenario;
-}
-
 template <class Client>
 void add_clients(std::vector<std::string>& needs, std::string_view kind,
                  const std::vector<Client>& clients) {
@@ -184,8 +175,7 @@ void add_clients(std::vector<std::string>& needs, std::string_view kind,
 std::vector<Division> KafkaSystem::divisions() const {
   return {{"clients", count_clients, without_clients},
           {"partitions", count_partitions, without_partitions},
-          {"servers", count_servers, without_servers},
-          {"properties", count_properties, without_properties}};
+          {"servers", count_servers, without_servers}};
 }
 
 bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenario,

@@ -170,41 +170,6 @@ struct Checks {
   bool operator==(const Checks&) const = default;
 };
 
-enum class Measure : std::uint8_t {
-  none,                // The property has a command instead.
-  produce_latency,     // The time from a send to its acknowledgement.
-  end_to_end_latency,  // The time from a send to the first poll that returns its record.
-  throughput,          // The number of acknowledged records in each second.
-  consumer_lag,  // The number of a partition's acknowledged records that no consumer has read yet.
-  replica_lag,   // The number of records by which a running replica is behind its leader.
-  time_without_leader,  // The continuous time for which a partition has no leader.
-};
-
-/// A program with its arguments. In a file it may also be a text, which the shell runs.
-struct CommandWords {
-  std::vector<std::string> words;
-
-  bool operator==(const CommandWords&) const = default;
-};
-
-/// What the scenario's author demands of a run: a bound on a measure, or a command that finds no
-/// violation in the history.
-struct Property {
-  std::string name;  // If this is empty, the measure's name or the command is used.
-  Measure measure = Measure::none;
-  std::optional<ConfigText> at_most;  // A duration or a number, depending on the measure.
-  std::optional<ConfigText> at_least;
-  Ratio share{1, 1};                // The share of samples that must be within the bounds.
-  std::vector<std::string> topics;  // An empty list means all topics.
-  Duration from{};
-  std::optional<Duration> until;  // The default is the end of the workload.
-  CommandWords command{};
-  std::string directory{};  // Where the command runs. Default: the folder of the scenario's file.
-  Duration timeout = 1min;  // In real time, for each run of the command.
-
-  bool operator==(const Property&) const = default;
-};
-
 /// Selects the servers that must make progress after the faults.
 enum class CoreKind : std::uint8_t {
   all,  // All servers are healthy again.
@@ -241,14 +206,14 @@ struct KafkaSpec {
   std::vector<Program> programs;
   Named<Knob> knobs;
   Checks checks;
-  std::vector<Property> properties;
+
   Liveness liveness;
 };
 
 void describe(Fields& fields, KafkaSpec& spec);
 EnumNames<Like> names_of(Like);
 EnumNames<Codec> names_of(Codec);
-EnumNames<Measure> names_of(Measure);
+
 EnumNames<CoreKind> names_of(CoreKind);
 
 /// Requires: the scenario's system is Kafka.

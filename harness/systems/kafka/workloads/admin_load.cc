@@ -143,8 +143,9 @@ class AdminLoad {
 
     const std::int64_t offset =
         *start + static_cast<std::int64_t>(sample % static_cast<std::uint64_t>(*end - *start + 1));
-    std::int64_t& deleted_below = state_.deleted_below[partition];
-    deleted_below = std::max(deleted_below, offset);
+    for (std::int64_t* below :
+         {&state_.deleted_below[partition], &state_.requested_below[partition]})
+      *below = std::max(*below, offset);
     const client::ClientResult<std::int64_t> low =
         admin_.delete_records(partition, offset, deadline());
     if (!low) return told(low);

@@ -210,6 +210,7 @@ std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, 
         knows_epochs_ ? read.newest_epoch : last_epochs.at(read.record.partition);
     answers.push_back({static_cast<std::uint32_t>(poll - history.operations.begin()), read.broker,
                        read.leader_epoch, read.leader_epoch < newest});
+    poll->may_be_stale = answers.back().may_be_deposed;
   }
   std::ranges::sort(answers, {}, &Answer::operation);
   return answers;

@@ -8,6 +8,7 @@
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "runtime/sync.h"
@@ -94,6 +95,7 @@ class ProducerLoad {
     config.idempotence = is_idempotent(spec_);
     // Both enums use the numbers of the wire protocol.
     config.compression = static_cast<protocol::Codec>(codec);
+    compresses_ = compresses_ || codec != Codec::none;
     config.delivery_timeout = std::max(times.delivery, times.request + times.linger);
     config.block_max = times.delivery;
     config.linger = times.linger;
@@ -193,6 +195,7 @@ class ProducerLoad {
           .timestamp_ms = {}};
       label(labelled, env_.clock.wall_now());
       if (key && attributes[deliveries.size()].tombstone) make_tombstone(labelled, record.value);
+      if (notes_sizes_) note_size(state_, record.value, labelled, compresses_);
       deliveries.push_back(producer.send(std::move(labelled)));
     }
 
@@ -251,6 +254,12 @@ class ProducerLoad {
   RandomStream targets_;
   RandomStream sizes_;
   RandomStream codecs_;
+  // Without idempotence, a retry may leave copies in a log that no client ever sees.
+  const bool notes_sizes_ = (is_idempotent(spec_) || state_.scenario.faults.empty()) &&
+                            std::ranges::any_of(state_.spec.topics, [this](const Topic& topic) {
+                              return retention_limits(state_, topic.name).bytes.has_value();
+                            });
+  bool compresses_ = false;
   std::vector<std::unique_ptr<client::Producer>> producers_;  // There is one producer per codec.
   Semaphore slots_;
   TaskGroup sends_;

@@ -12,6 +12,7 @@
 #include "harness/run/run.h"
 #include "harness/systems/kafka/monitors/served_log.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/final_checks.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
@@ -115,6 +116,7 @@ class FinalReader {
                                   .timestamp_ms = {}};
     if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
     label(record, env_.clock.wall_now());
+    note_size(state_, value, record, /*is_compressed=*/false);
 
     const client::ClientResult<client::Acknowledgement> sent =
         producer_.send_and_wait(std::move(record));
@@ -159,18 +161,20 @@ class FinalReader {
     return state_.served_logs(partition);
   }
 
-  // RetentionMonitor hears each deletion of a simulated broker, and checks it. Of other brokers
-  // only the result is known.
-  void accept_retention(const TopicPartition& partition, std::int64_t first_offset) {
-    const std::string_view limit =
-        state_.topic_setting(partition.topic, "retention.bytes", "log.retention.bytes", "-1");
-    if (state_.served_logs || limit.starts_with('-')) return;
+  // RetentionMonitor hears each deletion of a simulated broker. Other brokers are asked for their
+  // log start, and the history has to justify it.
+  client::ClientResult<> note_log_start(const TopicPartition& partition) {
+    if (state_.served_logs) return {};
+    const RetentionLimits limits = retention_limits(state_, partition.topic);
+    if (!limits.age && !limits.bytes) return {};
+
+    const auto starts = TRY(admin_.offsets({{partition, client::earliest_offset}},
+                                           after(env_.clock.now(), attempt_timeout)));
+    const client::ClientResult<client::FoundOffset>& start = starts.at(partition);
+    if (!start) return start.error();
     std::int64_t& deleted_below = state_.deleted_below[partition];
-    if (first_offset <= deleted_below) return;
-    deleted_below = first_offset;
-    state_.run.result.exemptions.push_back(
-        {to_string(partition) + " below offset " + std::to_string(first_offset),
-         "retention.bytes deletes records, and only the simulator sees whether it was right to"});
+    deleted_below = std::max(deleted_below, start->offset);
+    return {};
   }
 
   // Reads the whole partition as a single poll in the history. The end offset is determined during
@@ -228,8 +232,9 @@ class FinalReader {
     if (compacted_copy(partition) != log_at_start)
       return give_up(Error(Errc::closed, "the compacted log was replaced during the read"));
 
+    if (const client::ClientResult<> noted = note_log_start(partition); !noted)
+      return give_up(noted.error());
     state_.complete_poll(operation, given);
-    accept_retention(partition, records.empty() ? *end : records.front().offset);
     if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
     // Skip these checks while other clients are active, because deletions and new records then
     // change the brokers' responses.

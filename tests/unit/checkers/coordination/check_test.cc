@@ -181,5 +181,53 @@ TEST_CASE("the holders of a lock never overlap") {
   CHECK(writing({first, second, first}) == anomaly::former_holder_accepted);
 }
 
+TEST_CASE("coordination: a missed event needs a cause before its watch was restored") {
+  const std::vector<Change> changes{{created, "/a"}, {created, "/b"}, {data_changed, "/a"}};
+  const auto restored_at = [&](Zxid zxid) {
+    return verdict(changes, {read(1, "/a", 1, Watch::data), connected(),
+                             event(-1, data_changed, "/a"), restored(zxid)});
+  };
+  CHECK(restored_at(3) == valid);
+  CHECK(restored_at(2) == anomaly::event_invented);
+}
+
+/// Another session creates the ephemeral /e at zxid 1, and then has `later`. There is no log.
+std::string verdict_of_clients(const std::vector<Step>& later, const std::vector<Step>& steps) {
+  constexpr SessionId owner = 8;
+  History history = history_of({}, steps);
+  history.has_transactions = history.has_true_clocks = false;
+  history.has_requests = true;
+  std::vector<Step> own{connected(owner), {.zxid = 1, .changes = {{created, "/e", owner}}}};
+  own.insert(own.end(), later.begin(), later.end());
+  history.sessions.push_back({"c2", owner, 3s, own});
+  return verdict(history);
+}
+
+TEST_CASE("coordination: clients alone show that an ephemeral znode lives as long as its session") {
+  CHECK(verdict_of_clients({response(4)}, {read(5, "/e", {})}) == valid);
+  CHECK(verdict_of_clients({response(5)}, {read(5, "/e", {})}) == anomaly::wrong_read);
+  const Step closed{.kind = Kind::closed, .zxid = 5};
+  CHECK(verdict_of_clients({closed}, {read(4, "/e", 1)}) == valid);
+  CHECK(verdict_of_clients({closed}, {read(5, "/e", 1)}) == anomaly::ephemeral_outlives_session);
+}
+
+TEST_CASE("coordination: clients alone show a lost event of a change whose zxid they do not know") {
+  const Step watching = read(1, "/e", 1, Watch::data);
+  CHECK(verdict_of_clients({}, {watching, event(3, deleted, "/e"), read(5, "/e", {})}) == valid);
+  CHECK(verdict_of_clients({}, {watching, read(5, "/e", {})}) == anomaly::event_lost);
+  CHECK(verdict_of_clients({}, {watching, event(3, data_changed, "/e")}) ==
+        anomaly::event_invented);
+}
+
+TEST_CASE("coordination: a lost create with a TTL does not excuse the loss of its sibling") {
+  const std::string item = "/i-0000000000";
+  History history = history_of({}, {{.zxid = 1, .changes = {{created, item}}}, read(5, item, {})});
+  history.has_transactions = false;
+  history.has_requests = true;
+  history.sessions[0].unanswered = {
+      {.changes = {{.path = "/i-", .is_prefix = true, .expires = true}}}};
+  CHECK(verdict(history) == anomaly::wrong_read);
+}
+
 }  // namespace
 }  // namespace faultline::coordination

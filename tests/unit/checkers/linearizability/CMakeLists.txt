@@ -1,1 +1,1 @@
-faultline_test(linearizability HOT DEPS linearizability reports)
+faultline_test(linearizability HOT DEPS linearizability formats reports)

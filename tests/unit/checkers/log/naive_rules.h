@@ -615,17 +615,18 @@ class NaiveRules {
       bool is_last = true;
       for (const Held& other : all) {
         const bool later = other.placed ? other.offset > held.offset : !other.failed;
-        if (other.placed && later) following += other.bytes;
-        if (other.placed && later) sizes_known = sizes_known && other.bytes > 0;
+        if (!other.placed || later) following += other.bytes;
+        if (!other.placed || later) sizes_known = sizes_known && other.bytes > 0;
         if (later && other.key == held.key) is_last = false;
       }
       const bool gone_tombstone_after = last_is_gone_tombstone(all, held);
       const bool by_size =
           policy.retention_bytes && (!sizes_known || following >= *policy.retention_bytes);
-      const bool by_time = policy.retention && age > *policy.retention;
+      const bool by_time =
+          policy.retention && last->completed - held.written.value_or(Time{}) > *policy.retention;
       count(anomaly::deleted_early, held.offset < policy.log_start &&
                                         held.offset >= policy.deleted_below && !by_size &&
-                                        !by_time);
+                                        !by_time && !held.returned);
       if (!policy.compact || held.key == RecordAttributes::no_key || held.offset < policy.log_start)
         continue;
       count(anomaly::key_lost, is_last && !held.returned && !held.tombstone);

@@ -22,12 +22,14 @@ struct TimedCall {
 using TimedCalls = std::vector<TimedCall>;
 
 // The record at an offset has that offset as its value. Each call has a process of its own.
-Verdict verdict_on(const TimedCalls& calls, RealTimeRules rules = {}) {
+Verdict verdict_on(const TimedCalls& calls, RealTimeRules rules = {},
+                   std::size_t deposed = SIZE_MAX) {
   HistoryRecorder recorder;
   const PartitionIndex partition = recorder.partition("t-0");
   std::vector<OperationId> ids(calls.size());
   for (int event = 0; event < 2 * std::ssize(calls); ++event) {
     for (std::size_t i = 0; i < calls.size(); ++i) {
+      if (i == deposed && calls[i].ends == event) recorder.set_may_be_stale(ids[i]);
       const TimedCall& call = calls[i];
       const std::vector<LogRecord> record{{partition, call.offset, call.offset}};
       const Time now(event * 1ms);
@@ -141,10 +143,10 @@ TEST_CASE("real-time order: the witness is the two operations that fit no order"
 }
 
 TEST_CASE("real-time order: only the end from a deposed leader is excused, and it is counted") {
-  const Verdict excused = verdict_on(end_goes_back, {.may_be_stale = {1}});
+  const Verdict excused = verdict_on(end_goes_back, {}, /*deposed=*/1);
   CHECK(excused.outcome == Verdict::Outcome::valid);
   CHECK(has_count(excused, anomaly::stale_end));
-  CHECK(verdict_on(end_goes_back, {.may_be_stale = {0}}).outcome == Verdict::Outcome::invalid);
+  CHECK(verdict_on(end_goes_back, {}, /*deposed=*/0).outcome == Verdict::Outcome::invalid);
 }
 
 TEST_CASE("real-time order: where committed records may vanish, only appends are checked") {

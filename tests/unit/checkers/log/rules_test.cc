@@ -401,9 +401,9 @@ TEST_CASE("log rules: deleted-early: records may be deleted only by age, by size
   promises.retention = {{.log_start = 1}};
   has_only(trace, anomaly::deleted_early, promises);
   RetentionPolicy& policy = promises.retention[0];
-  policy.retention = 3ms;
+  policy.retention = 4ms;
   has_only(trace, anomaly::deleted_early, promises);
-  policy.retention = 2ms;
+  policy.retention = 3ms;
   is_valid(trace, promises);
   policy.retention.reset();
   policy.retention_bytes = 11;

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/monitors/property_commands.h"
+#include "harness/run/property_commands.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -7,15 +7,12 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "checkers/formats/history_jsonl.h"
-#include "harness/systems/kafka/spec/spec.h"
+#include "checkers/clients/history_file.h"
 #include "sim/process/filter_command.h"
 
 namespace faultline::harness {
 namespace {
 
-constexpr checkers::RuleSet checked_histories{"histories that a property's command has checked",
-                                              {checkers::anomaly::property_violated}};
 constexpr std::size_t violation_bytes_max = 500;
 constexpr std::size_t named_operations_max = 16;
 
@@ -32,19 +29,11 @@ std::vector<std::string_view> lines_with_text(std::string_view output) {
   return lines;
 }
 
-std::string label_of(const Property& property) {
-  if (!property.name.empty()) return "'" + property.name + "'";
-  const std::vector<std::string>& words = property.command.words;
-  const bool is_of_shell = words.size() == 3 && words[0] == "sh" && words[1] == "-c";
-  return printable_line(is_of_shell ? "`" + words[2] + "`"
-                                    : fmt::format("`{}`", fmt::join(words, " ")));
-}
-
-checkers::Finding violation_in(const std::string& line, const Property& property, const Run& run) {
-  const checkers::LogHistory& history = run.result.history;
+checkers::Finding violation_in(const std::string& line, const checkers::PropertyCommand& property,
+                               const checkers::LogHistory& history, std::size_t operation_count) {
   checkers::Finding finding{
       .anomaly = std::string(checkers::anomaly::property_violated),
-      .sentence = label_of(property) +
+      .sentence = property_label(property) +
                   (property.name.empty() ? " printed the violation: " : " is violated: ") + line};
 
   static const RE2 mention(R"(\bop (\d+))");
@@ -52,23 +41,20 @@ checkers::Finding violation_in(const std::string& line, const Property& property
   for (std::string digits; finding.witness.size() < named_operations_max &&
                            RE2::FindAndConsume(&rest, mention, &digits);) {
     const std::optional<std::uint32_t> index = integer_value<std::uint32_t>(digits);
-    if (index && *index < history.operations.size() &&
-        std::ranges::count(finding.witness, *index) == 0)
+    if (index && *index < operation_count && std::ranges::count(finding.witness, *index) == 0)
       finding.witness.push_back(*index);
   }
 
-  if (finding.witness.empty()) {
-    finding.seen = checkers::Sighting{Time{}, Time(run.scenario.duration)};
-  } else if (const auto records = history.records_of(history.operations[finding.witness.front()]);
-             !records.empty()) {
-    finding.subject = history.subject(records.front().partition);
+  if (!finding.witness.empty() && !history.operations.empty()) {
+    const auto records = history.records_of(history.operations[finding.witness.front()]);
+    if (!records.empty()) finding.subject = history.subject(records.front().partition);
   }
 
   // Shrinking must keep the kind of violation, while its numbers change.
   static const RE2 number(R"(\d+)");
   std::string kind = line;
   RE2::GlobalReplace(&kind, number, "N");
-  finding.variant = label_of(property) + ": " + kind;
+  finding.variant = property_label(property) + ": " + kind;
   return finding;
 }
 
@@ -89,36 +75,38 @@ std::string failure_of(const Result<sim::process::Filtered>& ran) {
 
 }  // namespace
 
-void check_property_commands(Run& run) {
-  std::string history;
-  std::uint64_t checks = 0;
-  std::uint64_t with_errors = 0;
-  for (const Property& property : spec_of(run.scenario).properties) {
-    if (property.command.words.empty()) continue;
-    if (history.empty()) history = formats::write_history(run.result.history);
-    const Result<sim::process::Filtered> ran = sim::process::run_filter(
-        {.arguments = property.command.words, .directory = property.directory}, history,
-        property.timeout);
+std::string property_label(const checkers::PropertyCommand& property) {
+  if (!property.name.empty()) return "'" + printable_line(property.name) + "'";
+  const std::vector<std::string>& words = property.words;
+  const bool is_of_shell = words.size() == 3 && words[0] == "sh" && words[1] == "-c";
+  return printable_line(is_of_shell ? "`" + words[2] + "`"
+                                    : fmt::format("`{}`", fmt::join(words, " ")));
+}
 
+PropertyResults run_property_commands(const checkers::RunHistory& history,
+                                      std::size_t operation_count) {
+  PropertyResults results;
+  if (history.guarantees.commands.empty()) return results;
+  const std::string text = checkers::history_file_text(history);
+
+  for (const checkers::PropertyCommand& property : history.guarantees.commands) {
+    const Result<sim::process::Filtered> ran = sim::process::run_filter(
+        {.arguments = property.words, .directory = property.directory}, text, property.timeout);
     if (const std::string failure = failure_of(ran); !failure.empty()) {
-      run.report({.anomaly = std::string(checkers::anomaly::property_not_checked),
-                  .sentence = label_of(property) + " has no verdict: " + failure,
-                  .seen = checkers::Sighting{Time{}, Time(run.scenario.duration)}});
+      results.findings.push_back(
+          {.anomaly = std::string(checkers::anomaly::property_not_checked),
+           .sentence = property_label(property) + " has no verdict: " + failure});
       continue;
     }
 
-    run.count(checked_histories);
-    ++checks;
+    ++results.checks;
     // A pipeline of the shell has the status of its last command, and so may hide a crash.
-    if (!lines_with_text(ran->errors).empty()) ++with_errors;
+    if (!lines_with_text(ran->errors).empty()) ++results.with_errors;
     for (const std::string_view line : lines_with_text(ran->output))
-      run.report(violation_in(printable_line(line), property, run));
+      results.findings.push_back(
+          violation_in(printable_line(line), property, history.log, operation_count));
   }
-
-  if (checks > 0) run.result.metrics.push_back({"property_checks", "checks by a command", checks});
-  if (with_errors > 0)
-    run.result.metrics.push_back(
-        {"property_checks_with_stderr", "of them wrote to stderr", with_errors});
+  return results;
 }
 
 }  // namespace faultline::harness

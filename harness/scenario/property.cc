@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/spec/property_bounds.h"
+#include "harness/scenario/property.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,9 @@
 #include <string>
 #include <utility>
 
+#include "checkers/log/bounds.h"
 #include "harness/scenario/text_values.h"
+#include "harness/system.h"
 
 namespace faultline::harness {
 namespace {
@@ -26,33 +28,54 @@ std::optional<std::int64_t> bound_of(Measure measure, const std::optional<Config
   return value < 0 ? std::nullopt : std::optional(value);
 }
 
-std::string sample_text(Measure measure, std::int64_t value) {
-  if (value == MeasureSample::endless) return "a send that failed";
-  if (!measures_time(measure))
-    return fmt::format("{} records{}", value, measure == Measure::throughput ? " in a second" : "");
-  const Duration time(value);
-  return format_duration(time < 10ms ? std::chrono::ceil<std::chrono::microseconds>(time)
-                                     : std::chrono::ceil<std::chrono::milliseconds>(time));
-}
-
 }  // namespace
 
-bool measures_time(Measure measure) {
-  return measure == Measure::produce_latency || measure == Measure::end_to_end_latency ||
-         measure == Measure::time_without_leader;
+static void read_value(const Source& source, CommandWords& command) {
+  if (source.node.kind == Node::Kind::text) {
+    if (source.node.text.find_first_not_of(" \t\n") != std::string::npos)
+      command.words = {"sh", "-c", source.node.text};
+  } else {
+    read_value(source, command.words);
+  }
+  if (source.problems.was_read(source.path) && command.words.empty())
+    source.complain("expected a program to run");
 }
 
-Bounds::Bounds(const Property& property)
-    : most(bound_of(property.measure, property.at_most).value_or(MeasureSample::endless)),
-      least(bound_of(property.measure, property.at_least).value_or(0)) {}
+static Node node_of(const CommandWords& command) { return node_of(command.words); }
 
-std::int64_t Bounds::excess(std::int64_t value) const {
-  return least == 0 ? value - most : std::max(value - most, least - value);
+void describe(Fields& fields, Property& property) {
+  fields.add("name", property.name);
+  fields.add("measure", property.measure);
+  fields.add("at_most", property.at_most);
+  fields.add("at_least", property.at_least);
+  fields.add("share", property.share);
+  fields.add("topics", property.topics);
+  fields.add("from", property.from);
+  fields.add("until", property.until);
+  fields.add("command", property.command);
+  fields.add("directory", property.directory);
+  fields.add("timeout", property.timeout, at_least_one);
+}
+
+checkers::MeasureBound measure_bound_of(const Property& property, Duration duration) {
+  std::string label = (property.name.empty() ? "" : "'" + property.name + "': ") +
+                      std::string(name_of(property.measure));
+  if (!property.topics.empty()) label += fmt::format(" of {}", fmt::join(property.topics, ", "));
+  return {
+      .label = label,
+      .measure = property.measure,
+      .most =
+          bound_of(property.measure, property.at_most).value_or(checkers::MeasureSample::endless),
+      .least = bound_of(property.measure, property.at_least).value_or(0),
+      .share = property.share,
+      .from = Time(property.from),
+      .until = Time(std::min(property.until.value_or(duration), duration)),
+      .workload_end = Time(duration)};
 }
 
 void check_properties(const Scenario& scenario, Problems& problems) {
-  for (std::size_t i = 0; i < spec_of(scenario).properties.size(); ++i) {
-    const Property& property = spec_of(scenario).properties[i];
+  for (std::size_t i = 0; i < scenario.properties.size(); ++i) {
+    const Property& property = scenario.properties[i];
     const auto complain = [&](std::string_view key, std::string message) {
       problems.add(fmt::format("property[{}]{}", i, key), std::move(message));
     };
@@ -73,6 +96,10 @@ void check_properties(const Scenario& scenario, Problems& problems) {
             "",
             "a command gets the whole history: only 'name', 'directory' and 'timeout' go with it");
       }
+      continue;
+    }
+    if (!scenario.system->catalog().has_measures) {
+      complain(".measure", "only brokers have measures; use 'command', which gets the history");
       continue;
     }
     if (!property.command.words.empty() || !property.directory.empty() ||
@@ -100,37 +127,6 @@ void check_properties(const Scenario& scenario, Problems& problems) {
       complain("", "throughput is measured over whole seconds, and there is none");
     }
   }
-}
-
-std::optional<checkers::Finding> check_samples(const Property& property,
-                                               const std::vector<MeasureSample>& samples) {
-  std::string name = (property.name.empty() ? "" : "'" + property.name + "': ") +
-                     std::string(name_of(property.measure));
-  if (!property.topics.empty()) name += fmt::format(" of {}", fmt::join(property.topics, ", "));
-  if (samples.empty()) {
-    return checkers::Finding{.anomaly = std::string(checkers::anomaly::vacuous),
-                             .sentence = name + " had nothing to measure"};
-  }
-
-  const Bounds bounds(property);
-  const auto excess = [&](const MeasureSample& sample) { return bounds.excess(sample.value); };
-  const auto beyond = static_cast<std::size_t>(
-      std::ranges::count_if(samples, [&](const auto& sample) { return excess(sample) > 0; }));
-  // The property holds if at least `share` of the samples are within the bounds.
-  if ((samples.size() - beyond) * property.share.denominator >=
-      samples.size() * property.share.numerator)
-    return std::nullopt;
-
-  const MeasureSample& worst = *std::ranges::max_element(samples, {}, excess);
-  const std::string bound = worst.value > bounds.most ? "above " + property.at_most->text
-                                                      : "below " + property.at_least->text;
-  return checkers::Finding{
-      .anomaly = std::string(checkers::anomaly::property_broken),
-      .subject = worst.partition,
-      .sentence = checkers::say("{} was {} in {} of {} samples, and the worst was {}", name, bound,
-                                beyond, samples.size(), sample_text(property.measure, worst.value)),
-      .seen = checkers::Sighting{worst.from, worst.until},
-      .variant = name + " " + bound};
 }
 
 }  // namespace faultline::harness

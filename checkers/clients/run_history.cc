@@ -1,0 +1,112 @@
+#include "checkers/clients/run_history.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/stable_sort.h"
+#include "checkers/coordination/check.h"
+#include "checkers/coordination/rules.h"
+#include "checkers/finding_list.h"
+#include "checkers/formats/check_text.h"
+
+namespace faultline::checkers {
+namespace {
+
+void add_doubt(Verdict& verdict, const std::string& reason) {
+  if (!reason.empty()) verdict.reason += (verdict.reason.empty() ? "" : "; ") + reason;
+}
+
+void add_part(Verdict& whole, Verdict part) {
+  for (const AnomalyCount& count : part.counts) {
+    const auto same = std::ranges::find_if(whole.counts, [&](const AnomalyCount& known) {
+      return known.anomaly == count.anomaly && known.failure == count.failure;
+    });
+    if (same == whole.counts.end()) {
+      whole.counts.push_back(count);
+    } else {
+      same->count += count.count;
+    }
+  }
+  std::ranges::move(part.findings, std::back_inserter(whole.findings));
+  if (part.outcome == Verdict::Outcome::unknown) add_doubt(whole, part.reason);
+
+  whole.impact += part.impact;
+  for (const auto sum :
+       {&Vacuity::operations, &Vacuity::sends, &Vacuity::polls, &Vacuity::ok, &Vacuity::failed,
+        &Vacuity::indefinite, &Vacuity::acknowledged, &Vacuity::ok_polls, &Vacuity::partitions})
+    whole.vacuity.*sum += part.vacuity.*sum;
+}
+
+Result<Verdict> check_object(const ObjectHistory& object, const Guarantees& guarantees,
+                             const linearizability::Options& search) {
+  // Each event keeps its line, so that an error names its place in the file.
+  std::string text;
+  std::uint64_t line = 1;
+  for (const EventLine& event : object.events) {
+    for (; line < event.number; ++line) text += '\n';
+    text.append(event.json).append("\n");
+    ++line;
+  }
+
+  Verdict verdict =
+      TRY(formats::check_text(object.model, text, guarantees.tolerated, {object.initial, search}));
+  for (Finding& finding : verdict.findings) {
+    std::erase_if(finding.witness, [&](auto index) { return index >= object.operations.size(); });
+    for (std::uint32_t& operation : finding.witness) operation = object.operations[operation];
+  }
+  return verdict;
+}
+
+Verdict check_sessions_and_bounds(const RunHistory& history) {
+  FindingList found(history.guarantees.tolerated, LogPromises().findings_per_anomaly);
+  if (history.sessions != nullptr) {
+    register_rules(coordination::rules);
+    found.add(coordination::check(*history.sessions));
+  }
+  for (const MeasureBound& bound : history.guarantees.bounds) {
+    if (auto finding = check_samples(bound, client_samples(bound, history.log)))
+      found.add({*std::move(finding)});
+  }
+
+  Verdict verdict;
+  std::move(found).into(verdict);
+  return verdict;
+}
+
+}  // namespace
+
+Result<Verdict> check_history(const RunHistory& history, linearizability::Options search) {
+  const Guarantees& guarantees = history.guarantees;
+  const bool is_promised = guarantees.waived.empty();
+  Verdict verdict;
+  if (guarantees.log) {
+    LogPromises promises = *guarantees.log;
+    promises.tolerated = guarantees.tolerated;
+    verdict = is_promised ? check_run_log(history.log, promises)
+                          : check_run_log(history.log, promises, {});
+  }
+
+  search.names.processes = history.log.names.processes;
+  for (const ObjectHistory& object : history.objects) {
+    if (is_promised && !object.model.empty())
+      add_part(verdict, TRY(check_object(object, guarantees, search)));
+  }
+  // A bound is the user's own demand, so it holds whatever the system has promised.
+  add_part(verdict, check_sessions_and_bounds(
+                        {guarantees, history.log, {}, is_promised ? history.sessions : nullptr}));
+  if (history.sessions != nullptr && !history.sessions->has_requests &&
+      !history.sessions->has_transactions)
+    add_doubt(verdict, "the sessions have neither requests nor transactions to be checked against");
+  add_doubt(verdict, guarantees.waived);
+  add_doubt(verdict, guarantees.incomplete);
+
+  const auto order = [](const auto& one) { return std::pair(!one.failure, rank_of(one.anomaly)); };
+  stable_sort_by(verdict.findings, order);
+  stable_sort_by(verdict.counts, order);
+  verdict.outcome = verdict.reason.empty() ? Verdict::Outcome::valid : Verdict::Outcome::unknown;
+  if (std::ranges::any_of(verdict.counts, &AnomalyCount::failure))
+    verdict.outcome = Verdict::Outcome::invalid;
+  return verdict;
+}
+
+}  // namespace faultline::checkers

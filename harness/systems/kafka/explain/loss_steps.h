@@ -1,0 +1,18 @@
+// Finds the steps of a run at which its lost records went away, so that a chain can show the steps
+// that have lost the most.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "harness/run/result.h"
+#include "harness/why/violation.h"
+
+namespace faultline::harness {
+
+/// Returns the few largest steps, the largest first. A step is the first truncation of a record's
+/// offset after it was sent. The harness cannot see the truncations of real servers, so there a
+/// step is a series of acknowledgements whose records are gone.
+std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events);
+
+}  // namespace faultline::harness

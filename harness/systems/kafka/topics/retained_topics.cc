@@ -1,0 +1,144 @@
+#include "harness/systems/kafka/topics/retained_topics.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/text.h"
+#include "harness/systems/kafka/linearizability.h"
+#include "harness/systems/kafka/monitors/commit_monitor.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
+
+namespace faultline::harness {
+namespace {
+
+// Brokers count whole milliseconds. A real run's clock may also be behind that of its servers.
+Duration age_error(const RunState& state) { return 1ms + state.clock_lag(); }
+
+// Returns why the history cannot show whether the topic's deletions were due, if it cannot.
+std::string retention_gap(const RunState& state, const std::string& topic) {
+  if (may_lose_committed(state, topic)) return "its settings and faults may lose committed records";
+  if (retention_limits(state, topic).age && has_wrong_clocks(state.scenario))
+    return "wrong clocks change the ages of records";
+  return {};
+}
+
+bool has_all_sizes(const RunState& state, checkers::PartitionIndex partition) {
+  return std::ranges::all_of(state.recorder.history().records,
+                             [&](const checkers::LogRecord& record) {
+                               // The positions of consumers are records too, and have no value.
+                               return record.partition != partition || record.value == 0 ||
+                                      state.record_bytes.contains(record.value);
+                             });
+}
+
+}  // namespace
+
+RetentionLimits retention_limits(const RunState& state, const std::string& topic) {
+  const auto setting = [&](std::string_view key, std::string_view broker_key) {
+    return integer_value<std::int64_t>(state.topic_setting(topic, key, broker_key, ""));
+  };
+  RetentionLimits limits;
+  if (state.topic_setting(topic, "cleanup.policy", "log.cleanup.policy", "delete") == "compact")
+    return limits;
+  if (const auto bytes = setting("retention.bytes", "log.retention.bytes"); bytes >= 0)
+    limits.bytes = bytes;
+
+  const Duration elapsed = state.now() - Time{} + age_error(state);
+  const std::pair<std::string_view, Duration> keys[] = {
+      {"log.retention.ms", 1ms}, {"log.retention.minutes", 1min}, {"log.retention.hours", 1h}};
+  for (const auto& [key, unit] : keys) {
+    const std::optional<std::int64_t> count = setting("retention.ms", key);
+    if (!count) continue;
+    // A broker must not believe a step of its clock, but a drifting one may run twice as fast.
+    const Duration reach = has_wrong_clocks(state.scenario) ? 2 * elapsed : elapsed;
+    if (*count >= 0 && *count <= reach / unit) limits.age = *count * unit;
+    break;
+  }
+  return limits;
+}
+
+bool has_expired_below(const RunState& state, const TopicPartition& partition,
+                       std::int64_t log_start) {
+  const RetentionLimits limits = retention_limits(state, partition.topic);
+  if (!limits.age || !retention_gap(state, partition.topic).empty()) return limits.age.has_value();
+
+  // With both limits, the size may be the reason for all but the last segment.
+  const auto deleted = state.deleted_below.find(partition);
+  std::int64_t from = deleted == state.deleted_below.end() ? 0 : deleted->second;
+  if (limits.bytes) from = std::max(from, log_start - 1);
+
+  const checkers::LogHistory& history = state.recorder.history();
+  const auto index = history.find_partition(to_string(partition));
+  const Time young_since = state.now() - *limits.age + age_error(state);
+  for (auto send = history.operations.rbegin();
+       send != history.operations.rend() && send->invoked > young_since; ++send) {
+    if (send->outcome != checkers::Outcome::ok) continue;
+    for (const checkers::LogRecord& record : history.sent_by(*send)) {
+      if (record.partition == index && record.offset >= from && record.offset < log_start)
+        return false;
+    }
+  }
+  return true;
+}
+
+// In the worst case a record has a batch to itself, and its codec makes it larger.
+void note_size(RunState& state, std::int64_t number, const client::ProducerRecord& record,
+               bool is_compressed) {
+  constexpr std::size_t batch_header_bytes = 61;
+  constexpr std::size_t varint_bytes = 16;
+  constexpr std::size_t codec_frame_bytes = 64;
+  std::size_t bytes =
+      varint_bytes + client::text_of(record.key).size() + client::text_of(record.value).size();
+  for (const auto& header : record.headers)
+    bytes += 2 + header.key.size() + client::text_of(header.value).size();
+  if (is_compressed) bytes += bytes / 6 + codec_frame_bytes;
+  state.record_bytes[number] = static_cast<std::int32_t>(batch_header_bytes + bytes);
+}
+
+void promise_retention(RunState& state, checkers::LogPromises& promises) {
+  for (const auto& [partition, log_start] : state.deleted_below) {
+    checkers::RetentionPolicy& policy = promises.retention.emplace_back(
+        checkers::RetentionPolicy{state.history_partition(partition), log_start, log_start});
+    const std::int64_t requested = state.requested_below[partition];
+    if (log_start <= requested) continue;
+
+    const RetentionLimits limits = retention_limits(state, partition.topic);
+    std::string gap = retention_gap(state, partition.topic);
+    if (gap.empty() && limits.bytes && !has_all_sizes(state, policy.partition))
+      gap = "transactions and retries without idempotence take space that no client sees";
+    // In the simulator the log start moves on after the final read, over compacted records too.
+    if (gap.empty() && limits.age && state.served_logs && compacts(state.scenario, partition.topic))
+      continue;
+    if (gap.empty()) {
+      policy.deleted_below = requested;
+      if (limits.age) policy.retention = *limits.age - age_error(state);
+      policy.retention_bytes = limits.bytes;
+      policy.resets_to_start = !compacts(state.scenario, partition.topic);
+    } else if (!state.served_logs || limits.age) {
+      state.run.result.exemptions.push_back({"retention of " + to_string(partition), gap});
+    }
+  }
+  for (const auto& [partition, offset] : state.entered_at)
+    promises.retention.push_back({partition, offset, offset});
+}
+
+void add_ages_and_sizes(const RunState& state, const checkers::LogPromises& promises,
+                        checkers::LogHistory& history) {
+  std::set<checkers::PartitionIndex> limited;
+  for (const checkers::RetentionPolicy& policy : promises.retention) {
+    if (policy.retention || policy.retention_bytes) limited.insert(policy.partition);
+  }
+  if (limited.empty()) return;
+
+  history.attributes.resize(history.records.size());
+  for (const checkers::LogOperation& send : history.operations) {
+    for (auto [r, end] = history.sent_range(send); r < end; ++r) {
+      if (!limited.contains(history.records[r].partition)) continue;
+      history.attributes[r].timestamp = send.invoked;
+      const auto bytes = state.record_bytes.find(history.records[r].value);
+      if (bytes != state.record_bytes.end()) history.attributes[r].bytes = bytes->second;
+    }
+  }
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,63 @@
+#include "harness/systems/zookeeper/run_state.h"
+
+#include <algorithm>
+#include <array>
+
+#include "checkers/coordination/check.h"
+#include "harness/run/operation_service.h"
+
+namespace faultline::harness::zk {
+
+namespace {
+
+/// A wait for a connection counts as a failed request of each kind that its client makes.
+checkers::Service service_with(const std::vector<reports::Operation>& waits, const Run& run) {
+  std::vector<reports::Operation> requests;
+  std::set<std::pair<std::string_view, bool>> kinds;
+  for (const reports::Operation& one : run.result.operations) {
+    requests.push_back({.lane = {},
+                        .begin = one.begin,
+                        .end = one.end,
+                        .outcome = one.outcome,
+                        .writes = one.writes});
+    if (one.end > one.begin) kinds.emplace(one.lane, one.writes);
+  }
+  for (const reports::Operation& wait : waits) {
+    for (const bool writes : {false, true}) {
+      if (kinds.contains({wait.lane, writes})) requests.emplace_back(wait).writes = writes;
+    }
+  }
+  return service_of(requests, Time(run.scenario.duration));
+}
+
+}  // namespace
+
+void RunState::report_sessions() {
+  RunResult& result = run.result;
+  if (!connection_waits.empty()) result.service = service_with(connection_waits, run);
+  coordination::History& saved = result.sessions.emplace(std::move(history));
+  saved.sessions.assign(sessions.begin(), sessions.end());
+  saved.has_requests = true;
+  if (!run.is_beyond_fault_model()) result.examined = coordination::examined_in(saved);
+
+  std::array<std::uint64_t, 3> steps{};  // The numbers of connections, events and responses.
+  auto expiries = static_cast<std::uint64_t>(
+      std::ranges::count(saved.transactions, true, &coordination::Transaction::is_expiry));
+  for (const coordination::SessionHistory& session : sessions) {
+    for (const coordination::Step& step : session.steps)
+      ++steps[std::min<std::size_t>(static_cast<std::size_t>(step.kind), 2)];
+    if (session.expired_at && !saved.has_transactions) ++expiries;
+  }
+
+  if (saved.has_transactions)
+    result.metrics.push_back({"transactions", "transactions", saved.transactions.size()});
+  result.metrics.insert(result.metrics.end(), {{"responses", "responses", steps[2]},
+                                               {"watch_events", "watch events", steps[1]},
+                                               {"connections", "connections", steps[0]},
+                                               {"expiries", "sessions expired", expiries}});
+  if (has_workload(spec, Workload::lock))
+    result.metrics.push_back(
+        {"fenced_writes", "writes of former lock holders refused", fenced_writes});
+}
+
+}  // namespace faultline::harness::zk

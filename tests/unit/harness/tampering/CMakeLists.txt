@@ -1,0 +1,1 @@
+faultline_test(tampering DEPS kafka zookeeper_system client_checker LIBS rapidcheck)
