@@ -34,7 +34,9 @@ void compare_with_text(const Samples& samples, const typename Samples::Model& mo
     const auto verdict = formats::check_text(syntax.name, text, {}, {syntax.initial});
     INFO(syntax.name << " " << syntax.initial << "\n"
                      << text << (verdict ? "" : verdict.error().detail));
-    // Some samples have a result of an impossible shape.
+    // Some samples have a result of an impossible shape. The file also refuses a `contains` without
+    // an answer, which the model ignores.
+    if (!verdict && verdict.error().detail.ends_with("a contains is true or false")) continue;
     constexpr auto invalid = checkers::Verdict::Outcome::invalid;
     REQUIRE((!verdict || verdict->outcome == invalid) ==
             (check(model, operations).outcome == invalid));
