@@ -89,6 +89,7 @@ class EnsembleDeployment final : public Deployment {
     state_.report_sessions();
     if (run.is_beyond_fault_model()) return;
     state_.report_objects();
+    state_.report_service();
     std::ranges::move(votes_.examined(), std::back_inserter(run.result.examined));
   }
 

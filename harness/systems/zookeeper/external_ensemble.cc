@@ -49,6 +49,7 @@ class ExternalEnsemble final : public Deployment {
       state_.report_sessions();
     }
     state_.report_objects();
+    state_.report_service();
     state_.report_quorum_log();
   }
 

@@ -8,10 +8,9 @@
 
 namespace faultline::harness::zk {
 
-namespace {
-
-/// A wait for a connection counts as a failed request of each kind that its client makes.
-checkers::Service service_with(const std::vector<reports::Operation>& waits, const Run& run) {
+// A wait for a connection counts as a failed request of each kind that its client makes.
+void RunState::report_service() {
+  if (connection_waits.empty()) return;
   std::vector<reports::Operation> requests;
   std::set<std::pair<std::string_view, bool>> kinds;
   for (const reports::Operation& one : run.result.operations) {
@@ -22,19 +21,16 @@ checkers::Service service_with(const std::vector<reports::Operation>& waits, con
                         .writes = one.writes});
     if (one.end > one.begin) kinds.emplace(one.lane, one.writes);
   }
-  for (const reports::Operation& wait : waits) {
+  for (const reports::Operation& wait : connection_waits) {
     for (const bool writes : {false, true}) {
       if (kinds.contains({wait.lane, writes})) requests.emplace_back(wait).writes = writes;
     }
   }
-  return service_of(requests, Time(run.scenario.duration));
+  run.result.service = service_of(requests, Time(run.scenario.duration));
 }
-
-}  // namespace
 
 void RunState::report_sessions() {
   RunResult& result = run.result;
-  if (!connection_waits.empty()) result.service = service_with(connection_waits, run);
   coordination::History& saved = result.sessions.emplace(std::move(history));
   saved.sessions.assign(sessions.begin(), sessions.end());
   saved.has_requests = true;

@@ -73,6 +73,8 @@ struct RunState {
 
   /// Moves `history` into the run's result, and counts what it has.
   void report_sessions();
+  /// Measures outages. Call it after report_objects(), which tells writes from reads.
+  void report_service();
 
   /// Moves `quorum_log` into the run's result.
   void report_quorum_log() {
