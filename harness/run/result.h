@@ -45,7 +45,8 @@ struct Exemption {
 
 /// The `Exemption::subject` that marks a run as having gone beyond the fault model.
 inline constexpr std::string_view data_and_service = "data and service";
-/// The `Exemption::subject` of a run whose scenario switches off the check of its history.
+/// The `Exemption::subject` of a run whose scenario switches off the check of its history, or
+/// tolerates that the final reads do not finish.
 inline constexpr std::string_view history_of_clients = "the clients' history";
 
 /// The metric that counts the operations of a log that were checked for linearizability, and the
