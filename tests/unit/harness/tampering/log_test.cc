@@ -145,7 +145,15 @@ std::vector<Tamper<Calls>> harmful_for_logs() {
   change("delay a send past its reads", &Call::is_acknowledged,
          [](Call& send) { send.move_to(Time(1h)); });
   change("poll before the send", &Call::has_polled, [](Call& poll) { poll.move_to(Time{}); });
-  change("raise an end", &Call::reads_end, [](Call& read) { read.end_offset += 100'000; });
+  add("raise an end above a later append", [](Calls& h, std::size_t i) {
+    Call& read = h.all[i];
+    const auto is_later = [&](const Call& send) {
+      return send.is_acknowledged() && send.records.back().partition == read.end_partition &&
+             send.invoked > read.completed;
+    };
+    return read.reads_end() && std::ranges::any_of(h.all, is_later) &&
+           (read.end_offset += 100'000, true);
+  });
   add("delay an end past the next append", [](Calls& h, std::size_t i) {
     Call& read = h.all[i];
     if (!read.reads_end() || read.may_be_stale) return false;

@@ -63,9 +63,16 @@ struct Place {
   bool is_proven_event() const {
     return step->kind == Step::Kind::event && all.write_at(step->zxid) != nullptr;
   }
+  /// The listing in which a client saw itself first in line is its right to write under the lock.
+  bool acquires_lock() const {
+    return std::ranges::any_of(all.history().guarded_writes, [&](const auto& write) {
+      return write.client == session.client && write.acquired == step->zxid &&
+             step->kind == Step::Kind::listed;
+    });
+  }
   bool only_reads() const {
     return (step->kind == Step::Kind::read || step->kind == Step::Kind::listed) &&
-           step->watch == coordination::Watch::none;
+           step->watch == coordination::Watch::none && !acquires_lock();
   }
 };
 
@@ -175,7 +182,7 @@ std::vector<Tamper<Sessions>> harmless_for_sessions() {
   add("drop a read", [](const Place& at) { return at.only_reads() && at.drop(); });
   add("double a read", [](const Place& at) { return at.only_reads() && at.repeat(); });
   add("delay a message up to the next",
-      [](const Place& at) { return at.step->at = at.step[1].at, true; });
+      [](const Place& at) { return !at.acquires_lock() && (at.step->at = at.step[1].at, true); });
   add("swap two responses with one zxid", [](const Place& at) {
     return at.only_reads() && at.step->zxid == at.step[1].zxid && at.swap_with_next();
   });

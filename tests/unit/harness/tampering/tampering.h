@@ -14,6 +14,7 @@
 #include "checkers/clients/history_file.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
+#include "tier.h"
 
 namespace faultline::tampering {
 
@@ -52,6 +53,12 @@ void check_tampers(const std::vector<History>& valid, const std::vector<Tamper<H
                    int times) {
   rc::detail::TestParams parameters = rc::detail::configuration().testParams;
   parameters.maxSuccess = times;
+  // A rare place must not fail an unrelated change, so only the nightly tier tries fresh ones.
+  if (test_tier() == "nightly") {
+    parameters.maxSuccess *= 10;
+  } else {
+    parameters.seed = 1;
+  }
   const auto any_below = [](std::size_t end) {
     return *rc::gen::resize(rc::kNominalSize, rc::gen::inRange<std::size_t>(0, end));
   };
