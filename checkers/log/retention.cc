@@ -156,8 +156,9 @@ std::vector<std::uint32_t> first_skips(const LogHistory& history, const Retentio
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
     const bool polls = operation.kind == OperationKind::poll;
-    if (operation.outcome != Outcome::ok || operation.rebalanced ||
-        history.details_of(operation).group != 0 ||
+    // A group whose offset has been deleted may reset it to the end, and records no seek.
+    const bool may_reset = history.details_of(operation).group != 0 && policy.log_start > 0;
+    if (operation.outcome != Outcome::ok || operation.rebalanced || may_reset ||
         (!polls && operation.kind != OperationKind::seek)) {
       last_read.erase(operation.process);
       continue;

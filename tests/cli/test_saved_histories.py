@@ -228,6 +228,20 @@ def test_a_log_that_shrinks_does_not_excuse_every_hole(config, anomaly, folder):
     assert anomaly in found_after(folder, make_hole)
 
 
+def test_a_group_may_not_skip_a_record_that_compaction_has_kept(folder):
+    config = '"cleanup.policy" = "compact", "min.compaction.lag.ms" = 60000'
+    scenario = RETENTION.format(config).replace('"p"', '"p", keys = 5')
+    (folder / "s.toml").write_text(scenario + 'group = [{ name = "g" }]')
+    run("s.toml", status=0)
+
+    def make_hole(events):
+        of_group = {event["op"] for event in events if "group" in event}
+        polls = (poll for poll in succeeded(events, "poll") if poll["op"] in of_group)
+        del [poll for poll in polls if len(poll["value"]) > 2][-1]["value"][1]
+
+    assert "poll-skip" in found_after(folder, make_hole)
+
+
 def test_a_group_cannot_find_an_offset_that_nobody_committed(folder):
     (folder / "s.toml").write_text(RETENTION.format("") + 'group = [{ name = "g" }]')
     run("s.toml", status=0)
