@@ -32,7 +32,6 @@ dependencies:
   - libseccomp
   - re2
   - liburing
-  - jemalloc
   - libnghttp2
   - libhiredis
 

@@ -66,6 +66,27 @@ macro(faultline_find_library name minimum method)
   endif()
 endmacro()
 
+# conda-forge's jemalloc 5.3 replaces free(), but not aligned_alloc(), which Asio calls. Every
+# server would then give glibc's memory to jemalloc, and crash.
+function(faultline_check_jemalloc)
+  include(CheckCXXSourceRuns)
+  set(CMAKE_REQUIRED_QUIET ON)
+  set(CMAKE_REQUIRED_LIBRARIES PkgConfig::jemalloc ${CMAKE_DL_LIBS})
+  check_cxx_source_runs([[
+    #include <dlfcn.h>
+    #include <stdlib.h>
+    void* library_of(const char* name) {
+      Dl_info found{};
+      dladdr(dlsym(RTLD_DEFAULT, name), &found);
+      return found.dli_fbase;
+    }
+    int main() {
+      void* volatile memory = malloc(1);
+      free(memory);
+      return library_of("free") != library_of("aligned_alloc");
+    }]] FAULTLINE_JEMALLOC_IS_COMPLETE)
+endfunction()
+
 if(NOT EXISTS ${PROJECT_SOURCE_DIR}/app/CMakeLists.txt)
   set(FAULTLINE_APP OFF)
 endif()
@@ -82,6 +103,13 @@ foreach(row IN LISTS rows)
   endif()
   unset(version)
   faultline_find_library(${name} ${minimum} ${method})
+  if(found AND name STREQUAL "jemalloc" AND NOT CMAKE_CROSSCOMPILING)
+    faultline_check_jemalloc()
+    if(NOT FAULTLINE_JEMALLOC_IS_COMPLETE)
+      list(APPEND FAULTLINE_WITHOUT "jemalloc: this build of it does not replace aligned_alloc()")
+      continue()
+    endif()
+  endif()
   if(found)
     list(APPEND FAULTLINE_WITH ${part})
     continue()

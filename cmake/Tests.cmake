@@ -39,6 +39,9 @@ function(faultline_test NAME)
   faultline_remember(test_${program} INCLUDES ${ARG_INCLUDES})
 endfunction()
 
+# The system's Python, not that of a version manager: the tests need the packages that come with it.
+find_program(FAULTLINE_PYTHON python3 HINTS $ENV{CONDA_PREFIX}/bin /usr/bin)
+
 function(faultline_add_test_programs)
   add_custom_target(unit_tests)
   get_property(programs GLOBAL PROPERTY FAULTLINE_TEST_PROGRAMS)
@@ -52,6 +55,9 @@ function(faultline_add_test_programs)
     target_link_libraries(${target} PRIVATE faultline_catch_main ${LIBS} ${FAULTLINE_MALLOC})
     target_compile_definitions(${target}
       PRIVATE FAULTLINE_TESTDATA="${PROJECT_SOURCE_DIR}/tests/testdata")
+    if(name STREQUAL "process")
+      target_compile_definitions(${target} PRIVATE FAULTLINE_PYTHON="${FAULTLINE_PYTHON}")
+    endif()
     add_dependencies(unit_tests ${target})
     add_test(NAME ${name} COMMAND ${target})
     set_tests_properties(${name} PROPERTIES LABELS unit PROCESSORS 2 COST 60)
@@ -88,9 +94,6 @@ endfunction()
 # CTest asks pytest for the tests each time it starts (PythonTests.cmake). They learn about the
 # build from build.json, so a new component is audited without being listed.
 function(faultline_python_tests)
-  # The system's Python, not that of a version manager: the tests need the packages that come with
-  # it.
-  find_program(FAULTLINE_PYTHON python3 HINTS $ENV{CONDA_PREFIX}/bin /usr/bin)
   add_custom_target(test_helpers ALL)
   add_dependencies(test_helpers faultline faultline_core primary_backup supervise)
 

@@ -1,5 +1,7 @@
 """Tests `faultline hunt` and `run --live` from the outside, in a folder that has no scenarios."""
 
+import ctypes
+import functools
 import json
 import os
 import pathlib
@@ -120,7 +122,9 @@ class Hunt(InFolder):
                 self.assertIsNone(parent.poll())
                 time.sleep(0.05)
             time.sleep(0.5)  # a worker without work would end by itself
-            workers = [os.pidfd_open(int(pid)) for pid in children.read_text().split()]
+            # conda-forge's Python lacks os.pidfd_open(). The call has this number everywhere.
+            pidfd_open = functools.partial(ctypes.CDLL(None).syscall, 434)
+            workers = [pidfd_open(int(pid), 0) for pid in children.read_text().split()]
             parent.kill()
         if not all(select.select([worker], [], [], 5)[0] for worker in workers):
             os.killpg(parent.pid, signal.SIGKILL)

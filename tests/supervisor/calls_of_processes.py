@@ -75,7 +75,7 @@ def each_way_to_send_a_signal_wakes_its_receiver():
     for name in "tkill", "tgkill", "rt_sigqueueinfo", "rt_tgsigqueueinfo", "pidfd_send_signal":
         child = later(signal.pause)
         time.sleep(2 * MOMENT)
-        target = [os.pidfd_open(child)] if "pidfd" in name else [child] * (1 + ("tg" in name))
+        target = [raw("pidfd_open", child)] if "pidfd" in name else [child] * (1 + ("tg" in name))
         call(name, *target, SIGUSR1, queued)
         see(os.waitpid(child, 0)[1])
 
@@ -113,7 +113,7 @@ def a_signalfd_ends_each_kind_of_wait():
 
 @test
 def a_futex_is_the_same_at_another_address():
-    file = os.memfd_create("word")
+    file = raw("memfd_create", b"word")
     os.ftruncate(file, 4)
     first, second = mmap.mmap(file, 4), mmap.mmap(file, 4)
     later(

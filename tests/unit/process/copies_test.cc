@@ -33,7 +33,7 @@ Seen run_starts(std::string_view script, int starts = 1, std::uint64_t seed = 1)
   const std::string code = std::string(prelude) + std::string(script);
   const std::unique_ptr<Machine> machine =
       Machine::supervised(
-          {.command = {{"/usr/bin/python3", "-BS", "-c", code}}, .hosts = {"app"}, .start_seed = 1})
+          {.command = {{FAULTLINE_PYTHON, "-BS", "-c", code}}, .hosts = {"app"}, .start_seed = 1})
           .value();
   Seen seen;
   World world({.seed = seed});
@@ -121,7 +121,7 @@ print(round(time.time()) % 1000, time.monotonic() - before < 1)
 )";
   const auto restart_at = [&](Duration time) {
     const std::unique_ptr<Machine> machine =
-        Machine::supervised({.command = {{"/usr/bin/python3", "-BS", "-c", code}},
+        Machine::supervised({.command = {{FAULTLINE_PYTHON, "-BS", "-c", code}},
                              .hosts = {"app"},
                              .start_seed = 1,
                              .shares_restarts = true})

@@ -22,7 +22,7 @@ struct Server {
         std::string("import os, time, errno\nos.chdir('") + sim::process::data_directory +
         "')\nif not os.path.exists('/dev/shm/started'):\n os.mkdir('/dev/shm/started')\n" +
         " exec('''" + first + "''')\n time.sleep(1000)\nexec('''" + second + "''')";
-    machine = Machine::supervised({.command = {{"/usr/bin/python3", "-S", "-c", script}},
+    machine = Machine::supervised({.command = {{FAULTLINE_PYTHON, "-S", "-c", script}},
                                    .hosts = {"server"},
                                    .has_disk = true})
                   .value();

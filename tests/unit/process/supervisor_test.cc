@@ -23,7 +23,7 @@ namespace {
 
 std::vector<std::string> shell(std::string script) { return {"sh", "-c", std::move(script)}; }
 std::vector<std::string> python(const std::string& script) {
-  return {"/usr/bin/python3", "-S", "-c", script};
+  return {FAULTLINE_PYTHON, "-S", "-c", script};
 }
 
 /// A world with the program on "app", and a server on "echo" that sends back what it gets.

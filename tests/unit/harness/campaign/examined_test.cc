@@ -3,6 +3,7 @@
 #include <set>
 
 #include "catch2.h"
+#include "checkers/coordination/rules.h"
 #include "harness/run/run.h"
 #include "scenarios.h"
 
@@ -16,6 +17,8 @@ TEST_CASE(
   std::set<std::string> nouns;
   // This anomaly excuses a loss, and is not a guarantee.
   std::set<std::string> counted{std::string(checkers::anomaly::lost_beyond_bound)};
+  // Another test may have registered ZooKeeper's rules.
+  for (const checkers::Rule& rule : coordination::rules) counted.emplace(rule.anomaly);
   for (const checkers::Examined& set : result.examined) {
     CHECK(nouns.insert(set.noun).second);
     counted.insert(set.rules.begin(), set.rules.end());
