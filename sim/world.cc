@@ -198,8 +198,20 @@ DiskOptions& World::disk(NodeId node) { return state_->node(node).disk().options
 std::uint64_t World::disk_used_bytes(NodeId node) const {
   return state_->node(node).disk().used_bytes();
 }
-std::optional<Slice> World::peek(NodeId node, std::string_view path) const {
-  return state_->node(node).disk().peek(path);
+std::optional<Slice> World::peek(NodeId node, std::string_view path, std::uint64_t from) const {
+  return state_->node(node).disk().peek(path, from);
+}
+std::optional<Slice> World::peek_durable(NodeId node, std::string_view path) const {
+  return state_->node(node).disk().peek_durable(path);
+}
+std::optional<FileState> World::file_state(NodeId node, std::string_view path) const {
+  return state_->node(node).disk().file_state(path);
+}
+std::vector<std::string> World::unsynced_removals(NodeId node, std::string_view path) const {
+  return state_->node(node).disk().unsynced_removals(path);
+}
+void World::on_disk_step(NodeId node, DiskStepListener listener) {
+  state_->node(node).disk().on_step(std::move(listener));
 }
 std::vector<DirectoryEntry> World::peek_directory(NodeId node, std::string_view path) const {
   return state_->node(node).disk().peek_directory(path);

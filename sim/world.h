@@ -25,6 +25,7 @@
 #include "sim/disk/choices.h"
 #include "sim/disk/disk_image.h"
 #include "sim/disk/erasure.h"
+#include "sim/disk/file_state.h"
 #include "sim/faults.h"
 #include "sim/network/hold.h"
 #include "sim/network/tap.h"
@@ -169,7 +170,15 @@ class World {
   std::uint64_t disk_used_bytes(NodeId node) const;
   /// Returns a file as the node would read it now, or nothing if `path` is not a file. The bytes
   /// are valid until the world runs again. This call and the next one are no events of the run.
-  std::optional<Slice> peek(NodeId node, std::string_view path) const;
+  std::optional<Slice> peek(NodeId node, std::string_view path, std::uint64_t from = 0) const;
+  /// Like peek(), after a power loss that undoes every change which is not durable.
+  std::optional<Slice> peek_durable(NodeId node, std::string_view path) const;
+  /// Returns nothing unless `path` is a file.
+  std::optional<FileState> file_state(NodeId node, std::string_view path) const;
+  /// Returns the names that have left the directory `path`, and that a power loss can bring back.
+  std::vector<std::string> unsynced_removals(NodeId node, std::string_view path) const;
+  /// A disk has one such listener, which may call only the const functions of the world.
+  void on_disk_step(NodeId node, DiskStepListener listener);
   /// Returns the entries of a directory ("" is the root), or none if `path` is not a directory.
   std::vector<DirectoryEntry> peek_directory(NodeId node, std::string_view path) const;
   /// `listener` gets each request of the node that can destroy bytes, when the request is made. It
@@ -193,7 +202,7 @@ class World {
   /// call the world, except for name_of().
   void on_event(std::function<void(const TraceEvent&)> listener);
   /// Passes every event of `points` to `listener`, regardless of its level. A nullptr entry selects
-  /// all points. The listener must not call the world, except for schedule().
+  /// all points. The listener must not change the world, except with schedule().
   void on_points(const std::vector<const TracePoint*>& points,
                  const std::function<void(const TraceEvent&)>& listener);
   /// Changes apply from now on.

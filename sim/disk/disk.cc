@@ -158,6 +158,8 @@ Result<std::unique_ptr<File>> SimDisk::open(std::string_view path, OpenMode mode
   std::unique_ptr<File> file =
       std::make_unique<SimFile>(*this, operations_[slot].inode, mode != OpenMode::read);
   release(slot);
+  if ((mode == OpenMode::create || mode == OpenMode::create_new) && !host_.severed)
+    step_listener_({DiskStep::Kind::named, {}, path});
   return file;
 }
 
@@ -166,8 +168,11 @@ Result<> SimDisk::rename(std::string_view from, std::string_view to, Time deadli
   if (!is_valid(from)) return invalid(from);
   if (!is_valid(to)) return invalid(to);
   announce({.kind = Erasure::Kind::rename, .path = from, .target = to});
-  return run({.kind = Kind::rename, .path = std::string(from), .other_path = std::string(to)},
-             options_.metadata_time, deadline);
+  step_listener_({DiskStep::Kind::rename, from, to});
+  TRY(run({.kind = Kind::rename, .path = std::string(from), .other_path = std::string(to)},
+          options_.metadata_time, deadline));
+  if (!host_.severed) step_listener_({DiskStep::Kind::named, from, to});
+  return {};
 }
 
 Result<> SimDisk::link(std::string_view from, std::string_view to, Time deadline) {
@@ -212,6 +217,7 @@ Result<std::vector<DirectoryEntry>> SimDisk::list(std::string_view path, Time de
 }
 
 Result<> SimDisk::sync_dir(std::string_view path, Time deadline) {
+  if (!host_.severed) step_listener_({DiskStep::Kind::sync_dir, path});
   if (refused()) return Error(Errc::cancelled);
   if (!path.empty() && !is_valid(path)) return invalid(path);
   return run({.kind = Kind::sync_dir, .path = std::string(path), .version = names_->version()},
@@ -331,10 +337,11 @@ bool SimDisk::rot(std::string_view path) {
   const std::uint64_t offset = random_.rot.below(inode.cache.size());
   const auto page = static_cast<std::uint32_t>(offset / page_bytes);
   const auto bit = static_cast<unsigned>(random_.rot.below(8));
-  if (!inode.cache.is_clean(page) || !damage_allowed(inode, FaultKind::bit_rot) ||
+  if (!inode.cache.is_clean(page) || !begin_damage(inode, FaultKind::bit_rot) ||
       !inode.cache.flip_bit(offset, bit))
     return false;
 
+  inode.flipped_bytes.push_back(offset);
   kernel_.fault(FaultKind::bit_rot, host_.id, no_node, kernel_.now,
                 inode.path + " at byte " + std::to_string(offset));
   return true;
@@ -345,8 +352,10 @@ std::uint64_t SimDisk::free_bytes() const {
   return options_.capacity_bytes > *used_ ? options_.capacity_bytes - *used_ : 0;
 }
 
-bool SimDisk::damage_allowed(const Inode& inode, FaultKind kind) const {
-  return may_damage_ == nullptr || may_damage_(host_.id, inode.path, kind);
+bool SimDisk::begin_damage(Inode& inode, FaultKind kind) const {
+  if (may_damage_ != nullptr && !may_damage_(host_.id, inode.path, kind)) return false;
+  inode.is_damaged = true;
+  return true;
 }
 
 }  // namespace faultline::sim

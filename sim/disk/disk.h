@@ -17,6 +17,7 @@
 #include "runtime/fiber.h"
 #include "sim/disk/disk_image.h"
 #include "sim/disk/erasure.h"
+#include "sim/disk/file_state.h"
 #include "sim/disk/names.h"
 #include "sim/kernel.h"
 
@@ -84,7 +85,11 @@ class SimDisk final : public Disk {
   DiskImage image() const;
   /// Replaces all files by those of `image`, durably.
   void restore(const DiskImage& image);
-  std::optional<Slice> peek(std::string_view path) const;
+  std::optional<Slice> peek(std::string_view path, std::uint64_t from = 0) const;
+  std::optional<Slice> peek_durable(std::string_view path) const;
+  std::optional<FileState> file_state(std::string_view path) const;
+  std::vector<std::string> unsynced_removals(std::string_view path) const;
+  void on_step(DiskStepListener listener) { step_listener_ = std::move(listener); }
   std::vector<DirectoryEntry> peek_directory(std::string_view path) const;
   void on_erasure(ErasureListener listener) { erasure_listener_ = std::move(listener); }
   std::uint64_t used_bytes() const { return *used_; }
@@ -166,7 +171,8 @@ class SimDisk final : public Disk {
     return ratio.numerator != 0 && random.chance(ratio);
   }
   std::uint64_t free_bytes() const;
-  bool damage_allowed(const Inode& inode, FaultKind kind) const;
+  /// Returns whether a fault may hit the file without an error, and if so marks the file.
+  bool begin_damage(Inode& inode, FaultKind kind) const;
   void interrupt(Operation& operation);
 
   // These members never change.
@@ -177,6 +183,7 @@ class SimDisk final : public Disk {
   // These members change, and exist only in memory.
   DiskOptions options_;
   ErasureListener erasure_listener_;
+  DiskStepListener step_listener_ = [](const DiskStep&) {};
   Random random_;
   std::unique_ptr<std::uint64_t> used_ = std::make_unique<std::uint64_t>(0);
   std::unique_ptr<Names> names_;

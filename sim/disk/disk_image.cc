@@ -36,20 +36,19 @@ DiskImage SimDisk::image() const {
   return image;
 }
 
-std::optional<Slice> SimDisk::peek(std::string_view path) const {
+std::optional<Slice> SimDisk::peek(std::string_view path, std::uint64_t from) const {
   const Result<std::shared_ptr<Inode>> found = names_->find(path);
   if (!found || (*found)->is_directory) return std::nullopt;
   const PageCache& cache = (*found)->cache;
-  Slice content = cache.read(0, cache.size());
-  if (!cache.is_unreadable(0, content.size())) return content;
+  if (!cache.is_unreadable(0, cache.size())) return cache.read(from, cache.size());
 
   // No node can get the bytes of an unreadable page, so they are shown as zeros.
-  std::string readable(as_text(content));
+  std::string readable(as_text(cache.read(0, cache.size())));
   for (std::size_t at = 0; at < readable.size(); at += page_bytes) {
     const std::size_t count = std::min(page_bytes, readable.size() - at);
     if (cache.is_unreadable(at, count)) readable.replace(at, count, count, '\0');
   }
-  return Slice::copy_of(readable);
+  return Slice::copy_of(readable.erase(0, from));
 }
 
 std::vector<DirectoryEntry> SimDisk::peek_directory(std::string_view path) const {

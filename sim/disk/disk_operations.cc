@@ -170,7 +170,7 @@ void SimDisk::perform_sync(Operation& operation) {
   inode.overcommitted = false;
 
   if (fails(options_.lying_sync, random_.lying_sync) &&
-      damage_allowed(inode, FaultKind::lying_sync)) {
+      begin_damage(inode, FaultKind::lying_sync)) {
     kernel_.fault(FaultKind::lying_sync, host_.id, no_node, kernel_.now, inode.path);
     return;
   }
@@ -184,7 +184,7 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
   for (const std::uint32_t page : cache.dirty_pages(version)) {
     const auto where = [&] { return inode.path + " page " + std::to_string(page); };
     if (fails(options_.lost_write, random_.lost_write) &&
-        damage_allowed(inode, FaultKind::lost_write)) {
+        begin_damage(inode, FaultKind::lost_write)) {
       cache.lose_page(page, version);
       kernel_.fault(FaultKind::lost_write, host_.id, no_node, kernel_.now, where());
       continue;
@@ -193,7 +193,7 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
     if (fails(options_.misdirected_write, random_.misdirected_write)) {
       const auto victim =
           static_cast<std::uint32_t>(random_.misdirected_write.below(cache.page_count()));
-      if (damage_allowed(inode, FaultKind::misdirected_write) && cache.misdirect(page, victim)) {
+      if (begin_damage(inode, FaultKind::misdirected_write) && cache.misdirect(page, victim)) {
         cache.lose_page(page, version);
         kernel_.fault(FaultKind::misdirected_write, host_.id, no_node, kernel_.now,
                       where() + " to page " + std::to_string(victim));
@@ -203,7 +203,7 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
 
     cache.settle_page(page, version);
     if (fails(options_.latent_error, random_.latent_error) &&
-        damage_allowed(inode, FaultKind::latent_error)) {
+        begin_damage(inode, FaultKind::latent_error)) {
       cache.make_unreadable(page);
       kernel_.fault(FaultKind::latent_error, host_.id, no_node, no_deadline, where());
     }

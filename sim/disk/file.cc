@@ -19,6 +19,7 @@ Result<> SimFile::write_at(std::uint64_t offset, std::span<const Slice> pieces, 
   if (!writable_) return Error(Errc::invalid_argument, inode_->path + " is open for reading only");
   const std::uint64_t count = total_size(pieces);
   if (count == 0) return {};
+  disk_.step_listener_({DiskStep::Kind::write, inode_->path});
   return disk_.run({.kind = SimDisk::Kind::write,
                     .inode = inode_,
                     .pieces = {pieces.begin(), pieces.end()},

@@ -27,6 +27,18 @@ Result<std::shared_ptr<Inode>> Names::find(std::string_view path) const {
   return at;
 }
 
+const Inode* Names::look_up(std::string_view path, Inode::Entries Inode::* entries) const {
+  const Inode* at = root_.get();
+  while (!path.empty()) {
+    const std::string_view name = path.substr(0, path.find('/'));
+    const auto entry = (at->*entries).find(name);
+    if (entry == (at->*entries).end()) return nullptr;
+    at = entry->second.get();
+    path.remove_prefix(std::min(name.size() + 1, path.size()));
+  }
+  return at;
+}
+
 Result<Names::Location> Names::location_of(std::string_view path) const {
   std::shared_ptr<Inode> directory = TRY(find(parent_path(path)));
   if (!directory->is_directory) return Error(Errc::not_a_directory, std::string(parent_path(path)));

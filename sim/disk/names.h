@@ -44,6 +44,9 @@ struct Inode {
   std::uint64_t failed_syncs = 0;
   /// Whether the file was written while the disk was full. If so, the next sync will fail.
   bool overcommitted = false;
+  // See FileState.
+  bool is_damaged = false;
+  std::vector<std::uint64_t> flipped_bytes;
 };
 
 class Names {
@@ -53,6 +56,8 @@ class Names {
 
   /// Errors: not_found, not_a_directory (an intermediate path component is a file).
   Result<std::shared_ptr<Inode>> find(std::string_view path) const;
+  /// Follows `path` through the cached or the durable entries. Returns nullptr if it ends early.
+  const Inode* look_up(std::string_view path, Inode::Entries Inode::* entries) const;
   Result<std::shared_ptr<Inode>> create(std::string_view path, bool directory);
   Result<> rename(std::string_view from, std::string_view to);
   Result<> link(std::string_view from, std::string_view to);
@@ -60,6 +65,7 @@ class Names {
 
   /// Returns the number of the newest change.
   std::uint64_t version() const { return version_; }
+  bool has_pending_changes() const { return !pending_.empty(); }
   /// Makes durable all changes to `directory` up to `version`, along with the earlier changes that
   /// they depend on.
   void settle(const Inode& directory, std::uint64_t version);

@@ -205,6 +205,32 @@ bool PageCache::misdirect(std::uint32_t index, std::uint32_t victim) {
   return true;
 }
 
+std::uint64_t PageCache::durable_prefix() const {
+  std::uint64_t end = durable_size_;
+  for (const SizeChange& change : size_changes_) end = std::min(end, change.size);
+  for (const std::uint32_t index : unsettled_) {
+    for (const Undo& undo : pages_[index].undo)
+      end = std::min(end, std::uint64_t{index} * page_bytes + undo.offset);
+  }
+  return end;
+}
+
+bool PageCache::may_regrow() const {
+  std::uint64_t before = durable_size_;
+  for (const SizeChange& change : size_changes_) {
+    if (change.size < std::exchange(before, change.size)) return true;
+  }
+  return false;
+}
+
+Slice PageCache::read_durable() const {
+  if (durable_prefix() == durable_size_) return read(0, durable_size_);
+  std::vector<Slice> images;
+  for (std::size_t index = 0; index * page_bytes < durable_size_; ++index)
+    images.push_back(copy_page(index < pages_.size() ? version_of(pages_[index], 0) : Slice()));
+  return concatenate(images).part(0, durable_size_);
+}
+
 bool PageCache::flip_bit(std::uint64_t offset, unsigned bit) {
   const std::uint32_t index = page_of(offset);
   if (offset >= size_ || index >= pages_.size() || pages_[index].content.empty()) return false;

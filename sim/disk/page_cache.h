@@ -55,6 +55,13 @@ class PageCache {
   /// `victim` is not clean.
   bool misdirect(std::uint32_t page, std::uint32_t victim);
 
+  // --- what a power loss would leave: see FileState ---
+  std::uint64_t durable_prefix() const;
+  bool has_durable_size() const { return size_changes_.empty(); }
+  bool may_regrow() const;
+  /// Returns the content without any change that is not durable.
+  Slice read_durable() const;
+
   // --- at rest ---
   /// Flips a bit on the disk and in the cache. Requires: the page is clean. Returns: false if it
   /// holds nothing.

@@ -27,10 +27,11 @@ std::string path_in(std::string_view folder, std::string_view name) {
 struct IntactBatches {
   std::vector<BatchHeader> headers;
   std::size_t bytes = 0;
-  bool epoch_falls = false;  // Whether the next batch has a lower leader epoch than the last.
 };
 
-IntactBatches intact_batches(const Slice& file) {
+/// The checksum of a batch covers neither its offset nor its leader epoch, so the caller passes the
+/// positions at which the disk has flipped a bit.
+IntactBatches intact_batches(const Slice& file, std::span<const std::uint64_t> flipped = {}) {
   IntactBatches intact;
   for (;;) {
     const Bytes rest = file.bytes().subspan(intact.bytes);
@@ -39,8 +40,11 @@ IntactBatches intact_batches(const Slice& file) {
     if (!batch_checksum_matches(rest.first(header->bytes))) return intact;
     const BatchHeader* before = intact.headers.empty() ? nullptr : &intact.headers.back();
     if (before != nullptr && header->base_offset != before->next_offset()) return intact;
-    intact.epoch_falls = before != nullptr && header->leader_epoch < before->leader_epoch;
-    if (intact.epoch_falls) return intact;
+    if (before != nullptr && header->leader_epoch < before->leader_epoch) return intact;
+    const auto is_inside = [&](std::uint64_t at) {
+      return at >= intact.bytes && at < intact.bytes + header->bytes;
+    };
+    if (std::ranges::any_of(flipped, is_inside)) return intact;
     intact.headers.push_back(*header);
     intact.bytes += header->bytes;
   }
@@ -78,8 +82,6 @@ void LogErasureMonitor::note(const sim::TraceEvent& traced) {
     start = std::max(start, raised->log_start);
   } else if (const auto began = read<BeganLeading>(traced)) {
     leaders_[std::string(began->partition)].insert(traced.node);
-    std::int32_t& highest = highest_epochs_[std::string(began->partition)];
-    highest = std::max(highest, began->epoch);
   } else if (const auto order = read<CutOrdered>(traced)) {
     const std::string name(order->directory);
     // A repair may give up a whole log only for the copy of another broker.
@@ -159,18 +161,11 @@ std::optional<std::int64_t> LogErasureMonitor::first_unexplained(sim::NodeId nod
                                                                  std::string_view successor) const {
   const std::optional<Slice> file = run_.world.peek(node, path);
   if (!file) return std::nullopt;
-  IntactBatches own = intact_batches(*file);
-  std::vector<BatchHeader>& batches = own.headers;
+  std::vector<BatchHeader> batches =
+      intact_batches(*file, run_.world.file_state(node, path)->flipped_bytes).headers;
   if (batches.empty() || has_damaged_offset(path, batches)) return std::nullopt;
 
-  // The checksum does not cover the leader epoch either. A batch whose epoch is above that of the
-  // next batch, or of every leader, may be the damaged one.
   const std::string_view folder = parent_path(path);
-  const auto led = highest_epochs_.find(name_in(folder));
-  if (own.epoch_falls ||
-      (led != highest_epochs_.end() && batches.back().leader_epoch > led->second))
-    batches.pop_back();
-
   const std::int64_t log_start = log_start_of(node, folder);
   const auto cut = cuts_.find({node, std::string(name_in(folder))});
   const std::int64_t cut_from = cut == cuts_.end() ? INT64_MAX : cut->second.from;
@@ -194,7 +189,9 @@ std::optional<std::int64_t> LogErasureMonitor::first_unexplained(sim::NodeId nod
       const Slice content = run_.world.peek(node, other).value_or(Slice());
       const IntactBatches intact = intact_batches(content);
       const bool is_earlier = segment && begin < batches.front().base_offset;
-      if (is_earlier && intact.bytes < content.size()) return std::nullopt;
+      const sim::FileState state = run_.world.file_state(node, other).value_or(sim::FileState());
+      if (is_earlier && (intact.bytes < content.size() || !state.flipped_bytes.empty()))
+        return std::nullopt;
       if (intact.headers.empty()) continue;
       begin = intact.headers.front().base_offset;
       end = intact.headers.back().next_offset();

@@ -85,7 +85,7 @@ class LogErasureMonitor {
   // What the brokers have traced, by the name of the partition.
   std::map<std::string, std::int64_t, std::less<>> log_starts_;
   std::map<std::string, std::set<sim::NodeId>, std::less<>> leaders_;
-  std::map<std::string, std::int32_t, std::less<>> highest_epochs_;
+
   /// An order holds until the log is next opened, because recovery finishes an interrupted cut.
   std::map<std::pair<sim::NodeId, std::string>, Cut> cuts_;
 

@@ -492,3 +492,45 @@ TEST_CASE("disk: data that the damage filter guards is spared") {
   world.run_for(1s);
   REQUIRE(asked == std::vector<std::string>{"a"});
 }
+
+TEST_CASE("disk: after random operations, a power loss leaves what file_state() calls durable") {
+  int promises = 0;
+  int losses = 0;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    TwoLives lives({.seed = seed});
+    RandomStream random(seed);
+    sim::FileState state;
+    std::string cached;
+    const auto work = [&](Env& env) {
+      // The kernel must not have written the file back when the power fails.
+      REQUIRE(sleep_until(after(env.clock.now(), 90s)).has_value());
+      const std::unique_ptr<File> file = *env.disk.open("f", OpenMode::create, no_deadline);
+      for (char fill = 'a'; fill < 'i'; ++fill) {
+        const std::uint64_t offset = random.below(*file->size() + 1);
+        switch (random.below(6)) {
+          case 0: (void)file->truncate(offset, no_deadline); break;
+          case 1: (void)file->sync(no_deadline); break;
+          case 2: (void)env.disk.sync_dir("", no_deadline); break;
+          default: (void)write(*file, offset, std::string(random.below(6000), fill));
+        }
+      }
+    };
+    const auto lose_power = [&] {
+      state = *lives.world.file_state(lives.id, "f");
+      cached = as_text(*lives.world.peek(lives.id, "f"));
+      if (const auto durable = lives.world.peek_durable(lives.id, "f"))
+        CHECK(as_text(*durable).starts_with(cached.substr(0, state.durable_bytes)));
+      lives.world.crash(lives.id);
+    };
+    lives.run(work, lose_power, [&](Env& env) {
+      if (state.name != sim::FileState::Name::durable) return;
+      const std::string left = content(env.disk, "f");
+      CHECK(left.starts_with(cached.substr(0, state.durable_bytes)));
+      CHECK((state.may_regrow || left.size() <= cached.size()));
+      promises += state.durable_bytes > 0 ? 1 : 0;
+      losses += left != cached ? 1 : 0;
+    });
+  }
+  CHECK(promises > 20);
+  CHECK(losses > 20);
+}
