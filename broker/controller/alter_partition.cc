@@ -86,6 +86,8 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   // Requests with an older partition epoch were refused above, regardless of their leader epoch.
   ENSURE(next.partition_epoch == request.partition_epoch + 1);
   ENSURE(partition.leader_epoch == request.leader_epoch);
+  ENSURE(partition.leader == request.leader);
+  ENSURE(image_.broker(request.leader)->broker_epoch == request.leader_broker_epoch);
   decide(std::move(next));
   return *image_.partition(request.partition.topic_id, request.partition.partition);
 }

@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "base/check.h"
 #include "broker/controller/controller.h"
 #include "broker/controller/reassignment.h"
 #include "broker/metadata/topic_name.h"
@@ -168,6 +169,7 @@ void Controller::begin_producer_ids() {
 
 Outcome<ProducerIdBlock> Controller::allocate_producer_ids(BrokerId broker, BrokerEpoch epoch) {
   TRY(current_broker(broker, epoch));
+  ENSURE(image_.broker(broker)->broker_epoch == epoch);
   const ProducerIdBlock block{image_.next_producer_id(), config_.producer_id_block};
   metadata::ProducerIdsRecord ids = image_.producer_ids();
   ids.next_producer_id += block.count;

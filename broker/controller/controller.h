@@ -112,7 +112,8 @@ class Controller {
   /// Fences brokers whose session has ended, and gives preferred leaders their partitions back.
   /// Call it at next_deadline(). If the call comes much later, this process has been paused, and
   /// the brokers' heartbeats are still waiting to be read.
-  void tick(Time now);
+  /// Returns: the brokers whose sessions have expired.
+  std::vector<BrokerId> tick(Time now);
   Time next_deadline() const;
 
   // --- topics (topics.cc, configs.cc) ---

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/probes.h"
 
@@ -44,6 +45,8 @@ class Settlement {
     elect();
     number();
 
+    ENSURE(next_.leader == no_broker || contains(next_.isr, next_.leader));
+    ENSURE(next_.leader == before_.leader || next_.leader_epoch != before_.leader_epoch);
     if (next_ == before_) return std::nullopt;
     next_.partition_epoch = before_.partition_epoch + 1;
     return std::move(next_);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "broker/catalog/probes.h"
 #include "broker/controller/log_comparison.h"
 #include "broker/controller/partition_changes.h"
@@ -52,6 +53,7 @@ Outcome<HeartbeatResult> Controller::heartbeat(Time now, const Heartbeat& reques
 }
 
 void Controller::fence(BrokerRecord broker) {
+  ENSURE(!broker.fenced);
   reachable(probes::broker_fenced, broker.broker_id);
   broker.fenced = true;
   broker.shutting_down = false;
@@ -63,6 +65,7 @@ void Controller::fence(BrokerRecord broker) {
 }
 
 void Controller::unfence(BrokerRecord broker) {
+  ENSURE(broker.fenced);
   reachable(probes::broker_unfenced, broker.broker_id);
   broker.fenced = false;
   const BrokerId id = broker.broker_id;
@@ -76,6 +79,7 @@ void Controller::unfence(BrokerRecord broker) {
 
 // The broker keeps running until all brokers know that it no longer leads any partition.
 void Controller::begin_shut_down(BrokerRecord broker) {
+  ENSURE(broker.active());
   reachable(probes::broker_shuts_down, broker.broker_id);
   broker.shutting_down = true;
   const BrokerId id = broker.broker_id;
@@ -149,6 +153,7 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   elected.elect_unclean = longest_log(report.partition, candidates);
   if (const auto state = reported_state(report.partition, elected.elect_unclean))
     elected.epoch_of_log = state->end.leader_epoch;
+
   change(PartitionRecord(*partition), elected);
   return {};
 }
@@ -201,13 +206,17 @@ void Controller::departed(BrokerId broker, BrokerEpoch epoch) {
   if (current_broker(broker, epoch)) end_session(broker);
 }
 
-void Controller::tick(Time now) {
+std::vector<BrokerId> Controller::tick(Time now) {
   notice_time(now);
-  for (const BrokerId id : sessions_.expired(now)) end_session(id);
+  std::vector<BrokerId> expired = sessions_.expired(now);
+  for (const BrokerId id : expired) end_session(id);
   finish_upgrade();
-  if (now < next_balance_) return;
-  balance_leaders();
-  next_balance_ = after(now, config_.leader_balance_interval);
+
+  if (now >= next_balance_) {
+    balance_leaders();
+    next_balance_ = after(now, config_.leader_balance_interval);
+  }
+  return expired;
 }
 
 Time Controller::next_deadline() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/catalog/bugs.h"
 #include "broker/client/connection.h"
 #include "broker/coordinator/marker_writer.h"
@@ -47,6 +48,15 @@ client::ClientResult<WriteTxnMarkersResponse> ask_leader(const TransactionHost& 
       {.deadline = is_retry ? deadline : after(host.env.clock.now(), first_response_timeout)});
 }
 
+// Only buggify calls this function. A request that has timed out may arrive at any later time.
+void send_late_copy(const TransactionHost& host, TaskGroup& tasks, Route route,
+                    const WriteTxnMarkersRequest& request) {
+  tasks.spawn("buggify markers", [&host, route, request] {
+    static_cast<void>(sleep_until(after(host.env.clock.now(), first_response_timeout)) &&
+                      ask_leader(host, route, request));
+  });
+}
+
 std::vector<ErrorCode> codes_of(const WriteTxnMarkersResponse& response) {
   std::vector<ErrorCode> codes;
   for (const auto& marker : response.markers) {
@@ -81,7 +91,10 @@ void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
   while (machine.has_decisions()) {
     std::vector<transaction::Decision> decisions = machine.take_decisions();
     if (!shard->wait_committed(no_deadline)) return;
+    // A marker for a decision that is later lost could not be taken back.
+    ENSURE(decisions.back().offset < shard->partition().high_watermark());
     for (transaction::Decision& decision : decisions) {
+      ENSURE(decision.transaction.is_prepared());
       host_.env.trace.emit(transaction_decided, {{"id", decision.transactional_id},
                                                  {"state", name_of(decision.transaction.state)},
                                                  {"producer", decision.transaction.producer.id},
@@ -138,7 +151,9 @@ void MarkerSender::send_batch(Route route, const std::vector<PendingMarker>& mar
   }
 
   const client::ClientResult<WriteTxnMarkersResponse> response = ask_leader(host_, route, request);
-  const std::vector<ErrorCode> codes = response ? codes_of(*response) : std::vector<ErrorCode>();
+  std::vector<ErrorCode> codes = response ? codes_of(*response) : std::vector<ErrorCode>();
+  if (host_.env.buggify.fires("markers.lose_response")) codes.clear();
+  if (host_.env.buggify.fires("markers.late_copy")) send_late_copy(host_, tasks_, route, request);
   for (std::size_t i = 0; i < markers.size(); ++i) {
     // INVALID_PRODUCER_EPOCH counts as success: a partition that knows a later epoch of the
     // producer has already ended this transaction.
@@ -154,6 +169,7 @@ void MarkerSender::send_batch(Route route, const std::vector<PendingMarker>& mar
 /// Counts a marker as written, and completes the transaction after its last marker.
 void MarkerSender::delivered(const PendingMarker& marker) {
   if (!is_wanted(marker) || --marker.delivery->left > 0) return;
+  ENSURE(marker.delivery->left == 0);
   const std::string& id = marker.delivery->decision.transactional_id;
   pending_.erase(id);
   const auto complete = [&](transaction::TransactionMachine& machine, Step& step) {

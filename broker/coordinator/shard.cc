@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "broker/catalog/bugs.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/replica/partition.h"
@@ -52,6 +53,7 @@ Outcome<> Shard::run_timers() {
     sleeps_until_ = machine_->next_deadline();
     if (sleeps_until_ <= host_.env.clock.now()) {
       TRY(step<StateMachine>(std::mem_fn(&StateMachine::tick)));
+      if (host_.env.buggify.fires("coordinator.reload")) return end("buggify");
     } else if (const Result<> woken = news_.wait(sleeps_until_);
                !woken && woken.error() != Errc::timed_out) {
       return end("the broker stops");
@@ -95,18 +97,22 @@ Outcome<> Shard::check_not_stalled() {
 }
 
 Step Shard::begin_step() {
+  ENSURE(loaded_);
+  ENSURE(partition_->leader_epoch() == epoch_);
   const Clock& clock = host_.env.clock;
   return {.now = clock.now(),
           .wall_ms = to_unix_ms(clock.wall_now()),
           .image = host_.image,
           .random = random_,
           .base_offset = partition_->log_end_offset(),
-          .trusted_wall_ms = partition_->log().wall_ms()};
+          .trusted_wall_ms = partition_->log().wall_ms(),
+          .cause = kind_.observed ? std::optional(StepCause()) : std::nullopt};
 }
 
 Outcome<> Shard::append(const protocol::BatchView& batch) {
   const Outcome<AppendedBatch> appended = partition_->append_own(batch);
   if (!appended) return end("an append has failed: " + appended.error().message);
+  ENSURE(appended->ticket.leader_epoch == epoch_);
   last_append_ = appended->ticket.append;
   return {};
 }
@@ -126,6 +132,7 @@ Outcome<> Shard::end_step(const Step& step) {
     for (auto [at, last] = waiting_.equal_range(request_id); at != last; ++at) at->second->set();
   }
   if (machine_->next_deadline() < sleeps_until_) news_.set();
+  if (step.cause) kind_.observed(*this, step);
   if (kind_.stepped) kind_.stepped(*this);
   return {};
 }

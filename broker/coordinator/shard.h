@@ -53,6 +53,8 @@ struct ShardKind {
   std::function<std::unique_ptr<StateMachine>()> make_machine;
   /// Called after each step, when its records are appended but not yet committed. May be empty.
   std::function<void(Shard&)> stepped = {};
+  /// Like `stepped`, for a monitor: see Shards::on_step().
+  std::function<void(Shard&, const Step&)> observed = {};
 };
 
 /// A shard is held by shared_ptr, because requests may still wait on it after it has ended.

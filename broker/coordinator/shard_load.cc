@@ -71,7 +71,8 @@ Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
       offset = TRY(replay_from(offset, 1024));
       break;
     }
-    offset = TRY(replay_from(offset, load_bytes));
+    offset = TRY(
+        replay_from(offset, host_.env.buggify.fires("coordinator.short_read") ? 1 : load_bytes));
   }
 
   TRY(check_leading());

@@ -27,6 +27,11 @@ class Shards {
   /// Errors: COORDINATOR_LOAD_IN_PROGRESS, if any shard is not serving yet.
   Outcome<std::vector<std::shared_ptr<Shard>>> all() const;
 
+  /// `listener` sees each step of each shard, with its cause. It must not suspend.
+  void on_step(std::function<void(Shard&, const Step&)> listener) {
+    kind_.observed = std::move(listener);
+  }
+
  private:
   std::int32_t partition_count() const;
   std::shared_ptr<Partition> led_partition(std::int32_t index) const;
@@ -34,7 +39,7 @@ class Shards {
 
   // These members never change.
   const CoordinatorHost host_;
-  const ShardKind kind_;
+  ShardKind kind_;
   // These members change, and exist only in memory.
   RandomStream random_;
   /// The map has one entry for each fiber. The pointer is null between two loads.

@@ -217,10 +217,7 @@ class PartitionLog {
   /// before it appends the batch.
   const ProducerStates& producers() const { return producers_; }
   /// Forgets producers that have been idle for `age`.
-  void expire_producers(Duration age) {
-    producers_.expire(context_.clock.now(), age);
-    count_producers();
-  }
+  void expire_producers(Duration age);
   /// Returns the idempotent producers' batches that were taken back because the disk is full. The
   /// list is filled only during the resulting call to the progress listener.
   const std::vector<replication::ProducerBatch>& batches_taken_back() const {

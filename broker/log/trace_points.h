@@ -34,6 +34,16 @@ struct LogCheckpointed {
       EventField("recovery_point", &LogCheckpointed::recovery_point)};
 };
 
+/// A log has forgotten the producers that were idle for `age_ms`.
+struct ProducersExpired {
+  std::string_view directory;
+  std::int64_t age_ms = 0;
+
+  static constexpr TracePoint point{"log.producers_expired", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("log", &ProducersExpired::directory),
+                                     EventField("age_ms", &ProducersExpired::age_ms)};
+};
+
 /// The start offset of a log has increased.
 struct LogStartRaised {
   std::string_view directory;

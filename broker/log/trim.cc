@@ -47,6 +47,14 @@ Result<> PartitionLog::raise_log_start(std::int64_t offset) {
   return {};
 }
 
+void PartitionLog::expire_producers(Duration age) {
+  const std::size_t before = producers_.entries().size();
+  producers_.expire(context_.clock.now(), age);
+  count_producers();
+  if (producers_.entries().size() < before)
+    emit_event(context_.trace, ProducersExpired{directory_, age / 1ms});
+}
+
 Result<std::uint32_t> PartitionLog::apply_retention(std::int64_t high_watermark) {
   TRY(check_open());
   // Only durable segments are removed. With flush.messages above 1 the next sync may be far away,

@@ -394,6 +394,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Ends the role and all work. When this returns the partition does not touch its files any more,
   /// so that they can be moved away. Suspends.
   void retire();
+  bool is_retired() const { return retired_; }
 
   // --- following (partition_follow.cc): what a fetcher does ---
 

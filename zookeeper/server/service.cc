@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "quorum/node/reporter.h"
 #include "zookeeper/server/accept_loop.h"
 #include "zookeeper/server/membership.h"
@@ -116,6 +117,7 @@ void Service::check_connections() {
 }
 
 void Service::add(std::uint64_t id, Connection& connection) {
+  ENSURE(!connections_.contains(id));
   connections_[id] = &connection;
   ++count_by_address_[connection.peer().host];
 }
@@ -136,6 +138,7 @@ std::uint64_t Service::issue_ticket(std::uint64_t id) {
 }
 
 void Service::bind(SessionId session, std::uint64_t id) {
+  ENSURE(connections_.contains(id));
   if (Connection* const earlier = connection_of(session))
     earlier->close("the session has moved to another connection");
   owners_[session] = id;

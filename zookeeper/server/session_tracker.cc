@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "zookeeper/catalog/probes.h"
 
 namespace faultline::zookeeper {
@@ -108,6 +109,7 @@ void SessionTracker::take_confirmation(const Note& confirmation) {
   // Ignore a confirmation that is outdated or belongs to a report from this server's previous
   // process.
   if (made_at < lease_.value_or(started_at_) || made_at > last_report_at_) return;
+  ENSURE(made_at <= env_.clock.now());
   lease_ = made_at;
   live_servers_ = confirmation.live_servers;
   full_servers_ = confirmation.full_servers;
@@ -159,6 +161,8 @@ void SessionTracker::confirm_and_expire() {
 /// Other clients' writes wait until the expirations are applied. So one round deletes about as much
 /// data as one session may hold, and leaves the remaining sessions to the next round.
 void SessionTracker::expire() {
+  ENSURE(replica_.core().leads());
+  ENSURE(timers_term_ == replica_.core().term());
   constexpr std::size_t bytes_per_session = 200;
   std::size_t bytes = 0;
   const auto fits = [&](SessionId id) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "base/pause.h"
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
@@ -120,12 +121,15 @@ void DataTree::index(const Nodes::value_type& entry) {
 void DataTree::unindex(const Nodes::value_type& entry) {
   const auto& [key, node] = entry;
   bytes_ -= bytes_of(key.path, node);
+  ENSURE(bytes_ >= 0);
   if (node.is_container || node.ttl_ms > 0) transient_.erase(key.path);
   if (node.owner == 0) return;
   const auto owned = ephemerals_.find(node.owner);
+  ENSURE(owned != ephemerals_.end());
   owned->second.erase(key.path);
   ephemeral_bytes_.at(node.owner) -= ephemeral_bytes(key.path);
   if (!owned->second.empty()) return;
+  ENSURE(ephemeral_bytes_.at(node.owner) == 0);
   ephemerals_.erase(owned);
   ephemeral_bytes_.erase(node.owner);
 }

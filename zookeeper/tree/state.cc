@@ -1,5 +1,6 @@
 #include "zookeeper/tree/state.h"
 
+#include "base/check.h"
 #include "zookeeper/catalog/bugs.h"
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
@@ -37,6 +38,7 @@ Outcome resume_session(State& state, const Command& command) {
 Outcome end_session(State& state, const Command& command) {
   Transaction transaction = begin_transaction(state, command);
   transaction.erase_ephemerals();
+  ENSURE(state.tree.ephemeral_bytes_of(command.session) == 0);
   state.sessions.erase(command.session);
   return {.session = command.session,
           .ends_session = true,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/check.h"
 #include "zookeeper/catalog/bugs.h"
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
@@ -239,6 +240,7 @@ void Transaction::put(std::string_view path, std::optional<Znode> node) {
 }
 
 void Transaction::undo() {
+  ENSURE(is_multi_);
   if (!replaced_.empty()) reachable(probes::multi_undone);
   for (; !replaced_.empty(); replaced_.pop_back()) {
     auto& [path, before] = replaced_.back();

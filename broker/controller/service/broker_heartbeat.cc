@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/controller/service/decisions.h"
+#include "broker/controller/service/trace_points.h"
 
 namespace faultline::control {
 
@@ -56,6 +57,7 @@ BrokerHeartbeatResponse ControllerService::handle(const BrokerHeartbeatRequest& 
             controller.heartbeat(env_.clock.now(), parse(request));
         set_outcome(response, result);
         if (!result) return response;
+        emit_event(env_.trace, HeartbeatAccepted{request.broker_id, request.broker_epoch});
 
         response.is_caught_up = result->caught_up;
         response.is_fenced = result->fenced;

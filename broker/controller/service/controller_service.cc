@@ -7,13 +7,13 @@
 #include "base/check.h"
 #include "broker/catalog/bugs.h"
 #include "broker/controller/service/decisions.h"
+#include "broker/controller/service/trace_points.h"
 #include "broker/metadata/records.h"
 
 namespace faultline::control {
 
 namespace {
 
-constexpr TracePoint active_point{"control.active", TraceLevel::info};
 constexpr TracePoint resigned_point{"control.resigned", TraceLevel::info};
 
 // This process may just have been paused. So it gets this much time to read pending heartbeats
@@ -53,9 +53,15 @@ access::Access ControllerService::access_of(const acl::Requester& client) const 
 
 Result<> ControllerService::run() {
   for (Time woken_at = env_.clock.now();;) {
+    // The controller then starts again from the log, as after a failover. This loop runs often, and
+    // each start renews all sessions, so the site has to fire twice.
+    if (active() && env_.buggify.fires("controller.resign") &&
+        env_.buggify.fires("controller.resign"))
+      resign();
     follow();
     if (active()) {
-      controller_.tick(woken_at);
+      for (const metadata::BrokerId id : controller_.tick(woken_at))
+        emit_event(env_.trace, SessionExpired{id});
       propose_decided();
     }
 
@@ -98,6 +104,8 @@ void ControllerService::follow() {
   std::optional<controller::LastController> last;
   if (core.predecessor())
     last = {.node = core.predecessor()->node.value(), .heard = core.predecessor()->at};
+  ENSURE(core.leads());
+  ENSURE(log_.position().term == term_);
   controller_.lead(env_.clock.now(), log_.image(), last);
   env_.trace.emit(active_point, {{"term", term_.value()}, {"applied", log_.image().applied()}});
   if (node_.has_moved()) fence_all_brokers();
@@ -143,6 +151,7 @@ std::optional<raft::Position> ControllerService::propose_decided() {
     changed_.notify_all();
     return std::nullopt;
   }
+  ENSURE(outcome.last > last_decided_);
   last_decided_ = outcome.last;
   return last_decided_;
 }

@@ -53,6 +53,8 @@ class ControllerService {
 
   /// Returns whether this node is the active controller.
   bool active() const;
+  /// Returns the metadata with the decisions that are not committed yet. Requires: active().
+  const metadata::ClusterImage& decided_image() const { return controller_.image(); }
   /// Returns a client's rights under all ACLs decided so far. The checks do not suspend. If this
   /// node is not active(), it may not know the newest ACLs, and only an unrestricted client may be
   /// served.

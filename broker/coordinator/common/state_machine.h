@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -47,6 +48,29 @@ struct LoggedRecord {
 /// Identifies a request that waits for a later step. The machine chooses the numbers.
 using RequestId = std::uint64_t;
 
+/// Why a machine takes a step. Only the monitors of a simulated run read it.
+struct StepCause {
+  enum Kind : std::uint8_t {
+    other,
+    timer,
+    // Requests of a group's members.
+    contact,    // Any request that may renew the member's session.
+    heartbeat,  // A heartbeat that the group has accepted.
+    offsets,
+    // Requests of a transactional producer.
+    init,
+    add,
+    commit,
+    abort,
+  };
+
+  Kind kind = other;
+  std::string key{};  // The group id or the transactional id.
+  std::string member_id{};
+  std::int32_t epoch = -1;  // The generation, the member epoch or the producer epoch.
+  std::int64_t producer_id = -1;
+};
+
 /// The inputs and outputs of one decision of a state machine.
 struct Step {
   Time now;
@@ -64,6 +88,13 @@ struct Step {
   std::int16_t producer_epoch = -1;
   /// The waiting requests that this step has completed. The driver wakes their handlers.
   std::vector<RequestId> woken = {};
+  /// The driver sets this field if the step is observed.
+  std::optional<StepCause> cause = {};
+
+  void caused_by(StepCause::Kind kind, const std::string& key, std::string_view member_id = {},
+                 std::int32_t epoch = -1, std::int64_t producer = -1) {
+    if (cause) cause = {kind, key, std::string(member_id), epoch, producer};
+  }
 
   /// Returns the time by which state expires. A wall clock that has jumped ahead does not move it.
   std::int64_t expiry_ms() const { return std::min(wall_ms, trusted_wall_ms); }

@@ -1,6 +1,7 @@
 #include <array>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/coordinator/group/classic_group.h"
 #include "broker/coordinator/group/memory.h"
 #include "broker/protocol/consumer_protocol.h"
@@ -92,6 +93,10 @@ ClassicMember& ClassicGroup::add(ClassicMember member) {
 }
 
 ClassicMember ClassicGroup::take(ClassicMember& member) {
+  ENSURE(member.joining == no_request);
+  ENSURE(member.syncing == no_request);
+  ENSURE(member_bytes_ >= member.bytes());
+  ENSURE(record_bytes_ >= member.record_bytes());
   support_.remove(member.terms.protocols);
   member_bytes_ -= member.bytes();
   record_bytes_ -= member.record_bytes();
@@ -141,6 +146,7 @@ ClassicValue ClassicGroup::snapshot() const {
 }
 
 void ClassicGroup::store(GroupContext& context) {
+  ENSURE(state_ == State::empty || state_ == State::stable);
   stored_ = snapshot();
   stored_bytes_ = member_bytes_;
   context.write(RecordType::classic_group, {}, *stored_);

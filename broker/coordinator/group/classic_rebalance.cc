@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/probes.h"
 #include "broker/coordinator/group/classic_group.h"
@@ -167,6 +168,7 @@ void ClassicGroup::advance(GroupContext& context) {
 }
 
 void ClassicGroup::complete_join(GroupContext& context) {
+  ENSURE(state_ == State::preparing);
   generation_ = next_epoch(generation_);
   gathers_until_.reset();
   if (members_.empty()) {
@@ -256,6 +258,9 @@ Outcome<> ClassicGroup::sync(GroupContext& context, const protocol::SyncGroupReq
 
 Outcome<> ClassicGroup::complete_sync(GroupContext& context,
                                       const protocol::SyncGroupRequest& request) {
+  ENSURE(state_ == State::completing);
+  ENSURE(request.generation_id == generation_);
+  ENSURE(request.member_id == leader_);
   std::map<std::string_view, const Blob*> assignments;
   for (const auto& [id, assignment] : request.assignments) assignments[id] = &assignment;
   std::size_t removed = 0;
@@ -287,6 +292,7 @@ Outcome<> ClassicGroup::complete_sync(GroupContext& context,
 }
 
 void ClassicGroup::respond_to_sync(GroupContext& context, ClassicMember& member) {
+  ENSURE(state_ != State::preparing);
   context.deferred.give(context.step, std::exchange(member.syncing, no_request),
                         protocol::SyncGroupResponse{.protocol_type = protocol_type_,
                                                     .protocol_name = protocol_,

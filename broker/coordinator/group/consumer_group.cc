@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/config/group_config.h"
 #include "broker/coordinator/group/consumer_group.h"
 #include "broker/coordinator/group/memory.h"
@@ -72,6 +73,7 @@ ConsumerMember& ConsumerGroup::add(const GroupContext& context, ConsumerMember m
 /// Removes the member from the roster only. The caller must release or reuse its subscription and
 /// its partitions.
 ConsumerMember ConsumerGroup::take(GroupContext& context, ConsumerMember& member) {
+  ENSURE(key_bytes_ >= key_bytes(context, member));
   member_bytes_ -= member_bytes(context, member);
   key_bytes_ -= key_bytes(context, member);
   if (member.profile.classic) classic_support_.remove(member.profile.classic->protocols);

@@ -100,6 +100,8 @@ class ConsumerGroup {
   ClassicValue downgraded(const GroupContext& context) const;
 
   bool empty() const { return members_.empty(); }
+  const Roster<ConsumerMember>& members() const { return members_; }
+  std::int32_t epoch() const { return group_.epoch; }
   std::string_view state_name() const;
   std::set<std::string> subscribed_topics() const { return subscriptions_.topics(); }
   void describe(const BrokerConfig& config, const metadata::ClusterImage& image,

@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/coordinator/group/consumer_group.h"
 
 namespace faultline::group {
@@ -110,6 +111,7 @@ void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
 
 /// Sets the member's target assignment and updates the group's count of target partitions.
 void ConsumerGroup::set_target(ConsumerMember& member, Partitions target) {
+  ENSURE(target_count_ >= member.target.size());
   target_count_ = target_count_ - member.target.size() + target.size();
   member.target = std::move(target);
 }

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "base/check.h"
 #include "broker/coordinator/group/group_machine.h"
 
 namespace faultline::group {
@@ -71,6 +72,7 @@ void GroupMachine::replay_marker(std::int64_t producer_id, bool committed) {
   for (auto at = transactions_.lower_bound({producer_id, {}});
        at != transactions_.end() && at->first == producer_id;) {
     const auto group = groups_.find(at->second);
+    ENSURE(group != groups_.end());
     at = transactions_.erase(at);
     group->second.offsets.end_transaction(producer_id, committed);
     settle(group, group->second.wakes);
@@ -110,8 +112,9 @@ Time GroupMachine::next_deadline() const {
 
 void GroupMachine::tick(Step& step) {
   if (!timers_.empty() && timers_.begin()->first <= step.now) {
-    with_group(step, std::string(timers_.begin()->second),
-               [](Group& group, GroupContext& context) { group.tick(context); });
+    const std::string group_id(timers_.begin()->second);
+    step.caused_by(coordinator::StepCause::timer, group_id);
+    with_group(step, group_id, [](Group& group, GroupContext& context) { group.tick(context); });
   } else if (next_slice_ <= step.now) {
     sweep(step);
   }

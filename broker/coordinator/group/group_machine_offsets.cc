@@ -118,6 +118,8 @@ Outcome<> GroupMachine::store(Group& group, GroupContext& context, Commit& commi
 /// error.
 template <class Response, class Request>
 Response GroupMachine::commit_all(Step& step, const Request& request, Commit commit) {
+  step.caused_by(coordinator::StepCause::offsets, request.group_id, request.member_id,
+                 request.generation_id_or_member_epoch);
   Response response;
   for (const auto& wanted : request.topics) {
     response.topics.push_back({wanted.name, {}, wanted.topic_id});

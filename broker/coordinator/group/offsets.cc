@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/coordinator/group/offsets.h"
 
 namespace faultline::group {
@@ -77,11 +78,13 @@ bool Offsets::erase(const TopicPartition& partition) {
 void Offsets::end_transaction(std::int64_t producer_id, bool committed) {
   const auto transaction = transactions_.extract(producer_id);
   if (transaction.empty()) return;
+  ENSURE(bytes_ >= transaction_bytes);
   bytes_ -= transaction_bytes;
 
   for (const TopicPartition& partition : transaction.mapped()) {
     Entry& entry = entries_.at(partition);
     const auto own = pending_of(entry, producer_id);
+    ENSURE(own != entry.pending.end());
     bytes_ -= bytes_of(partition, own->value, producer_id);
     if (committed && !own->superseded) {
       for (auto earlier = entry.pending.begin(); earlier != own; ++earlier)

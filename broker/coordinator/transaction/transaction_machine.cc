@@ -63,6 +63,7 @@ void TransactionMachine::track(const Entries::value_type& item, bool present) {
   const std::int64_t bytes = (present ? 1 : -1) * static_cast<std::int64_t>(size);
   bytes_ += bytes;
   commons_.bytes += bytes;
+  ENSURE(bytes_ >= 0);
 
   if (entry.transaction.is_prepared()) return;
   const bool ongoing = entry.transaction.state == State::ongoing;
@@ -95,6 +96,7 @@ void TransactionMachine::erase(const std::string& id) {
 void TransactionMachine::write(Step& step, const std::string& id, Transaction transaction) {
   const Entry* before = find(id);
   const bool ongoing = transaction.state == State::ongoing;
+  ENSURE(!ongoing || before != nullptr);
   const Time since =
       ongoing && before->transaction.state == State::ongoing ? before->since : step.now;
   transaction.updated_ms = step.wall_ms;
@@ -112,6 +114,8 @@ void TransactionMachine::write(Step& step, const std::string& id, Transaction tr
 void TransactionMachine::prepare(Step& step, const std::string& id, Transaction transaction,
                                  bool commit, bool bumps) {
   ENSURE(transaction.producer.epoch < exhausted_epoch);
+  ENSURE(!transaction.is_prepared());
+  ENSURE(!commit || transaction.state == State::ongoing);
   transaction.state = commit ? State::prepare_commit : State::prepare_abort;
   transaction.bumped = bumps;
   if (bumps) ++transaction.producer.epoch;
@@ -127,6 +131,7 @@ void TransactionMachine::complete(Step& step, const std::string& id) {
 }
 
 void TransactionMachine::expire_oldest(Step& step) {
+  ENSURE(!idle_.empty());
   const std::string id(idle_.begin()->second);
   step.write({encode_key(id), std::nullopt});
   erase(id);
@@ -204,7 +209,9 @@ void TransactionMachine::tick(Step& step) {
 
   reachable(probes::transaction_timed_out);
   const std::string id(ongoing_.begin()->second);
+  step.caused_by(coordinator::StepCause::timer, id);
   Transaction transaction = entries_.at(id).transaction;
+  ENSURE(transaction.state == State::ongoing);
   // Known bug: the producer is not fenced, so it commits its remaining writes as if they were the
   // whole transaction.
   if (bug(bugs::kafka_6119))

@@ -45,6 +45,7 @@ bool TransactionMachine::needs_producer_id(std::string_view id) const {
 Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id,
                                            std::int32_t timeout_ms, Producer expected,
                                            FreshId fresh) {
+  step.caused_by(coordinator::StepCause::init, id, {}, expected.epoch, expected.id);
   if (timeout_ms <= 0 || timeout_ms * 1ms > commons_.timeout_max)
     return ApiError(ErrorCode::invalid_transaction_timeout);
 
@@ -87,6 +88,7 @@ Outcome<const Transaction*> TransactionMachine::held_by(std::string_view id,
 
 Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer producer,
                                   std::vector<TopicPartition> partitions) {
+  step.caused_by(coordinator::StepCause::add, id, {}, producer.epoch, producer.id);
   const Transaction* present = TRY(held_by(id, producer));
   std::ranges::sort(partitions);
   partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
@@ -126,6 +128,8 @@ Outcome<> TransactionMachine::verify(std::string_view id, Producer producer,
 
 Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, const Ending& ending,
                                           FreshId fresh) {
+  step.caused_by(ending.commit ? coordinator::StepCause::commit : coordinator::StepCause::abort, id,
+                 {}, ending.producer.epoch, ending.producer.id);
   const Entry* entry = find(id);
   if (entry == nullptr) return ApiError(ErrorCode::invalid_producer_id_mapping);
 

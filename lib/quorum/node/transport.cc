@@ -97,6 +97,15 @@ Transport::Link* Transport::preferred(const Peer& peer) const {
   return first != nullptr ? first : second;
 }
 
+// Only buggify calls this function. It sends the message of its last call again, as if that had
+// been delayed on a link which was replaced.
+void Transport::queue_late_copy(Peer& peer, const raft::Message& message) {
+  const ClusterMessage copy{
+      .cluster_id = options_.cluster_id, .message = message, .history = owner_.history()};
+  if (std::optional<ClusterMessage> late = std::exchange(peer.late_copy, copy))
+    peer.queue.push_back(*std::move(late));
+}
+
 void Transport::send(raft::Message message) {
   if (closed_) return;
   Peer& peer = peer_of(message.to.node);
@@ -116,6 +125,7 @@ void Transport::send(raft::Message message) {
     env_.trace.emit(message_dropped, {{"node", peer.node.value()}, {"queued", peer.queue.size()}});
     return;
   }
+  if (env_.buggify.fires("quorum.late_copy")) queue_late_copy(peer, message);
   peer.queue.push_back({.cluster_id = options_.cluster_id,
                         .message = std::move(message),
                         .history = owner_.history()});

@@ -110,10 +110,12 @@ class Transport {
     std::uint32_t failures = 0;  // The number of consecutive failures.
     std::uint32_t missed = 0;    // The total number of failures.
     Time open_after{};
+    std::optional<ClusterMessage> late_copy{};
   };
   class Attached;
 
   Peer& peer_of(raft::NodeId node);
+  void queue_late_copy(Peer& peer, const raft::Message& message);
   Link* preferred(const Peer& peer) const;
   void open_stream(Peer& peer, const Endpoint& endpoint);
   void run(Link& link, const NextFrame& next);

@@ -179,7 +179,8 @@ Result<> Store::truncate_to(raft::Index index) {
 }
 
 Result<> Store::prepare_discard(raft::Index index) {
-  const std::size_t step = options_.piece_bytes * pieces_between_syncs;
+  const std::size_t step =
+      env_.buggify.fires("quorum.small_pieces") ? 64 : options_.piece_bytes * pieces_between_syncs;
   const auto first =
       std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   if (copy_ || first == records_.end() || first->first == 0 || log_bytes_ < first->first + step)
