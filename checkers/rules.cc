@@ -21,6 +21,12 @@ constexpr std::string_view skew_cycle = "transactions do not miss each other's w
 constexpr std::string_view adya = "Adya 1999; Elle";
 
 constexpr std::array built_in_rules{
+    Rule{anomaly::claim_not_durable, safety, "disks",
+         "what a server counts as durable would survive a power loss at that moment",
+         "fsync(2); Raft, figure 2; docs/broker/fault-model.md"},
+    Rule{anomaly::unsafe_write_order, safety, "disks",
+         "a draft is synced before it is renamed, and a new name before the next write",
+         "Pillai et al., All File Systems Are Not Created Equal, OSDI 2014"},
     Rule{anomaly::two_votes_in_term, safety, "quorum", "a voter votes for one candidate in a term",
          "Raft, section 5.2"},
     Rule{anomaly::vote_for_older_log, safety, "quorum",
@@ -36,6 +42,12 @@ constexpr std::array built_in_rules{
          "Ongaro's thesis, section 4.1; raft-dev, 2015"},
     Rule{anomaly::committed_of_older_term, safety, "quorum",
          "a leader counts replicas only for entries of its own term", "Raft, section 5.4.2"},
+    Rule{anomaly::elected_by_minority, safety, "quorum",
+         "a node leads a term only with the votes of a majority in that term", "Raft, section 5.2"},
+    Rule{anomaly::read_not_confirmed, safety, "quorum",
+         "a leader serves a read only after a commit in its term, and after a majority has "
+         "answered it since the read began",
+         "Ongaro's thesis, section 6.4"},
     Rule{anomaly::two_leaders_in_term, safety, "quorum", "a term has at most one leader",
          "Raft, figure 3: election safety"},
     Rule{anomaly::term_went_back, safety, "quorum",
@@ -84,6 +96,24 @@ constexpr std::array built_in_rules{
          "KIP-801; KAFKA-13649"},
     Rule{anomaly::access_denied, safety, "access",
          "no authorized request is refused, even just after a restart", "KIP-801"},
+    Rule{anomaly::stale_request_accepted, safety, "coordinators",
+         "a request from a replaced broker, group member or producer has no effect",
+         "KIP-380; KIP-447; KIP-848; KIP-98"},
+    Rule{
+        anomaly::expired_early, safety, "coordinators",
+        "a broker's session, a member's session and a transaction last at least for their timeouts",
+        "KIP-631; KIP-62; KIP-98"},
+    Rule{anomaly::expiry_overdue, safety, "coordinators",
+         "a broker's session, a member's session and a transaction end when their timeouts have "
+         "passed",
+         "KIP-631; KIP-62; KIP-98"},
+    Rule{anomaly::illegal_transition, safety, "coordinators",
+         "a transaction keeps its partitions and its outcome, and the epochs of producers and "
+         "groups do not go back",
+         "KIP-98; KIP-890; KIP-848"},
+    Rule{anomaly::partition_granted_twice, safety, "coordinators",
+         "a coordinator gives a partition to a member only after its former owner has released it",
+         "KIP-848"},
     Rule{anomaly::coordinator_differs, safety, "coordinators",
          "what a coordinator holds equals the replay of its log", "KIP-848; KIP-98"},
     Rule{anomaly::broker_epoch_went_back, safety, "controller",
@@ -104,6 +134,10 @@ constexpr std::array built_in_rules{
          "KIP-631"},
     Rule{anomaly::partition_epoch_reused, safety, "controller",
          "each change of a partition has a higher partition epoch", "KIP-497"},
+    Rule{anomaly::stale_elr, safety, "controller",
+         "a replica is an eligible leader only while the ISR is below the minimum under which it "
+         "has left",
+         "KIP-966"},
     Rule{anomaly::admitted_unheard, safety, "controller",
          "a replica joins the ISR when the leader says that it has caught up, and the ELR from the "
          "ISR",
@@ -147,6 +181,13 @@ constexpr std::array built_in_rules{
          "retention deletes whole segments of committed records, and no more than its settings "
          "allow",
          "Kafka documentation, retention.bytes"},
+    Rule{anomaly::derived_state_differs, safety, "replicas",
+         "each index and cache of a log equals a model that is rebuilt from the log's files",
+         "KIP-98; KIP-101; docs/internals/formats/segment.md"},
+    Rule{anomaly::fenced_batch_appended, safety, "replicas",
+         "a leader appends no batch of an older producer or coordinator epoch, and none out of "
+         "sequence",
+         "KIP-98; KIP-360"},
     Rule{anomaly::producers_at_odds, safety, "replicas",
          "a broker remembers the last five batches of each idempotent producer, as they are in the "
          "log",

@@ -24,6 +24,8 @@ inline constexpr std::string_view committed_by_minority = "committed-by-minority
 inline constexpr std::string_view vote_not_durable = "vote-not-durable";
 inline constexpr std::string_view voters_changed_too_early = "voters-changed-too-early";
 inline constexpr std::string_view committed_of_older_term = "committed-of-older-term";
+inline constexpr std::string_view elected_by_minority = "elected-by-minority";
+inline constexpr std::string_view read_not_confirmed = "read-not-confirmed";
 inline constexpr std::string_view two_leaders_in_term = "two-leaders-in-term";
 inline constexpr std::string_view term_went_back = "term-went-back";
 inline constexpr std::string_view commit_index_went_back = "commit-index-went-back";
@@ -40,6 +42,8 @@ inline constexpr std::string_view history_false_alarm = "history-false-alarm";
 
 // The files on the servers' disks. The first rule holds even after an operator's mistakes.
 inline constexpr std::string_view erased_without_order = "erased-without-order";
+inline constexpr std::string_view claim_not_durable = "claim-not-durable";
+inline constexpr std::string_view unsafe_write_order = "unsafe-write-order";
 inline constexpr std::string_view space_not_freed = "space-not-freed";
 
 // The cluster's metadata.
@@ -53,6 +57,11 @@ inline constexpr std::string_view unauthorized_access = "unauthorized-access";
 inline constexpr std::string_view access_denied = "access-denied";
 
 // Coordinators.
+inline constexpr std::string_view stale_request_accepted = "stale-request-accepted";
+inline constexpr std::string_view expired_early = "expired-early";
+inline constexpr std::string_view expiry_overdue = "expiry-overdue";
+inline constexpr std::string_view illegal_transition = "illegal-transition";
+inline constexpr std::string_view partition_granted_twice = "partition-granted-twice";
 inline constexpr std::string_view coordinator_differs = "coordinator-differs";
 
 // The controller's decisions.
@@ -63,6 +72,7 @@ inline constexpr std::string_view incarnation_kept = "incarnation-kept-standing"
 inline constexpr std::string_view damage_kept_standing = "damage-kept-standing";
 inline constexpr std::string_view unfenced_too_early = "unfenced-too-early";
 inline constexpr std::string_view partition_epoch_reused = "partition-epoch-reused";
+inline constexpr std::string_view stale_elr = "stale-elr";
 inline constexpr std::string_view admitted_unheard = "admitted-without-the-records";
 inline constexpr std::string_view elected_unheard = "elected-without-the-records";
 inline constexpr std::string_view led_twice = "led-twice-in-epoch";
@@ -83,6 +93,8 @@ inline constexpr std::string_view epoch_went_back = "epoch-went-back";
 inline constexpr std::string_view watermark_went_back = "watermark-went-back";
 inline constexpr std::string_view log_start_went_back = "log-start-went-back";
 inline constexpr std::string_view retention_beyond_policy = "retention-beyond-policy";
+inline constexpr std::string_view derived_state_differs = "derived-state-differs";
+inline constexpr std::string_view fenced_batch_appended = "fenced-batch-appended";
 inline constexpr std::string_view producers_at_odds = "producers-at-odds";
 inline constexpr std::string_view known_batch_refused = "known-batch-refused";
 inline constexpr std::string_view gap_after_refusal = "gap-after-refusal";

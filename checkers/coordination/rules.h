@@ -9,6 +9,8 @@ namespace faultline::coordination {
 
 namespace anomaly {
 
+inline constexpr std::string_view stale_command_applied = "stale-command-applied";
+inline constexpr std::string_view tree_differs_from_log = "tree-differs-from-log";
 inline constexpr std::string_view trees_differ = "trees-differ";
 inline constexpr std::string_view ephemeral_outlives_session = "ephemeral-outlives-session";
 inline constexpr std::string_view session_expired_early = "session-expired-early";
@@ -30,6 +32,14 @@ constexpr checkers::Rule rule(std::string_view name, std::string_view promise,
 }
 
 inline constexpr std::array rules{
+    checkers::Rule{
+        anomaly::stale_command_applied, checkers::Severity::safety, "replicas",
+        "The requests of a session take effect once, in order, and only from its newest connection",
+        "Hunt et al., ZooKeeper, USENIX ATC 2010, section 2.3"},
+    checkers::Rule{anomaly::tree_differs_from_log, checkers::Severity::safety, "replicas",
+                   "The stat of each znode and the indexes of the tree equal a model that is "
+                   "rebuilt from the transactions",
+                   "ZooKeeper Programmer's Guide, ZooKeeper Stat Structure"},
     checkers::Rule{anomaly::trees_differ, checkers::Severity::safety, "replicas",
                    "Two servers that have applied the same zxid hold the same znodes and sessions",
                    "Hunt et al., ZooKeeper, USENIX ATC 2010, section 4"},

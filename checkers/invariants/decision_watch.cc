@@ -167,6 +167,28 @@ std::vector<Finding> DecisionWatch::reported_damage(std::int32_t node, std::int6
   return findings;
 }
 
+std::vector<Finding> DecisionWatch::eligible(const PartitionView& partition, std::size_t minimum) {
+  const auto before = eligible_.extract(partition.partition);
+  if (partition.elr.empty()) return {};
+  eligible_[partition.partition] = {partition.elr, minimum};
+
+  if (partition.isr.size() >= std::min(minimum, partition.replicas.size())) {
+    return {finding_about(
+        {anomaly::stale_elr, "isr-suffices"}, partition.partition,
+        "the ELR is {}, although the ISR of {} may commit with min.insync.replicas = {}",
+        list_of(partition.elr), list_of(partition.isr), minimum)};
+  }
+  if (!before || before.mapped().second <= minimum) return {};
+  for (const std::int32_t node : before.mapped().first) {
+    if (!contains(partition.elr, node)) continue;
+    return {
+        finding_about({anomaly::stale_elr, "minimum-lowered"}, partition.partition,
+                      "{} stays in the ELR, although min.insync.replicas has gone from {} to {}",
+                      part::Node{node}, before.mapped().second, minimum)};
+  }
+  return {};
+}
+
 std::vector<Finding> DecisionWatch::gave_producer_ids(std::int64_t next) {
   std::vector<Finding> findings;
   if (next <= next_producer_id_) {

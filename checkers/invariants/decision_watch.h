@@ -62,6 +62,14 @@ class DecisionWatch {
   static std::vector<Finding> reported_damage(std::int32_t node, std::int64_t broker_epoch,
                                               const PartitionView& partition);
 
+  /// Checks the ELR once all decisions of one request have taken effect. A leader commits without
+  /// the ELR when its ISR has `minimum` replicas. It may learn a lower minimum at any time, so a
+  /// replica that has left under a higher one is no longer eligible.
+  std::vector<Finding> eligible(const PartitionView& partition, std::size_t minimum);
+
+  /// Call this if some decisions could not be observed.
+  void skipped() { eligible_.clear(); }
+
   /// Records that the producer ids below `next` are allocated. Checks that each block begins after
   /// the previous block.
   std::vector<Finding> gave_producer_ids(std::int64_t next);
@@ -78,6 +86,8 @@ class DecisionWatch {
   std::map<Subject, std::deque<PartitionView>> decisions_;
   /// The leader and its broker epoch, for each partition and leader epoch.
   std::map<std::pair<Subject, std::int32_t>, std::pair<std::int32_t, std::int64_t>> leaders_;
+  /// For each partition with an ELR: that set, and the minimum at that time.
+  std::map<Subject, std::pair<std::vector<std::int32_t>, std::size_t>> eligible_;
   std::int64_t newest_broker_ = -1;
   std::int64_t next_producer_id_ = -1;
 };

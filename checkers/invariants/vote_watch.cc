@@ -50,6 +50,37 @@ std::vector<Finding> VoteWatch::promises(const Elector& voter, std::int64_t term
                         term)};
 }
 
+std::vector<Finding> VoteWatch::leads(const Elector& leader, std::int64_t term,
+                                      std::span<const Elector> voters) const {
+  const auto votes = std::ranges::count_if(voters, [&](const Elector& voter) {
+    const auto vote = votes_.find({term, voter});
+    return voter == leader || (vote != votes_.end() && vote->second == leader);
+  });
+  if (2 * votes > std::ssize(voters)) return {};
+  return {finding_about(anomaly::elected_by_minority, {},
+                        "{} leads term {} with the votes of {} of {} voters",
+                        part::Node{leader.node}, term, votes, voters.size())};
+}
+
+std::vector<Finding> VoteWatch::reads(const Elector& leader, std::int64_t term,
+                                      std::uint64_t moment, const LogPosition& at,
+                                      std::span<const Elector> voters) const {
+  if (at.term != term) {
+    return {finding_about({anomaly::read_not_confirmed, "term"}, {},
+                          "{}, leader of term {}, serves a read as of entry {}",
+                          part::Node{leader.node}, term, words_for(at))};
+  }
+  const auto answers = std::ranges::count_if(voters, [&](const Elector& voter) {
+    const auto answer = answered_.find({term, voter});
+    return voter == leader || (answer != answered_.end() && answer->second > moment);
+  });
+  if (2 * answers > std::ssize(voters)) return {};
+  return {finding_about(
+      {anomaly::read_not_confirmed, "majority"}, {},
+      "{} serves a read in term {}, and only {} of {} voters have answered since it began",
+      part::Node{leader.node}, term, answers, voters.size())};
+}
+
 void VoteWatch::persists(const Elector& holder, const LogPosition& end) {
   std::int64_t& index = durable_[holder][end.term];
   index = std::max(index, end.index);

@@ -66,6 +66,18 @@ class VoteWatch {
   std::vector<Finding> commits(const Elector& leader, std::int64_t term, const LogPosition& end,
                                std::span<const Elector> voters) const;
 
+  /// Checks that a majority of `voters` has announced its vote for the new leader of `term`.
+  std::vector<Finding> leads(const Elector& leader, std::int64_t term,
+                             std::span<const Elector> voters) const;
+
+  /// Notes that `follower` has answered the leader of `term`. `moment` increases with each call.
+  void answers(const Elector& follower, std::int64_t term, std::uint64_t moment) {
+    answered_[{term, follower}] = moment;
+  }
+  /// Checks a read that began at `moment`, and that the leader now serves as of the entry `at`.
+  std::vector<Finding> reads(const Elector& leader, std::int64_t term, std::uint64_t moment,
+                             const LogPosition& at, std::span<const Elector> voters) const;
+
  private:
   bool has(const Elector& holder, const LogPosition& end) const;
 
@@ -75,6 +87,7 @@ class VoteWatch {
   std::map<std::pair<std::int64_t, Elector>, Elector> votes_;
   /// For each voter and term, the last durable index while the voter's log ended in that term.
   std::map<Elector, std::map<std::int64_t, std::int64_t>> durable_;
+  std::map<std::pair<std::int64_t, Elector>, std::uint64_t> answered_;
 };
 
 }  // namespace faultline::checkers

@@ -170,3 +170,13 @@ TEST_CASE(
   has_only(DecisionWatch::admitted(led, grown, all_there, earlier), anomaly::admitted_unheard);
   CHECK(DecisionWatch::admitted(led, elected(3, led), all_there, earlier).empty());
 }
+
+TEST_CASE("decision watch: the ELR ends when the ISR suffices, or when the minimum is lowered") {
+  faultline::checkers::DecisionWatch watch;
+  const faultline::checkers::PartitionView alone{
+      .partition = "t-0", .replicas = {1, 2, 3}, .isr = {1}, .elr = {2}};
+  CHECK(watch.eligible(alone, 2).empty());
+  CHECK(watch.eligible(alone, 3).empty());
+  CHECK(ids_of(watch.eligible(alone, 2)) == "stale-elr/minimum-lowered");
+  CHECK(ids_of(watch.eligible(alone, 1)) == "stale-elr/isr-suffices");
+}

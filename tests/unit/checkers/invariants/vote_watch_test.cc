@@ -70,3 +70,18 @@ TEST_CASE(
   has_only(check_voter_change(a, 5, {4, 9}, 0), anomaly::voters_changed_too_early);
   has_only(check_voter_change(a, 5, {5, 9}, 1), anomaly::voters_changed_too_early);
 }
+
+TEST_CASE("vote watch: a leader needs a majority of votes, and of fresh answers for a read") {
+  const std::vector voters{a, b, c};
+  VoteWatch watch;
+  CHECK(watch.promises(b, 4, a).empty());
+  has_only(watch.leads(a, 5, voters), anomaly::elected_by_minority);
+  CHECK(watch.promises(c, 5, a).empty());
+  CHECK(watch.leads(a, 5, voters).empty());
+
+  watch.answers(b, 5, 10);
+  watch.answers(c, 6, 12);
+  CHECK(watch.reads(a, 5, 9, {5, 3}, voters).empty());
+  CHECK(ids_of(watch.reads(a, 5, 9, {4, 2}, voters)) == "read-not-confirmed/term");
+  CHECK(ids_of(watch.reads(a, 5, 11, {5, 3}, voters)) == "read-not-confirmed/majority");
+}
