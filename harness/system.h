@@ -19,6 +19,7 @@
 
 #include "base/bug.h"
 #include "base/probe.h"
+#include "base/random.h"
 #include "base/result.h"
 #include "checkers/rules.h"
 #include "harness/faults/topology.h"
@@ -225,6 +226,10 @@ class System {
   /// Returns the cost of one event of this scenario, relative to an ordinary event. A hunt gives
   /// each profile the same share of the total cost.
   virtual std::uint64_t event_cost(const Scenario& /*scenario*/) const { return 1; }
+  /// Changes the rates of clients, the actions of admins or the settings of `sampled`, which is a
+  /// sample of `profile`.
+  virtual void vary_workload(const Scenario& /*profile*/, Scenario& /*sampled*/,
+                             RandomStream& /*random*/) const {}
   /// Returns the profiles that a built-in file expands to. Their names begin with the name of the
   /// file.
   virtual std::vector<Scenario> variants_of(const Scenario& profile) const { return {profile}; }

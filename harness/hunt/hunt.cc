@@ -98,7 +98,7 @@ class Hunt {
 
   Attempt plan(Profile& profile, Strategy strategy) {
     if (strategy == Strategy::random) return sample_random(*profile.scenario, next_seed());
-    // Mutations keep the cluster and its settings, so the novelty strategy also needs fresh
+    // Mutations keep the cluster and its clients, so the novelty strategy also needs fresh
     // samples.
     if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size &&
         random_.chance({2, 3})) {

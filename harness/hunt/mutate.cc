@@ -118,7 +118,9 @@ Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration
   Mutation mutation(profile, parent.scenario, near, random);
   for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left)
     mutation.step(probes);
-  return {harness::sample(mutation.child(), parent.seed).scenario, parent.seed};
+  Attempt child{harness::sample(mutation.child(), parent.seed).scenario, parent.seed};
+  if (random.chance({1, 4})) vary_workload(profile, child.scenario, random);
+  return child;
 }
 
 }  // namespace faultline::harness

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <utility>
 
 #include "checkers/rules.h"
@@ -18,10 +19,42 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous,
-                                   impact, statistics, symptoms, rule, sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, probes, events, simulated_ns, vacuous, impact,
+                                   statistics, symptoms, rule, sentence)
 
 namespace {
+
+// An outcome has about a thousand small values in its two long lists. As JSON they took a twentieth
+// of a hunt's time, so they follow the JSON as plain text.
+std::string encode_outcome(HuntOutcome outcome) {
+  const std::vector<checkers::Examined> examined = std::exchange(outcome.statistics.examined, {});
+  std::ostringstream text;
+  text << nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
+       << '\n'
+       << outcome.states.size();
+  for (const auto& [state, at] : outcome.states) text << ' ' << state << ' ' << at;
+  for (const checkers::Examined& set : examined) {
+    text << ' ' << set.count << ' ' << set.rules.size() << ' ' << set.noun << '\0';
+    for (const std::string& rule : set.rules) text << rule << '\0';
+  }
+  return std::move(text).str();
+}
+
+HuntOutcome decode_outcome(const std::string& encoded) {
+  std::istringstream text(encoded);
+  std::string json;
+  std::size_t count = 0;
+  std::getline(text, json) >> count;
+  auto outcome = nlohmann::json::parse(json).get<HuntOutcome>();
+  for (State state = 0; count-- > 0 && text >> state;) text >> outcome.states[state];
+  for (checkers::Examined set; text >> set.count >> count;) {
+    std::getline(text.ignore(), set.noun, '\0');
+    set.rules.resize(count);
+    for (std::string& rule : set.rules) std::getline(text, rule, '\0');
+    outcome.statistics.examined.push_back(set);
+  }
+  return outcome;
+}
 
 // SIGVTALRM ends a process that computes for 20 s between two ticks. A fork does not inherit the
 // timer.
@@ -63,7 +96,7 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
       outcome.symptoms.push_back(std::move(symptom));
   }
 
-  return nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return encode_outcome(std::move(outcome));
 }
 
 Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
@@ -74,7 +107,7 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
   events.on_tick = [] {};
 
   events.on_result = [&](std::uint64_t index, const std::string& summarize) {
-    outcomes[index] = nlohmann::json::parse(summarize).get<HuntOutcome>();
+    outcomes[index] = decode_outcome(summarize);
   };
   events.on_crash = [&](std::uint64_t index, const std::string& how) {
     if (runner.stop()) return;  // The signal that ends the hunt also reaches the workers.

@@ -17,6 +17,11 @@ constexpr std::int64_t swarm_families_max = 6;
 
 }  // namespace
 
+void vary_workload(const Scenario& profile, Scenario& sampled, RandomStream& random) {
+  if (!profile.swarm.empty() && !profile.system->promises_timing(profile))
+    profile.system->vary_workload(profile, sampled, random);
+}
+
 Attempt sample_random(const harness::Scenario& profile, std::uint64_t seed) {
   harness::Scenario all = profile;
   all.swarm.clear();
@@ -37,7 +42,9 @@ Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed) {
     const Duration even = family.every / std::ssize(profile.chaos.families) * std::ssize(families);
     family.every = random.between(even / 2, even * 2);
   }
-  return {harness::sample(few, seed).scenario, seed};
+  Attempt attempt{harness::sample(few, seed).scenario, seed};
+  vary_workload(profile, attempt.scenario, random);
+  return attempt;
 }
 
 }  // namespace faultline::harness

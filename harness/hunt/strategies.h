@@ -22,13 +22,17 @@ struct Attempt {
 /// rates.
 Attempt sample_random(const harness::Scenario& profile, std::uint64_t seed);
 
+/// Varies the rates of clients, the actions of admins and the settings in a sample of `profile`. A
+/// profile without `swarm`, or with a bound on times, means exactly its workload, and keeps it.
+void vary_workload(const Scenario& profile, Scenario& sampled, RandomStream& random);
+
 /// Samples a run with only a few fault families, each at a much higher rate, and with whatever the
 /// profile's own `swarm` leaves enabled (Groce et al., "Swarm Testing", ISSTA 2012).
 Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed);
 
 /// Returns `parent` with different faults around `near`, a time. Some are triggered by one
-/// of `probes`. The seed is kept, so the run is the same up to the first change. Requires: `parent`
-/// comes from `profile`.
+/// of `probes`. The seed is kept, so the run is the same up to the first change. One in four also
+/// gets another workload. Requires: `parent` comes from `profile`.
 Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near,
                std::span<const std::string> probes, RandomStream& random);
 

@@ -42,4 +42,18 @@ RandomSource fault_source(std::uint64_t seed, std::string_view id);
 /// empty.
 const std::string& pick_name(RandomStream random, const std::vector<std::string>& names);
 
+/// Returns a client's pauses, unchanged in half of the calls. Otherwise they are twice as long, or
+/// halved up to `halvings_max` times.
+inline Range<Duration> varied_pauses(Range<Duration> pauses, int halvings_max,
+                                     RandomStream& random) {
+  if (random.chance({1, 2})) return pauses;
+  const std::int64_t divisor = std::int64_t{1} << random.between(0, halvings_max);
+  if (divisor == 1) return {2 * pauses.low, 2 * pauses.high};
+  // Scenarios do not allow pauses of any length.
+  const auto shorter = [&](Duration pause) {
+    return std::max(pause / divisor, std::min<Duration>(pause, 1ms));
+  };
+  return {shorter(pauses.low), shorter(pauses.high)};
+}
+
 }  // namespace faultline::harness

@@ -69,8 +69,8 @@ def collisions():
     })""")
 
 
-def open_report_of(scenario):
-    faultline("report", SCENARIOS / f"{scenario}.toml", "--out", "one.html")
+def open_report_of(scenario, *options):
+    faultline("report", SCENARIOS / f"{scenario}.toml", "--out", "one.html", *options)
     browser.open("one.html")
 
 
@@ -322,7 +322,10 @@ def test_a_cycle_joins_the_operations_that_prove_it():
 
 
 def test_a_failure_of_a_group_shows_owners_and_offsets():
+    open_report_of("known-bugs/kafka-16147", "--set", "expect={}")
+    require_visible("#group rect.owner")
     open_report_of("known-bugs/kafka-16147")
+
     require_visible(
         "#group rect.owner.offending",
         "#group .committed",

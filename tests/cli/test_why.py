@@ -51,7 +51,7 @@ CHAINS = {
         r"too long.*PrepareAbort in producer epoch (\d+).*PrepareCommit in producer epoch \1;"
     ),
     "kafka-6683": "rolled back what it had appended.*as a duplicate",
-    "kafka-7415": "leader-without-its-epoch.*began to lead.*stuck at offset",
+    "kafka-7415": "claim-not-durable.*began to lead.*stuck at offset",
     "kafka-7786": "FENCED_LEADER_EPOCH.*when it followed in epoch.*stuck at offset",
     "kafka-7866": "had a full disk.*was never synced.*rolled back what it had appended",
     "kafka-8400": "could not read.*still counted as in sync",
@@ -151,6 +151,11 @@ def test_a_run_is_shrunk_and_explained(folder):
     # With --shrink the page is of the scenario that the search ended with.
     call(1, "run", *failure, "--shrink", "--out", "small")
     assert pathlib.Path("small/kafka-7866-seed-1/scenario.toml").read_text().count("[[fault]]") == 1
+
+
+def test_a_wrong_step_of_a_group_is_explained_by_events_of_that_group(folder):
+    said = call(1, "run", KNOWN_BUGS / "kafka-16147.toml", "--seed", "1", "--set", "expect={}")
+    assert "Why partition-granted-twice" in said and "for a fetch of" not in said, said
 
 
 @pytest.mark.ci

@@ -72,18 +72,29 @@ class ClusterDeployment final : public KafkaDeployment {
     });
 
     if (spec_.checks.invariants) {
-      world_.on_points({&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point},
-                       [this](const sim::TraceEvent& traced) {
-                         if (const auto moved = event_in<WatermarkMoved>(traced))
-                           check_soon(moved->directory);
-                         if (const auto saved = event_in<LogCheckpointed>(traced))
-                           check_soon(saved->directory);
-                         if (const auto member = event_in<MemberProposed>(traced)) {
-                           state_.vouched_for.emplace(partition_in(member->directory),
-                                                      member->partition_epoch,
-                                                      member->broker_epoch);
-                         }
-                       });
+      world_.on_points({&ProducersExpired::point}, [this](const sim::TraceEvent& traced) {
+        // No producer can have been idle for longer than the run, unless a clock is fast.
+        const ProducersExpired expiry = *event_in<ProducersExpired>(traced);
+        if (has_wrong_clocks(run_.scenario) || (traced.at - Time{}) / 1ms >= expiry.age_ms)
+          state_.with_expired_producers.emplace(expiry.directory);
+      });
+      world_.on_points(ProcessMonitor::points(), [this](const sim::TraceEvent& traced) {
+        hosts_.at(traced.node.value())->take(traced);
+      });
+      world_.on_points(
+          {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point},
+          [this](const sim::TraceEvent& traced) {
+            if (const auto moved = event_in<WatermarkMoved>(traced)) {
+              std::int64_t& highest = state_.highest_watermarks[std::string(moved->directory)];
+              highest = std::max(highest, moved->watermark);
+              check_soon(moved->directory);
+            }
+            if (const auto saved = event_in<LogCheckpointed>(traced)) check_soon(saved->directory);
+            if (const auto member = event_in<MemberProposed>(traced)) {
+              state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch,
+                                         member->broker_epoch);
+            }
+          });
     }
     if (spec_.checks.invariants || is_broker_suspected()) {
       world_.on_points({&BatchRefused::point, &BatchOutOfOrder::point},
@@ -290,7 +301,9 @@ class ClusterDeployment final : public KafkaDeployment {
     return status_of(snapshot_of(state_, running_servers(hosts_)));
   }
   std::vector<std::uint64_t> abstract_states() const override {
-    return states_of(snapshot_of(state_, running_servers(hosts_)));
+    std::vector<std::uint64_t> states = states_of(snapshot_of(state_, running_servers(hosts_)));
+    states.insert(states.end(), state_.coordinator_states.begin(), state_.coordinator_states.end());
+    return states;
   }
 
  private:

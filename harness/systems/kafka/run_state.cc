@@ -85,7 +85,7 @@ void RunState::name_sender(std::uint32_t number, const std::string& client) {
 // Each finding gets the period in which to look for its causes: the last few seconds, or the whole
 // run for a finding of the final audit.
 void RunState::report(std::vector<checkers::Finding> findings) {
-  if (run.is_beyond_fault_model()) return;
+  if (findings.empty() || run.is_beyond_fault_model()) return;
   for (checkers::Finding& finding : findings) {
     finding.seen =
         checkers::Sighting{auditing ? Time{} : after(now(), -sighting_background), now()};

@@ -177,6 +177,12 @@ struct RunState final : ClientHistory {
   /// The highest epoch in which a broker has led each partition, by the partition's name. It is
   /// unset if the brokers cannot be looked into.
   std::optional<std::map<std::string, std::int32_t>> led_epochs;
+  /// The highest watermark that any leader has had, by the name of the partition.
+  std::map<std::string, std::int64_t> highest_watermarks;
+  /// The abstract states that groups and transactions have been in.
+  std::set<std::uint64_t> coordinator_states;
+  /// The names of the partitions in which a replica has let an idle producer expire.
+  std::set<std::string> with_expired_producers;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::int32_t next_process = 0;

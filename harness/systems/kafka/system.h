@@ -38,6 +38,8 @@ class KafkaSystem : public System {
 
   bool promises_timing(const Scenario& scenario) const override;
   std::uint64_t event_cost(const Scenario& scenario) const override;
+  void vary_workload(const Scenario& profile, Scenario& sampled,
+                     RandomStream& random) const override;
   void add_usual_faults(Scenario& scenario) const override;
 
   std::vector<std::string> settings_in_words(const Scenario& sampled) const override;

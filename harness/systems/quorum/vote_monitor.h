@@ -30,10 +30,13 @@ class VoteMonitor {
   struct Mark {
     raft::Position durable;
     raft::Index commit;
+    raft::Term led;
+    std::map<std::uint64_t, std::uint64_t> reads;  // The step in which each open read began.
   };
   void check_votes(const raft::Core& core, const raft::Effects& effects);
   void check_voters(const raft::Core& core, const raft::Effects& effects);
-  void check_log(const raft::Core& core);
+  void check_log(const raft::Core& core, Mark& mark);
+  void check_leader(const raft::Core& core, const raft::Effects& effects, Mark& mark);
 
   const std::function<void(std::vector<checkers::Finding>)> report_;
   std::map<raft::ReplicaKey, Mark> marks_;
@@ -42,6 +45,9 @@ class VoteMonitor {
   std::uint64_t votes_told_ = 0;
   std::uint64_t voter_changes_ = 0;
   std::uint64_t commits_ = 0;
+  std::uint64_t elections_ = 0;
+  std::uint64_t reads_ = 0;
+  std::uint64_t steps_ = 0;
 };
 
 }  // namespace faultline::harness

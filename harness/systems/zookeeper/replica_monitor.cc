@@ -29,6 +29,13 @@ std::uint64_t hash_of(const zookeeper::State& replica) {
       add(number);
   });
   for (const auto& [id, session] : replica.sessions) add(id);
+  for (const auto& [owner, paths] : replica.tree.ephemerals()) {
+    for (const std::string_view path : paths) hash = hash_text(path, hash);
+    add(static_cast<std::int64_t>(replica.tree.ephemeral_bytes_of(owner)));
+  }
+  for (const std::string_view path : replica.tree.containers_and_ttl_znodes())
+    hash = hash_text(path, hash);
+  add(replica.tree.bytes());
   return hash;
 }
 
@@ -47,16 +54,70 @@ std::vector<coordination::Change> changes_of(const zookeeper::Outcome& outcome,
   return changes;
 }
 
+coordination::DerivedTree derived_from(const zookeeper::DataTree& tree) {
+  coordination::DerivedTree derived;
+  tree.for_each([&](const std::string& path, const zookeeper::Znode& node) {
+    const zookeeper::Stat stat = node.stat();
+    derived[path] = {stat.czxid,   stat.mzxid,    stat.pzxid,
+                     stat.version, stat.cversion, stat.num_children};
+  });
+  for (const auto& [owner, paths] : tree.ephemerals()) {
+    for (const std::string_view path : paths) derived[std::string(path)].owner = owner;
+  }
+  return derived;
+}
+
+constexpr checkers::RuleSet fenced_commands{"commands of sessions",
+                                            {coordination::anomaly::stale_command_applied}};
+constexpr checkers::RuleSet rebuilt_trees{"trees compared with a model of the transactions",
+                                          {coordination::anomaly::tree_differs_from_log}};
 constexpr checkers::RuleSet compared_trees{"trees compared between servers",
                                            {coordination::anomaly::trees_differ}};
 
 }  // namespace
+
+ReplicaMonitor::ReplicaMonitor(RunState& state)
+    : state_(state), model_(derived_from(zookeeper::State::initial().tree)) {}
+
+void ReplicaMonitor::loaded(const std::string& server, const zookeeper::State& replica) {
+  coordination::SessionFence& fence = fences_[server] = {};
+  for (const auto& [id, session] : replica.sessions)
+    fence.opened(id, {session.epoch, session.sequence});
+}
+
+void ReplicaMonitor::check_fence(const std::string& server, const zookeeper::Command& command,
+                                 const zookeeper::Outcome& outcome) {
+  using Kind = zookeeper::Command::Kind;
+  using Fence = coordination::SessionFence;
+  if (outcome.is_ignored || outcome.session == 0) return;
+  Fence& fence = fences_[server];
+  if (command.kind == Kind::open) return fence.opened(outcome.session, {});
+
+  Fence::Kind kind = Fence::Kind::request;
+  if (command.kind == Kind::resume) kind = Fence::Kind::resume;
+  if (command.kind == Kind::expire) kind = Fence::Kind::expire;
+  state_.run.count(fenced_commands);
+  if (auto finding =
+          fence.applied(server, kind, command.session, {command.epoch, command.sequence}))
+    state_.run.report(*std::move(finding));
+  if (outcome.ends_session) fence.ended(command.session);
+}
+
+void ReplicaMonitor::check_model(const std::string& server, const zookeeper::State& replica) {
+  if (!model_ || has_reported_ || replica.zxid != std::ssize(state_.history.transactions)) return;
+  state_.run.count(rebuilt_trees);
+  if (auto finding = model_->compare(server, derived_from(replica.tree))) {
+    state_.run.report(*std::move(finding));
+    model_.reset();
+  }
+}
 
 void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& replica,
                              const zookeeper::Command& command, const zookeeper::Outcome& outcome) {
   using Kind = zookeeper::Command::Kind;
   // Outside the fault model, several transactions may have the same zxid.
   if (state_.run.is_beyond_fault_model()) return;
+  check_fence(server, command, outcome);
   if (outcome.is_ignored || command.kind == Kind::barrier ||
       outcome.reply.code == zookeeper::OpCode::sync)
     return;
@@ -77,6 +138,7 @@ void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& 
   std::vector<coordination::Transaction>& transactions = state_.history.transactions;
   if (replica.zxid > std::ssize(transactions)) {
     if (state_.run.events.has_listener()) tell(transaction, outcome, command.kind == Kind::open);
+    if (model_) model_->apply(transaction);
     transactions.push_back(std::move(transaction));
   } else if (const auto& first = transactions[static_cast<std::size_t>(replica.zxid - 1)];
              first.changes != transaction.changes || first.ended != transaction.ended) {
@@ -86,6 +148,7 @@ void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& 
 }
 
 void ReplicaMonitor::compare(const std::string& server, const zookeeper::State& replica) {
+  if (!digests_.contains(replica.zxid)) check_model(server, replica);
   const std::uint64_t hash = hash_of(replica);
   const Digest& first = digests_.try_emplace(replica.zxid, Digest{server, hash}).first->second;
   if (first.server != server) state_.run.count(compared_trees);

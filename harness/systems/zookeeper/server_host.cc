@@ -63,6 +63,7 @@ void ServerHost::run(Env& env) {
   };
   const Leave leave{*this};
   stop_ = &stop;
+  durability_.started();
   is_ready_ = false;
   restart_after_ = operator_delay;
 
@@ -113,13 +114,17 @@ void ServerHost::opened(zookeeper::Service& service) {
     state_.run.events.add("snapshot.loaded",
                           "loaded a snapshot of zxid " + zookeeper::hex(replica.state().zxid),
                           {{"replica", name_}});
+    replicas_.loaded(name_, replica.state());
     replicas_.compare(name_, replica.state());
   });
 
+  replicas_.loaded(name_, replica.state());
+  durability_.stepped(replica.core());
   histories_.watch(name_, replica.node());
   erasures_.note_opened(node_);
   replica.node().on_step([this](const raft::Core& core, const raft::Effects& effects) {
     votes_.stepped(core, effects);
+    durability_.stepped(core);
     stepped(core);
   });
   replica.node().on_rejection([this](const Error& why) {

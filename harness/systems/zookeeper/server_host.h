@@ -2,6 +2,7 @@
 // whenever it exits.
 #pragma once
 
+#include "harness/systems/quorum/durability_monitor.h"
 #include "harness/systems/quorum/erasure_monitor.h"
 #include "harness/systems/quorum/history_monitor.h"
 #include "harness/systems/quorum/vote_monitor.h"
@@ -47,6 +48,9 @@ class ServerHost {
   const std::string name_;
   const zookeeper::ServerConfig config_;
   const sim::NodeId node_;
+  DurabilityMonitor durability_{state_.run, node_, [this](checkers::Finding finding) {
+                                  state_.run.report(std::move(finding));
+                                }};
 
   bool recovers_at_start_ = false;
 

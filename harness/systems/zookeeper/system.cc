@@ -131,6 +131,21 @@ class ZooKeeperSystem final : public System {
     }
   }
 
+  void vary_workload(const Scenario& profile, Scenario& sampled,
+                     RandomStream& random) const override {
+    if (has_program_servers(profile)) return;
+    const ZooKeeperSpec& original = zookeeper_spec_of(profile);
+    ZooKeeperSpec& spec = changed_spec_of(sampled);
+    for (const ClientSpec& client : single_clients(original)) {
+      const auto kept = std::ranges::find(spec.clients, client.name, &ClientSpec::name);
+      if (kept != spec.clients.end()) kept->every = varied_pauses(client.every, 1, random);
+    }
+    for (const auto setting : {&Ensemble::snapshot_after_bytes, &Ensemble::snapshot_piece_bytes}) {
+      const std::int64_t least = (original.ensemble.*setting).low;
+      if (random.chance({1, 8})) spec.ensemble.*setting = {least, least};
+    }
+  }
+
   void sample(SampledScenario& sampled) const override {
     ZooKeeperSpec& spec = changed_spec_of(sampled.scenario);
     sampled.fix("servers", spec.ensemble.servers);

@@ -33,6 +33,16 @@ bool is_damage(const Error& error) { return error == Errc::corrupt || error == E
 
 }  // namespace
 
+void BrokerHost::set_node(sim::NodeId node) {
+  node_ = node;
+  if (!state_.spec.checks.invariants) return;
+  durability_.emplace(state_.run, node,
+                      [this](checkers::Finding finding) { state_.report({std::move(finding)}); });
+  durability_->is_unplugged = [this](std::string_view path) {
+    return second_failed_ && path.starts_with(second_disk_prefix);
+  };
+}
+
 void BrokerHost::run(Env& env) {
   if (held_) return;
 
@@ -49,6 +59,8 @@ void BrokerHost::run(Env& env) {
   const Leave leave{*this};
 
   ++incarnation_;
+  process_.reset();
+  if (durability_) durability_->started();
   opened_ = false;
   restart_after_ = operator_delay;
   stop_ = &stop;
@@ -102,6 +114,8 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   }
 
   Event look;
+  // A fault may replace the second disk while this process still has the old one.
+  std::string root = second_root();
   BrokerWatch watch;
   watch.on_opened = [&](Broker& broker) {
     broker_ = &broker;
@@ -118,6 +132,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) {
       votes_.stepped(core, effects);
     });
+    process_.emplace(state_, *durability_, node_, broker, std::move(root));
     if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
   };
 

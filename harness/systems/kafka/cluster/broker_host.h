@@ -11,6 +11,7 @@
 #include "harness/systems/broker_disks/log_erasure_monitor.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
+#include "harness/systems/kafka/monitors/process_monitor.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/quorum/history_monitor.h"
 #include "harness/systems/quorum/vote_monitor.h"
@@ -79,7 +80,11 @@ class BrokerHost {
   std::vector<std::string> hosts() const {
     return name() == address() ? std::vector{name()} : std::vector{name(), address()};
   }
-  void set_node(sim::NodeId node) { node_ = node; }
+  void set_node(sim::NodeId node);
+  /// Requires: the node is emitting this event, which is one of ProcessMonitor::points().
+  void take(const sim::TraceEvent& traced) {
+    if (process_ && broker() != nullptr && state_.checks_invariants()) process_->take(traced);
+  }
   sim::NodeId node() const { return node_; }
   std::uint64_t starts() const { return incarnation_; }
   /// Returns whether the broker serves clients. For a controller, returns whether it has started.
@@ -108,6 +113,8 @@ class BrokerHost {
   const Server server_;
   sim::NodeId node_ = sim::no_node;
   // These members change, and exist only in memory.
+  std::optional<DurabilityMonitor> durability_;
+  std::optional<ProcessMonitor> process_;
   bool formatted_ = false;
   bool recovers_at_start_ = false;
   bool held_ = false;

@@ -162,6 +162,12 @@ bool is_about_removal(std::string_view rule) {
              rule) > 0;
 }
 
+// If a finding of these rules has no partition, the events of partitions do not explain it.
+bool names_its_partition(const checkers::Rule& rule) {
+  return rule.checker == "coordinators" || rule.anomaly == checkers::anomaly::claim_not_durable ||
+         rule.anomaly == checkers::anomaly::unsafe_write_order;
+}
+
 bool is_plain_loss(std::string_view rule) {
   using namespace checkers::anomaly;
   return rule == lost_write || rule == lost_acks_1 || rule == lost_acks_0;
@@ -216,6 +222,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
 
   const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
   const std::optional<Subject> group = first_like(finding.also_about, about::group());
+  const std::optional<Subject> transaction = first_like(finding.also_about, about::transaction());
   const auto in_transaction = [&](const RunEvent& event) {
     return event.kind == transactional_append && event.is_about(*partition);
   };
@@ -224,7 +231,8 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   const bool of_quorum =
       finding.subject.empty() && (rule.checker == "quorum" || rule.checker == "metadata");
   const bool concerns_all_groups = finding.anomaly == checkers::anomaly::coordinator_differs;
-  const bool concerns_coordinator = group || concerns_all_groups ||
+  const bool concerns_coordinator = group || transaction || concerns_all_groups ||
+
                                     finding.anomaly == checkers::anomaly::transaction_overdue ||
                                     (partition && std::ranges::any_of(events, in_transaction));
 
@@ -236,13 +244,15 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
     if (wanted) violation.interests.push_back({subject, least});
   };
-  want(partition || (!of_quorum && !concerns_coordinator), partition.value_or(about::partition()));
+  want(partition || (!of_quorum && !concerns_coordinator && !names_its_partition(rule)),
+       partition.value_or(about::partition()));
   want(!of_quorum, about::registration());
   want(!partition && !concerns_coordinator, about::quorum());
   want(!is_safety_rule, about::quorum(), Weight::alarming);
   want(concerns_coordinator, about::coordinator_log(), Weight::alarming);
   want(concerns_coordinator || !is_safety_rule, about::coordinator());
-  want(!has_transaction && (concerns_coordinator || !is_safety_rule), about::transaction());
+  want(!has_transaction && (concerns_coordinator || !is_safety_rule),
+       transaction.value_or(about::transaction()));
   want(group || concerns_all_groups || (!concerns_coordinator && !is_safety_rule),
        group.value_or(about::group()));
 }

@@ -148,6 +148,8 @@ std::vector<checkers::Finding> CommitMonitor::check_view(
   const TopicPartition& name = *decided.partition.partition;
   if (!state_.syncs(name.topic) || state_.allows_unclean_election(name.topic)) return {};
 
+  // Each replica expires producers by its own timer.
+  if (state_.with_expired_producers.contains(to_string(name))) with_producers = false;
   checkers::PartitionView view = decided;
   std::vector<checkers::ReplicaMarks> replicas;
   replicas.reserve(running.size());

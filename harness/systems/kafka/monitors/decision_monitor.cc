@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/random.h"
+#include "base/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -80,6 +81,7 @@ void DecisionMonitor::start_over(std::span<const RunningServer> servers) {
 
   image_ = newest->image();
   last_ = newest->position().index;
+  watch_.skipped();
   brokers_.clear();
   for (const auto& [id, broker] : image_.brokers()) brokers_[id] = view_of(broker);
   started_ = true;
@@ -95,6 +97,11 @@ void DecisionMonitor::follow(const raft::Entry& entry) {
   brokers_before_ = brokers_;
   registered_.clear();
   for (const metadata::Record& record : *records) take(record);
+  for (const metadata::Record& record : *records) {
+    if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record))
+      check_eligible({partition->topic_id, partition->partition});
+  }
+  for (const TopicIdPartition& id : std::set(with_elr_)) check_eligible(id);
   for (const std::int32_t id : registered_) {
     if (const metadata::BrokerRecord* broker = image_.broker(id)) check_registration(*broker);
   }
@@ -144,6 +151,27 @@ void DecisionMonitor::check_record(const metadata::PartitionRecord& record) {
   from.partition = to.partition = subject_with_id({topic->name, record.partition}, record.topic_id);
   state_.run.count(rule_sets::partition_decisions);
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
+}
+
+void DecisionMonitor::check_eligible(const TopicIdPartition& id) {
+  const metadata::PartitionRecord* const record = image_.partition(id.topic_id, id.partition);
+  const bool had_elr = with_elr_.erase(id) > 0;
+  if (record == nullptr || (record->elr.empty() && !had_elr)) return;
+  if (!record->elr.empty()) with_elr_.insert(id);
+
+  const std::string& topic = image_.topic(id.topic_id)->name;
+  std::optional<std::size_t> minimum;
+  for (const auto* values : {&image_.config(metadata::ConfigScope::broker, ""),
+                             &image_.config(metadata::ConfigScope::topic, topic)}) {
+    if (const auto value = values->find("min.insync.replicas"); value != values->end())
+      minimum = integer_value<std::size_t>(value->second);
+  }
+  if (!minimum) return;
+
+  checkers::PartitionView view = view_of(image_, topic, *record);
+  view.partition = subject_with_id({topic, id.partition}, id.topic_id);
+  state_.run.count(rule_sets::eligible_sets);
+  add(watch_.eligible(view, *minimum));
 }
 
 void DecisionMonitor::check_registration(const metadata::BrokerRecord& record) {

@@ -44,6 +44,7 @@ class DecisionMonitor {
   void take(const metadata::Record& record);
   void check_record(const metadata::PartitionRecord& record);
   void check_registration(const metadata::BrokerRecord& record);
+  void check_eligible(const TopicIdPartition& id);
   void check_damage(const RunningServer& server);
   void check_beliefs(const RunningServer& server);
   void add(std::vector<checkers::Finding> findings);
@@ -69,6 +70,7 @@ class DecisionMonitor {
   /// The last partition epoch that was checked, for each leader and partition.
   std::map<std::pair<std::int32_t, TopicIdPartition>, std::int32_t> believed_;
   std::set<checkers::Subject> elected_uncleanly_;
+  std::set<TopicIdPartition> with_elr_;
   std::vector<checkers::Finding> findings_;
 };
 

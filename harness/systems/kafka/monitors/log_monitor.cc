@@ -137,7 +137,7 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);
 
     verify_acknowledged(partition, now, log);
-    compare_producers(node, partition, contents);
+    compare_producers(state_, node, partition, std::move(contents.numbered));
     const bool was_copied_anew = is_cluster(state_.scenario) &&
                                  state_.damage.affected_log(partition.topic_partition(), node);
     if (!state_.taken_away.contains({now.partition, node}) && !was_copied_anew)
@@ -153,20 +153,19 @@ void LogMonitor::check_producers(Broker& broker) {
     const std::int64_t end = partition->log_end_offset();
     Contents contents = read(*partition);
     if (contents.whole && partition->log_end_offset() == end)
-      compare_producers(broker.node_id(), *partition, contents);
+      compare_producers(state_, broker.node_id(), *partition, std::move(contents.numbered));
   }
 }
 
-void LogMonitor::compare_producers(std::int32_t node, const Partition& partition,
-                                   Contents& contents) {
-  // With this setting, a producer may expire during the run.
-  if (state_.spec.cluster.config.contains("producer.id.expiration.ms")) return;
-  state_.run.count(rule_sets::numbered_batches, contents.numbered.size());
-  state_.report(checkers::check_producers({.node = node,
-                                           .partition = partition.topic_partition(),
-                                           .log_start = partition.log_start_offset(),
-                                           .logged = std::move(contents.numbered),
-                                           .remembered = remembered_by(partition)}));
+void compare_producers(RunState& state, std::int32_t node, const Partition& partition,
+                       std::vector<checkers::NumberedBatch> logged) {
+  if (state.with_expired_producers.contains(partition.name())) return;
+  state.run.count(rule_sets::numbered_batches, logged.size());
+  state.report(checkers::check_producers({.node = node,
+                                          .partition = partition.topic_partition(),
+                                          .log_start = partition.log_start_offset(),
+                                          .logged = std::move(logged),
+                                          .remembered = remembered_by(partition)}));
 }
 
 void LogMonitor::check_refusal(Broker& broker, const BatchOutOfOrder& batch) {

@@ -25,6 +25,10 @@
 
 namespace faultline::harness {
 
+/// Compares what a replica remembers of its producers with `logged`, their batches in its log.
+void compare_producers(RunState& state, std::int32_t node, const Partition& partition,
+                       std::vector<checkers::NumberedBatch> logged);
+
 class LogMonitor {
  public:
   explicit LogMonitor(RunState& state) : state_(state), restarts_(state) {}
@@ -81,7 +85,7 @@ class LogMonitor {
   void forget_taken_away(std::int32_t node);
   void compare(checkers::PartitionSnapshot snapshot);
   static Contents read(Partition& partition);
-  void compare_producers(std::int32_t node, const Partition& partition, Contents& contents);
+
   void verify_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now,
                            const Recovered& log);
 

@@ -83,6 +83,21 @@ inline constexpr checkers::RuleSet stable_transactions{
     "snapshots of transactions in a cluster without faults", {transaction_overdue}};
 inline constexpr checkers::RuleSet coordinators{"coordinators compared with a replay of their logs",
                                                 {coordinator_differs}};
+inline constexpr checkers::RuleSet accepted_batches{"batches that leaders have appended",
+                                                    {fenced_batch_appended}};
+inline constexpr checkers::RuleSet rebuilt_logs{"logs compared with a model of their files",
+                                                {derived_state_differs}};
+inline constexpr checkers::RuleSet eligible_sets{"sets of eligible leaders", {stale_elr}};
+inline constexpr checkers::RuleSet broker_sessions{
+    "heartbeats and expiries at the controller",
+    {stale_request_accepted, expired_early, expiry_overdue}};
+inline constexpr checkers::RuleSet group_steps{
+    "steps of group coordinators",
+    {stale_request_accepted, expired_early, expiry_overdue, illegal_transition,
+     partition_granted_twice}};
+inline constexpr checkers::RuleSet transaction_steps{
+    "steps of transaction coordinators",
+    {stale_request_accepted, expired_early, expiry_overdue, illegal_transition}};
 inline constexpr checkers::RuleSet accesses{"users' attempts",
                                             {unauthorized_access, access_denied}};
 inline constexpr checkers::RuleSet deleted_starts{"final reads of partitions with deleted records",
@@ -135,6 +150,12 @@ inline constexpr std::array all{&views,
                                 &open_transactions,
                                 &stable_transactions,
                                 &coordinators,
+                                &accepted_batches,
+                                &rebuilt_logs,
+                                &eligible_sets,
+                                &broker_sessions,
+                                &group_steps,
+                                &transaction_steps,
                                 &accesses,
                                 &deleted_starts,
                                 &log_starts,

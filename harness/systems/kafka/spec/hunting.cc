@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "harness/faults/fault_reach.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
@@ -17,6 +18,22 @@ bool needs_precautions(FaultKind kind) {
 }
 
 bool is_bound(const Property& property) { return property.measure != Measure::none; }
+
+template <class Client>
+const Client& original_of(const Client& client, const std::vector<Client>& of_profile) {
+  const auto found = std::ranges::find(of_profile, client.name, &Client::name);
+  return found == of_profile.end() ? client : *found;
+}
+
+// An admin with one or two actions repeats them often enough to meet a short state of the cluster.
+void vary_admin(const Admin& original, Admin& admin, RandomStream& random) {
+  admin.every = varied_pauses(original.every, 3, random);
+  admin.actions = original.actions;
+  if (!admin.scripts.empty() || random.chance({1, 2})) return;
+  const std::int64_t kept = random.between(1, 2);
+  while (std::ssize(admin.actions) > kept)
+    admin.actions.erase(admin.actions.begin() + random.between(0, std::ssize(admin.actions) - 1));
+}
 
 // Adapts a fault's target role to the first topic, group or pipeline of `scenario`. A coordinator
 // role without a counterpart stays unchanged, so the fault has no target.
@@ -48,6 +65,32 @@ bool KafkaSystem::promises_timing(const Scenario& scenario) const {
 // of the run time. With a program, system calls take the same share.
 std::uint64_t KafkaSystem::event_cost(const Scenario& scenario) const {
   return spec_of(scenario).cluster.secure || !spec_of(scenario).programs.empty() ? 10 : 1;
+}
+
+void KafkaSystem::vary_workload(const Scenario& profile, Scenario& sampled,
+                                RandomStream& random) const {
+  const KafkaSpec& original = spec_of(profile);
+  KafkaSpec& spec = spec_of(sampled);
+  if (!spec.programs.empty()) return;
+  for (Producer& client : spec.producers)
+    client.every = varied_pauses(original_of(client, original.producers).every, 1, random);
+  for (Consumer& client : spec.consumers)
+    client.every = varied_pauses(original_of(client, original.consumers).every, 2, random);
+  for (Admin& client : spec.admins)
+    vary_admin(original_of(client, original.admins), client, random);
+  for (Group& client : spec.groups) {
+    if (const auto stay = original_of(client, original.groups).stay)
+      client.stay = varied_pauses(*stay, 1, random);
+  }
+
+  // A uniform sample almost never has the ends of a range, where most guards are.
+  for (const auto& [key, knob] : original.knobs) {
+    if (!random.chance({1, 4})) continue;
+    spec.cluster.config[key] =
+        knob.range
+            ? ConfigText{std::to_string(random.chance({2, 3}) ? knob.range->low : knob.range->high)}
+            : random.pick(std::span<const ConfigText>(knob.one_of));
+  }
 }
 
 // The usual faults are the families in scenarios/random.toml that suit any cluster. They target the

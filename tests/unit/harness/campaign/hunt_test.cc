@@ -89,6 +89,30 @@ TEST_CASE(
   CHECK(times.size() > 20);
 }
 
+TEST_CASE("hunt: rates, actions and settings vary around those of a profile that swarms") {
+  for (const std::string swarm : {"", "swarm = ['code']"}) {
+    const harness::Scenario profile = small_profile(swarm + R"(
+      admin = [{ name = "churn", every = "800ms" }]
+      knobs = { "log.segment.bytes" = [2048, 99999] })");
+    RandomStream random(1);
+    Attempt attempt = sample_swarm(profile, 1);
+    std::set<Duration> pauses;
+    std::set<std::size_t> actions;
+    std::set<std::string> sizes;
+    for (int i = 0; i < 300; ++i) {
+      attempt = mutate(profile, attempt, 0s, {}, random);
+      const KafkaSpec& spec = spec_of(attempt.scenario);
+      pauses.insert(spec.admins.front().every.low);
+      actions.insert(spec.admins.front().actions.size());
+      sizes.insert(spec.cluster.config.at("log.segment.bytes").text);
+    }
+    CHECK(pauses == (swarm.empty() ? std::set<Duration>{800ms}
+                                   : std::set<Duration>{100ms, 200ms, 400ms, 800ms, 1600ms}));
+    CHECK(actions.contains(1) == !swarm.empty());
+    CHECK(sizes.contains("2048") == !swarm.empty());
+  }
+}
+
 TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
   Corpus corpus({}, small_profile());
   for (std::uint64_t seed = 1; seed < 200; ++seed)

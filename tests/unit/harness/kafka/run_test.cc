@@ -482,3 +482,30 @@ TEST_CASE(
               names.process(operation.process));
   }
 }
+
+TEST_CASE("run: a producer that expires because its partition is full is not missed", "[ci]") {
+  const Scenario scenario = read(R"(duration = "340s"
+    topic = [{ name = "t" }]
+    producer = [{ name = "idle", sends = 1 }, { name = "busy", every = "10s" }]
+    cluster.config = { "max.producers.per.partition" = 2, "log.retention.check.interval.ms" = 9000 })");
+  CHECK(run_scenario(scenario, 1).outcome == RunResult::Outcome::valid);
+}
+
+TEST_CASE("run: very short timeouts of sessions and producers break no rule") {
+  const Scenario scenario = read(GENERATE(R"(duration = "3s"
+    topic = [{ name = "a" }]
+    producer = [{ name = "w" }]
+    fault = [{ at = "500ms", kind = "pause", node = "broker-2", for = "2s" }]
+    [cluster]
+    brokers = 3
+    voters = 1
+    config = { "broker.session.timeout.ms" = 30, "broker.heartbeat.interval.ms" = 10 })",
+                                          R"(duration = "5s"
+    topic = [{ name = "a", partitions = 2 }]
+    producer = [{ name = "w", count = 2, every = ["20ms", "300ms"] }]
+    [cluster]
+    brokers = 2
+    config = { "log.retention.check.interval.ms" = 100, "producer.id.expiration.ms" = 200 })"));
+  for (const std::uint64_t seed : {1u, 2u, 3u})
+    CHECK(run_scenario(scenario, seed).outcome == RunResult::Outcome::valid);
+}
