@@ -8,7 +8,8 @@
 
 namespace faultline::zookeeper {
 
-TEST_CASE("store check: a flood of requests reads the settings only now and then") {
+TEST_CASE(
+    "store check: a flood of requests rarely reads the settings, and a lost port is reported") {
   sim::World world({});
   int reads = 0;
   const sim::NodeId node = world.add_node("server", {"server"}, [&](Env& env) {
@@ -24,6 +25,11 @@ TEST_CASE("store check: a flood of requests reads the settings only now and then
 
     StoreCheck check(env.clock, config, read, *context);
     for (int i = 0; i < 1000 && sleep_until(env.clock.now() + 100us); ++i) check.run();
+
+    CHECK_FALSE(StoreCheck(env.clock, config, {}, *context).run());
+    const ReadConfig plain = [] { return ServerConfig(); };
+    CHECK(StoreCheck(env.clock, config, plain, *context).run().value().what ==
+          "server 1 would start without secureClientPort");
   });
 
   const WallTime start = world.options().wall_start;

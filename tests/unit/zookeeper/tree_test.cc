@@ -220,5 +220,89 @@ TEST_CASE("a restored watch fires for a change after the last zxid that its clie
   CHECK_FALSE(missed_event(Restored::exist, nullptr, 0));
 }
 
+TEST_CASE("a snapshot of an impossible state or of a newer version is refused") {
+  const auto check_refused = [](const std::string& bytes, std::string_view why) {
+    CAPTURE(why);
+    const Result<State> state = decode_snapshot(Slice::copy_of(bytes));
+    REQUIRE_FALSE(state);
+    CHECK(state.error() == Errc::corrupt);
+    CHECK(state.error().detail.find(why) != std::string::npos);
+  };
+  Rig rig;
+  std::string newer = rig.snapshot();
+  ++newer[newer.size() - 13];  // The version precedes the zxid and the number of sessions.
+  check_refused(newer, "newer version");
+
+  const SessionId session = rig.open();
+  for (const char* path : {"/one", "/two"}) rig.write(session, create(path));
+  const std::string valid = rig.snapshot();
+  CHECK(decode_snapshot(Slice::copy_of(valid)));
+  const auto renamed = [&](std::string_view from, std::string_view to) {
+    return std::string(valid).replace(valid.find(from), from.size(), to);
+  };
+  check_refused(renamed("/two", "/tw/"), "a path is not valid");
+  check_refused(renamed("/two", "/one"), "twice");
+  check_refused(renamed("/two", "/t/o"), "does not count its children");
+  check_refused(renamed("/quota", "/quote"), "not persistent");
+  check_refused(valid + "x", "its end");
+  rig.state.zxid = INT64_MAX;
+  check_refused(rig.snapshot(), "its end");
+  for (const auto& invalid :
+       std::map<SessionId, Session>{{0, {}}, {1, {.epoch = -1}}, {2, {.sequence = INT64_MAX}}}) {
+    rig.state.sessions = {invalid};
+    check_refused(rig.snapshot(), "a session");
+  }
+}
+
+TEST_CASE("a logged request must be a write, and a multiRead holds only reads") {
+  Rig rig;
+  Command command = rig.command(rig.open(), {.operation = {OpCode::get_data, "/"}});
+  const std::string before = rig.snapshot();
+  CHECK(rig.state.apply(command).error() == Errc::invalid_argument);
+  command.request = to_jute(Request{.operation = create("/a")}).part(0, 10);
+  CHECK(rig.state.apply(command).error() == Errc::invalid_argument);
+  CHECK(rig.snapshot() == before);
+
+  AccessCheck access(rig.identities);
+  Request read{.operation = {OpCode::multi_read}, .multi = {{OpCode::get_data, "/"}}};
+  CHECK(begin_read(rig.state.tree, read, 1, access).error == ErrorCode::ok);
+  read.multi.push_back(erase("/"));
+  CHECK(begin_read(rig.state.tree, read, 1, access).error == ErrorCode::marshalling_error);
+}
+
+TEST_CASE("an ACL and a list of ephemeral znodes are limited in size") {
+  Acl acl;
+  while (acl.size() < 999)
+    acl.push_back({permission::read, {"digest", std::to_string(acl.size()) + ":x"}});
+  acl.push_back({permission::read, {"auth", ""}});
+  CHECK(resolve_acl(acl, {digest_identity("a:a")}));
+  CHECK_FALSE(resolve_acl(acl, {digest_identity("a:a"), digest_identity("b:b")}));
+
+  Rig rig;
+  DataTree& tree = rig.state.tree;
+  Znode node = *tree.find(quota_path);
+  node.owner = 1;
+  for (int i = 0; i < 128; ++i)
+    tree.exchange("/" + std::to_string(i) + std::string(1 << 20, 'x'), node);
+  AccessCheck access(rig.identities);
+  const Request list{.operation = {OpCode::get_ephemerals, "/"}};
+  CHECK(begin_read(tree, list, 1, access).error == ErrorCode::quota_exceeded);
+  CHECK(begin_read(tree, list, 2, access).error == ErrorCode::ok);
+}
+
+TEST_CASE("the members change only in an ensemble, and only to a valid and different list") {
+  Rig rig{.identities = {super_user()}};
+  const auto join = [&](const char* line) {
+    return rig.send(rig.open(), {.operation = {OpCode::reconfig}, .reconfig = {line}}).reply.error;
+  };
+  CHECK(join("server.3=c:1:2") == ErrorCode::unimplemented);
+  const Command configure{.kind = Command::Kind::configure,
+                          .text = "server.1=a:1:2,\nserver.2=b:1:2"};
+  CHECK_FALSE(rig.apply(configure).is_ignored);
+  CHECK(rig.apply(configure).is_ignored);
+  CHECK(join("server.3=2888") == ErrorCode::bad_arguments);
+  CHECK(join("server.3=c:1:2") == ErrorCode::ok);
+}
+
 }  // namespace
 }  // namespace faultline::zookeeper

@@ -236,5 +236,27 @@ TEST_CASE("controller: producer ids are allocated only once, and only to registe
         ErrorCode::stale_broker_epoch);
 }
 
+TEST_CASE("controller: without fast failover a restarted broker waits until it is fenced") {
+  ControllerConfig config = test_config();
+  config.fast_failover = false;
+  Cluster cluster(config);
+  cluster.join(1);
+  CHECK(cluster.submit(cluster.registration(1)).error().code ==
+        ErrorCode::duplicate_broker_registration);
+  CHECK_FALSE(cluster.image().broker(1)->fenced);
+  cluster.fall_silent(1);
+  CHECK(cluster.submit(cluster.registration(1)).has_value());
+}
+
+TEST_CASE("controller: an unclean election fails if all replicas are fenced") {
+  Cluster cluster;
+  cluster.join(1);
+  const TopicIdPartition orders = cluster.topic("orders", {1});
+  cluster.fall_silent(1);
+  CHECK(cluster.controller.elect_leader(orders, Election::unclean).error().code ==
+        ErrorCode::eligible_leaders_not_available);
+  CHECK(cluster.at(orders).leader == no_broker);
+}
+
 }  // namespace
 }  // namespace faultline::controller::testing

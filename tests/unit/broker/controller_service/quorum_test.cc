@@ -25,6 +25,7 @@ TEST_CASE(
     CHECK(refused(protocol::BrokerHeartbeatRequest{}));
     CHECK(refused(protocol::AlterPartitionRequest{}));
     CHECK(refused(protocol::AllocateProducerIdsRequest{}));
+    CHECK(service.handle(protocol::EnvelopeRequest{}).error_code == ErrorCode::not_controller);
     CHECK(refused(protocol::UnregisterBrokerRequest{}));
     CHECK(refused(protocol::ElectLeadersRequest{}));
     CHECK(refused(protocol::AlterPartitionReassignmentsRequest{}));
@@ -222,6 +223,12 @@ TEST_CASE("control: controllers can be added to and removed from the voters") {
   CHECK(added([](auto& r) { r.cluster_id = "other"; }) == ErrorCode::inconsistent_cluster_id);
   CHECK(added([](auto& r) { r.voter_directory_id = {}; }) == ErrorCode::invalid_request);
   CHECK(added([](auto& r) { r.listeners.clear(); }) == ErrorCode::invalid_request);
+  for (const char* wildcard : {"0.0.0.0", "::"}) {
+    protocol::AddRaftVoterRequest request = add;
+    request.listeners[0].host = wildcard;
+    CHECK_THAT(cluster.ask(client, request).error_message.value_or(""),
+               Catch::Matchers::ContainsSubstring("names no machine"));
+  }
   CHECK(added([](auto&) {}) == ErrorCode::none);  // The call waits for the new voter to catch up.
   CHECK(cluster.active()->node->core().voters().size() == 4);
   CHECK(added([](auto&) {}) == ErrorCode::duplicate_voter);
@@ -335,6 +342,18 @@ TEST_CASE("control: a process that comes late gets the metadata as a snapshot") 
     CHECK(late.log->wait_applied(applied + 1, after(late.env->clock.now(), 10ms)).error() ==
           Errc::timed_out);
   });
+}
+
+TEST_CASE("control: a stale broker epoch gets no producer ids") {
+  Cluster cluster({.controllers = 1, .brokers = 1, .controller = controller_config()});
+  cluster.settle();
+  Cluster::Process& broker = cluster.process(11);
+  for (const int age : {1, 0}) {
+    const auto block =
+        cluster.ask(broker, protocol::AllocateProducerIdsRequest{11, broker.broker_epoch - age});
+    CHECK(block.error_code == (age == 0 ? ErrorCode::none : ErrorCode::stale_broker_epoch));
+    CHECK((block.producer_id_len > 0) == (age == 0));
+  }
 }
 
 }  // namespace

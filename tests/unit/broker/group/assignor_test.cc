@@ -107,4 +107,9 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("uniform: a previous partition is dropped if it is gone or has another owner") {
+  const AssignmentProblem problem{{2}, {{0}}, {{0, {{0, 1}}}, {0, {{0, 1}, {0, 2}}}}};
+  CHECK(assign_uniform(problem) == std::vector{Share{{0, 1}}, Share{{0, 0}}});
+}
+
 }  // namespace faultline::group

@@ -143,4 +143,14 @@ TEST_CASE_METHOD(Rig,
   CHECK(delete_offset({"t", 0}) == ErrorCode::non_empty_group);
 }
 
+TEST_CASE_METHOD(Rig, "classic: a static leader that misses a rebalance stays as a follower") {
+  const auto [a, b] = classic_pair("one", "two");
+  const RequestId rejoin = join(join_request(b, "two", {"u"}));
+  for (int i = 0; i < 3; ++i, pass(7s)) heartbeat(a, 2, "one");
+  CHECK(joined(rejoin).leader == b);
+  CHECK(joined(rejoin).members.size() == 2);
+  pass(4s);  // The rebalance has not renewed the session.
+  CHECK(heartbeat(a, 3, "one") == ErrorCode::unknown_member_id);
+}
+
 }  // namespace faultline::group

@@ -205,6 +205,16 @@ TEST_CASE_METHOD(Rig, "migration: partitions that a cooperative member is giving
   CHECK(modern.owned().empty());
 }
 
+TEST_CASE_METHOD(Rig, "migration: a member for whom there is no room does not disturb the group") {
+  classic_pair();
+  const std::string before = state();
+  config.group_consumer_max_size = 2;
+  CHECK(Consumer("m").beat(*this) == ErrorCode::group_max_size_reached);
+  CHECK(state() == before);
+  config.group_consumer_max_size = 1;
+  CHECK(Consumer("m").beat(*this) == ErrorCode::group_id_not_found);
+}
+
 TEST_CASE_METHOD(Rig, "migration: the policy can forbid each direction") {
   classic_pair();
   Consumer modern("m");
@@ -214,6 +224,35 @@ TEST_CASE_METHOD(Rig, "migration: the policy can forbid each direction") {
   modern.beat(*this);
   modern.leave(*this);
   CHECK(state() == "consumer Assigning");
+}
+
+TEST_CASE_METHOD(Rig, "migration: a classic member cannot sync with another protocol") {
+  const std::string a = classic_pair().first;
+  REQUIRE(Consumer("m").beat(*this) == ErrorCode::none);
+  const auto sync_as = [&](const char* type, const char* name) {
+    const RequestId id = machine->deferred().open();
+    step([&](Step& taken) { machine->sync(taken, {"g", 2, a, {}, type, name, {}}, id); });
+    return synced(id).error_code;
+  };
+  CHECK(sync_as("connect", "range") == ErrorCode::inconsistent_group_protocol);
+  CHECK(sync_as("consumer", "other") == ErrorCode::inconsistent_group_protocol);
+  CHECK(sync_as("consumer", "range") == ErrorCode::rebalance_in_progress);
+}
+
+TEST_CASE_METHOD(Rig, "migration: assignor data or a lack of memory keeps a group classic") {
+  add_partitions("t", 996);
+  const std::string a = joined(join()).member_id;
+  protocol::ConsumerProtocolAssignment assignment{3, {{"t", {}}}, Blob()};
+  for (int i = 0; i < 1000; ++i) assignment.assigned_partitions[0].partitions.push_back(i);
+  bool converts = false;
+  SECTION("neither") { converts = true; }
+  SECTION("assignor data") { assignment.user_data = Blob{1}; }
+  SECTION("memory") { memory.bytes_max = 100'000; }
+  const protocol::SyncGroupRequest request{
+      "g", 1, a, {}, {}, {}, {{a, protocol::encode_assignment(assignment)}}};
+  step([&](Step& taken) { machine->sync(taken, request, machine->deferred().open()); });
+  CHECK(Consumer("m").beat(*this) == (converts ? ErrorCode::none : ErrorCode::group_id_not_found));
+  CHECK((state() == "classic Stable") == !converts);
 }
 
 }  // namespace faultline::group

@@ -137,4 +137,20 @@ TEST_CASE_METHOD(
   CHECK(commit({a, 2}) == ErrorCode::none);
 }
 
+TEST_CASE_METHOD(Rig,
+                 "flood: a shared pattern cannot make the assignor visit over a million names") {
+  const int members = GENERATE(2, 251);
+  std::vector<Record> records{{{"g", RecordType::group_epoch}, GroupEpochValue{1}},
+                              {{"g", RecordType::pattern, "t"}, PatternValue{Names(4000, "t")}}};
+  MemberValue member;
+  member.pattern = "t";
+  for (int i = 0; i < members; ++i) {
+    member.topics = {std::to_string(i)};
+    records.push_back({{"g", RecordType::member, std::to_string(i)}, member});
+  }
+  load_with(records);
+  CHECK(Consumer("new").beat(*this) ==
+        (members == 2 ? ErrorCode::none : ErrorCode::group_max_size_reached));
+}
+
 }  // namespace faultline::group

@@ -166,4 +166,47 @@ TEST_CASE("offsets: they go with a deleted topic, and stay if the metadata merel
   CHECK(rig.offset() == (is_deleted ? -1 : 7));
 }
 
+TEST_CASE("records: a truncated key or value and an unknown version are refused") {
+  for (const Record& record : {Record{{"g", RecordType::offset, "t", 2}, OffsetValue()},
+                               Record{{"g", RecordType::member, "m"}, MemberValue()},
+                               Record{{"g", RecordType::group_epoch}, GroupEpochValue()}}) {
+    const auto [key, value, header] = encode(record);
+    CHECK(to_string(decode({key, value}).value()) == to_string(record));
+    CHECK(to_string(decode({key, std::nullopt}).value()).ends_with(": null"));
+    for (std::size_t size = 0; size < key.size(); ++size)
+      CHECK(!decode({Bytes(key).first(size), value}));
+    for (std::size_t size = 0; size < value->size(); ++size)
+      CHECK(!decode({key, Bytes(*value).first(size)}));
+    for (const Blob& version : {Blob{0, 5}, Blob{0xff, 0xff}})
+      CHECK(decode({key, version}).error() == Errc::unsupported);
+  }
+}
+
+TEST_CASE_METHOD(Rig, "records: a load deletes those whose member or pattern is gone") {
+  Consumer("a").beat(*this);
+  const Names before = checked_replay()->durable_state();
+  load_with({{{"g", RecordType::current, "gone"}, CurrentValue()},
+             {{"g", RecordType::pattern, "gone.*"}, PatternValue{{"t"}}}});
+  CHECK(checked_replay()->durable_state() == before);
+}
+
+TEST_CASE_METHOD(Rig, "records: a classic member that is listed twice is loaded once") {
+  const ClassicMemberValue member{"a", {}, "client", "host", 20'000, 10'000, {}, {}};
+  load_with({{{"g", RecordType::classic_group},
+              ClassicValue{"consumer", 1, "range", "a", 0, {member, member}}}});
+  CHECK(joined(join(join_request("a"))).members.size() == 1);
+  CHECK(waits(join()));
+}
+
+TEST_CASE_METHOD(Rig, "offsets: none expire while the members are not consumers") {
+  config.offsets_retention_minutes = 1;
+  auto request = join_request("", {}, {"other"});
+  request.protocol_type = GENERATE("consumer", "connect");
+  const std::string id = joined(join(request)).member_id;
+  sync(id, 1);
+  REQUIRE(commit({id, 1}) == ErrorCode::none);
+  for (int i = 0; i < 100; ++i, pass(9s)) heartbeat(id, 1);
+  CHECK(offset() == (request.protocol_type == "consumer" ? -1 : 1));
+}
+
 }  // namespace faultline::group

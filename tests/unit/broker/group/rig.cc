@@ -84,6 +84,15 @@ void Rig::fail_over() {
   checked_replay();
 }
 
+void Rig::load_with(const std::vector<Record>& records) {
+  machine = checked_replay();
+  for (const Record& record : records) {
+    log.push_back({encode(record)});
+    machine->replay({log.back().record.key, log.back().record.value}).value();
+  }
+  step([&](Step& taken) { machine->loaded(taken); });
+}
+
 protocol::JoinGroupRequest Rig::join_request(const std::string& id, const InstanceId& instance,
                                              const Names& topics, const std::vector<int>& owned) {
   const Blob subscription = protocol::encode_subscription({3, topics, {}, {{"t", owned}}, -1, {}});

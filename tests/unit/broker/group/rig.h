@@ -57,6 +57,8 @@ struct Rig {
   /// Asserts that replaying the log reproduces the machine's state, and continues with the replayed
   /// machine.
   void fail_over();
+  /// Adds records that the machine has not written to the log, and loads a new machine.
+  void load_with(const std::vector<Record>& records);
   std::unique_ptr<GroupMachine> checked_replay();
 
   /// Returns a request with a session timeout of 10 s and a rebalance timeout of 20 s.

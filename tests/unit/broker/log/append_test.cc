@@ -267,3 +267,51 @@ TEST_CASE_METHOD(LogFixture,
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}});
 }
+
+TEST_CASE_METHOD(LogFixture, "append: bytes that are not whole batches change nothing") {
+  REQUIRE(open().has_value());
+  const Slice both = concatenate(std::vector{make_batch(), make_batch()});
+  protocol::BatchView::parse(both)->stamp(0, 0);
+  protocol::BatchView::parse(both.from(both.size() / 2))->stamp(1, 0);
+  for (const std::size_t bytes : {std::size_t{0}, both.size() / 2 + 1, both.size() - 1})
+    CHECK(log->append_as_follower(both.part(0, bytes)).error() == Errc::malformed);
+  CHECK(append(make_batch(0)).error() == Errc::malformed);
+  CHECK(log->log_end() == 0);
+  CHECK(log->append_as_follower(both).has_value());
+}
+
+TEST_CASE("read: a batch header whose offsets would overflow is corrupt") {
+  const protocol::BatchView batch = protocol::BatchView::parse(make_batch(2)).value();
+  batch.stamp(INT64_MAX - 2, 0);
+  CHECK(read_batch_header(batch).has_value());
+  batch.stamp(INT64_MAX - 1, 0);
+  CHECK(read_batch_header(batch).error() == Errc::corrupt);
+}
+
+TEST_CASE_METHOD(LogFixture, "append: a new segment begins before relative offsets overflow") {
+  REQUIRE(open().has_value());
+  for (const int count : {INT32_MAX, 1}) REQUIRE(append_stable(make_batch(count)).has_value());
+  CHECK(log->segment_count() == 1);
+  REQUIRE(append_stable(make_batch()).has_value());
+  CHECK(log->segment_count() == 2);
+}
+
+TEST_CASE_METHOD(LogFixture, "read: the byte limit also applies to a batch that is only a header") {
+  config.tail_cache_bytes = 0;
+  REQUIRE(open().has_value());
+  REQUIRE(append_stable(make_batch(1, 0)).has_value());
+  CHECK(read(0, {1, protocol::batch_header_bytes - 1, false})->batches.empty());
+  CHECK(read(0, {1, protocol::batch_header_bytes, false})->batches.size() == 1);
+}
+
+TEST_CASE_METHOD(LogFixture,
+                 "read: a search by time ignores a batch that crosses the upper bound") {
+  REQUIRE(open().has_value());
+  for (const int ms : {1000, 2000}) REQUIRE(append_stable(make_batch(2, 20, ms)).has_value());
+  in_fiber([&] {
+    CHECK_FALSE(log->find_timestamp(2000, 3).value().has_value());
+    CHECK(log->find_timestamp(2000, 4).value().has_value());
+    CHECK(log->find_max_timestamp(3).value().value().batch_offset == 0);
+    CHECK(log->find_max_timestamp(4).value().value().batch_offset == 2);
+  });
+}

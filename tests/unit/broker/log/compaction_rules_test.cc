@@ -170,8 +170,10 @@ TEST_CASE("compaction: the newest of several overlapping segment files wins") {
   CHECK(take_replaced(names).size() == 3);
   CHECK(names == std::vector<SegmentName>{{0}, {10, 30, 2}, {30}});
   for (const SegmentName& name : names) CHECK(SegmentName::parse(name.text()) == name);
-  for (const char* text : {"", "5.log", "00000000000000000005.5.1.log",
-                           "00000000000000000005.6.log", "00000000000000000005.log.tmp"}) {
+  for (const char* text :
+       {"", "5.log", "00000000000000000005.5.1.log", "00000000000000000005.6.log",
+        "00000000000000000005.log.tmp", "-0000000000000000005.log", "09223372036854775807.log",
+        "00000000000000000005.6.-1.log", "00000000000000000005.6.9223372036854775807.log"}) {
     CHECK(!SegmentName::parse(text));
   }
 }

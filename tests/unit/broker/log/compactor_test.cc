@@ -3,6 +3,7 @@
 #include "broker/log/compaction/compactor.h"
 
 #include "base/random.h"
+#include "broker/log/compaction/log_rewrite.h"
 #include "catch2.h"
 #include "keyed_batches.h"
 #include "log_fixture.h"
@@ -297,4 +298,49 @@ TEST_CASE(
     CHECK(node.table() == committed);
     CHECK(node.log->producers().transactions().aborted_count() == 0);
   }
+}
+
+TEST_CASE_METHOD(CompactedLog,
+                 "compactor: it stops when the policy no longer includes compaction") {
+  fill();
+  const std::string before = shown(batches());
+  config.compaction->lag_ms_max = 1000;
+  restart(false);  // The pass has to read from the disk.
+  disk.hold_next_read = true;
+  Result<> done;
+  world.spawn_root("compactor", [&] { done = compactor().run(budget, progress); });
+  settle();
+  config.compaction.reset();
+  in_fiber([&] { REQUIRE(log->configure(config).has_value()); });
+  disk.held_read_passes.set();
+  pass(24h * 30);
+  CHECK(done.error() == Errc::closed);
+  CHECK(shown(batches()) == before);
+
+  CHECK(compactor().plan().reason == compaction::Reason::none);
+  compactor().close_overdue_segment();
+  CHECK(log->segments().active()->written_bytes > 0);
+}
+
+TEST_CASE_METHOD(CompactedLog,
+                 "compactor: a rewrite refuses a gap and a log that was cut or reset") {
+  fill();
+  const std::vector<protocol::BatchView> all = batches();
+  const auto work = [&](LogRewrite& rewrite) {
+    const std::int64_t first_end = log->segments().first()->next_offset;
+    const std::int64_t end = log->segments().active()->base_offset;
+    world.spawn_root("follower", [&] { CHECK(log->truncate_to(first_end).has_value()); });
+    CHECK(yield().has_value());  // The truncation gets the lock first.
+    CHECK(rewrite.begin(end).error() == Errc::closed);
+    CHECK(rewrite.begin(first_end).has_value());
+
+    CHECK(rewrite.add(all[0]).has_value());
+    CHECK(rewrite.add(all[2]).error() == Errc::malformed);
+    CHECK(rewrite.add(all[1]).has_value());
+
+    CHECK(log->start_over_at(0).has_value());
+    return rewrite.finish(first_end, 0);
+  };
+  in_fiber([&] { CHECK(LogRewrite::run(*log, 1000, work).error() == Errc::closed); });
+  CHECK(log->compaction().clean_end == 0);
 }

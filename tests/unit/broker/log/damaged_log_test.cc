@@ -257,3 +257,78 @@ TEST_CASE_METHOD(RefusedLog,
   CHECK(known->end == 18);
   CHECK(open(LogOpen::existing).error() == Errc::corrupt);
 }
+
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: a batch of another epoch or segment does not end a gap") {
+  std::vector<std::uint8_t>& bytes = disk.bytes_of(second_segment);
+  const bool misdirected = GENERATE(false, true);
+  if (misdirected) {
+    bytes = disk.bytes_of("t-0/" + segment_file_name(12));
+  } else {
+    bytes[70] ^= 1;
+    bytes[batch_bytes + 15] = 3;  // The leader epoch was 2.
+  }
+  with_inspection([&](const DamagedLog&, const SegmentInspection& inspection) {
+    REQUIRE(inspection.gaps.size() == 1);
+    CHECK(inspection.gaps[0].end == (misdirected ? 12 : 10));
+  });
+}
+
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: a rewrite with unfit batches leaves the files unchanged") {
+  disk.bytes_of(second_segment)[70] ^= 1;
+  const std::vector<std::uint8_t> before = all_bytes();
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    const auto rewrite_compacted = [&](const Slice& copy) {
+      return damaged.rewrite(
+          inspection,
+          [&](const LogGap& gap, std::int64_t at) { return damaged.originals(gap, at, copy); },
+          true);
+    };
+    const Slice rotted = Slice::copy_of(disk.bytes_of(second_segment));
+    CHECK(rewrite_compacted(rotted).error() == Errc::not_found);
+
+    const Slice longer = make_batch(2, 21);
+    protocol::BatchView::parse(longer)->stamp(6, 1);
+    CHECK(rewrite_compacted(longer).error() == Errc::not_found);
+
+    std::uint8_t& base_offset = disk.bytes_of(second_segment)[batch_bytes + 7];
+    base_offset ^= 1;  // A good batch rots after the scan.
+    CHECK(rewrite_compacted(batches[3]).error() == Errc::corrupt);
+    base_offset ^= 1;
+
+    CHECK(all_bytes() == before);
+    CHECK(rewrite_compacted(batches[3]).has_value());
+  });
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a read that times out is not taken for a gap") {
+  disk.bytes_of("t-0/leader-epoch-checkpoint")
+      .clear();  // The scan then reads the next segment too.
+  disk.bytes_of(second_segment)[2 * batch_bytes + 70] ^= 1;
+  const bool after_io_error = GENERATE(false, true);
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection&) {
+    disk.reads = 0;
+    REQUIRE(damaged.inspect(6).has_value());
+    for (int failing = disk.reads; failing > 0; --failing) {
+      disk.reads = 0;
+      disk.before_call = [=, this](DiskCall call) -> Result<> {
+        if (call != DiskCall::read || disk.reads != failing) return {};
+        disk.fail_next(DiskCall::read, Errc::timed_out);
+        return after_io_error ? Error(Errc::io_error) : Result<>();
+      };
+      CHECK(damaged.inspect(6).error() == Errc::timed_out);
+    }
+  });
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a cut at the first batch of a segment leaves it empty") {
+  disk.bytes_of(second_segment)[70] ^= 1;
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(damaged.cut(inspection, 6, {}).has_value());
+  });
+  known.reset();
+  REQUIRE(reopen_after_power_loss().has_value());
+  CHECK(log->log_end() == 6);
+  CHECK(disk.bytes_of(second_segment).empty());
+}

@@ -1,10 +1,12 @@
 // Tests the log's small text files in isolation.
 
 #include "broker/log/checkpoint/epoch_checkpoint.h"
+#include "broker/log/checkpoint/compaction_checkpoint.h"
 #include "broker/log/checkpoint/log_checkpoint.h"
 #include "broker/log/checkpoint/producer_checkpoint.h"
 #include "broker/log/tickets.h"
 #include "catch2.h"
+#include "codec/text_checkpoint.h"
 
 using namespace faultline;
 
@@ -61,4 +63,41 @@ TEST_CASE("tickets: an append is lost only to a later rollback that begins below
   CHECK(taken.reason(first) == Errc::closed);
   CHECK(taken.reason(second) == Errc::closed);
   CHECK_FALSE(taken.reason({5, 0}).has_value());
+}
+
+TEST_CASE("checkpoint: impossible offsets and epochs are refused despite a valid checksum") {
+  CHECK(LogCheckpoint::decode(LogCheckpoint{0, 0, 0}.encode()).has_value());
+  for (const LogCheckpoint& bad : {LogCheckpoint{-1, 0, 0}, {1, 0, 1}, {0, 0, -1}})
+    CHECK(LogCheckpoint::decode(bad.encode()).error() == Errc::corrupt);
+
+  CHECK(CompactionCheckpoint::decode(CompactionCheckpoint{0, 0, 0}.encode()).has_value());
+  for (const CompactionCheckpoint& bad : {CompactionCheckpoint{-1, 0, 0}, {1, 0, 0}})
+    CHECK(CompactionCheckpoint::decode(bad.encode()).error() == Errc::corrupt);
+
+  CHECK(decode_epochs(codec::seal_checkpoint("epoch 0 0\nepoch 2147483647 0\n")).has_value());
+  for (const char* bad : {"epoch -1 0\n", "epoch 2147483648 0\n", "epoch 0 -1\n",
+                          "epoch 1 5\nepoch 1 6\n", "epoch 1 5\nepoch 2 4\n"}) {
+    CAPTURE(bad);
+    CHECK(decode_epochs(codec::seal_checkpoint(bad)).error() == Errc::corrupt);
+  }
+}
+
+TEST_CASE("checkpoint: an impossible producer state is refused despite a valid checksum") {
+  const auto decode = [](const std::string& lines) {
+    return ProducerCheckpoint::decode(codec::seal_checkpoint("end 9\n" + lines + "\n"));
+  };
+  const std::string producer = "producer 7 32767 8 -1\n";
+  std::string full = producer;
+  for (std::size_t i = 0; i < replication::remembered_batches; ++i) full += "batch 0 0 0 0 0\n";
+  CHECK(decode(full + "marker -1 0 0\nproducer 8 0 8 -1\naborted 7 7 8").has_value());
+
+  for (const std::string& bad : std::initializer_list<std::string>{
+           "producer 7 0 8", "producer -1 0 8 -1", "producer 7 32768 8 -1",
+           producer + "producer 7 0 8 -1", "batch 0 0 0 0 0", producer + "batch 0 0 0 0",
+           producer + "batch -1 0 0 0 0", producer + "batch 0 2147483648 0 0 0",
+           full + "batch 0 0 0 0 0", "marker 0 0 0", producer + "marker 0 0",
+           producer + "marker 2147483648 0 0", "aborted 7 7", "aborted 7 8 8", "committed 7 8 9"}) {
+    CAPTURE(bad);
+    CHECK(decode(bad).error() == Errc::corrupt);
+  }
 }

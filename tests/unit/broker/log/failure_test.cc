@@ -326,3 +326,40 @@ TEST_CASE_METHOD(LogFixture, "failure: a file that became shorter is corrupt, no
   disk.bytes_of("t-0/00000000000000000000.log").resize(90);
   CHECK(read(1).error() == Errc::corrupt);
 }
+
+TEST_CASE_METHOD(LogFixture, "failure: an error of the sync listener fences the log") {
+  REQUIRE(open().has_value());
+  log->on_synced([](std::int64_t end) { return end > 1 ? Error(Errc::no_space) : Result<>(); });
+  CHECK(append_stable(make_batch()).has_value());
+  CHECK(append_stable(make_batch()).error() == Errc::io_error);
+  CHECK(log->durable_end() == 1);
+}
+
+TEST_CASE_METHOD(LogFixture, "failure: a fenced log keeps its first reason and syncs no more") {
+  REQUIRE(lead(0).has_value());
+  disk.syncs_pass.reset();
+  REQUIRE(append(make_batch()).has_value());
+  settle();
+  Result<> deleted;  // The deletion queues a second sync.
+  world.spawn_root("deletion", [&] { deleted = log->delete_records_before(1, 1); });
+  settle();
+  disk.fail_next(DiskCall::write, Errc::read_only);
+  REQUIRE(append_stable(make_batch()).has_error());
+  const std::string reason = log->fence_reason().detail;
+
+  disk.syncs = 0;
+  disk.fail_next(DiskCall::sync, Errc::timed_out);
+  disk.syncs_pass.set();
+  settle();
+  CHECK(deleted.error().detail == reason);
+  CHECK(disk.syncs == 0);
+}
+
+TEST_CASE_METHOD(LogFixture, "failure: a producer file that cannot be removed is an error") {
+  const std::string directory = "t-0";
+  CheckpointFiles files(context, directory, config, {});
+  disk.fail_next(DiskCall::remove, Errc::io_error);
+  CHECK(files.remove_producers().error() == Errc::io_error);
+  CHECK_FALSE(files.contents().producers.has_value());
+  CHECK(files.remove_producers().has_value());  // A missing file counts as removed.
+}

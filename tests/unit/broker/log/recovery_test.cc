@@ -2,6 +2,7 @@
 
 #include "log_fixture.h"
 
+#include "broker/protocol/batch_builder.h"
 #include "catch2.h"
 
 using namespace faultline;
@@ -455,4 +456,60 @@ TEST_CASE_METHOD(LogFixture,
   CHECK(open(LogOpen::existing).error() == Errc::corrupt);
   CHECK(verdict_text(report) == "incomplete");
   CHECK(disk.bytes_of(first_segment).size() == 81);
+}
+
+TEST_CASE_METHOD(LogFixture, "recovery: an empty directory is refused if the log should exist") {
+  REQUIRE(disk.create_directory("t-0", no_deadline).has_value());
+  CHECK(open(LogOpen::existing).error() == Errc::corrupt);
+  CHECK(report.incomplete);
+  CHECK(disk.paths().empty());
+  CHECK(open(LogOpen::create).has_value());
+}
+
+TEST_CASE_METHOD(LogFixture, "recovery: a log does not open until its leftover files are removed") {
+  REQUIRE(open().has_value());
+  crash();
+  REQUIRE(disk.open("t-0/producer-state", OpenMode::create, no_deadline).has_value());
+  disk.fail_next(DiskCall::remove, Errc::io_error);
+  CHECK(open(LogOpen::existing).error() == Errc::io_error);
+  CHECK(open(LogOpen::existing).has_value());
+}
+
+TEST_CASE("recovery: a read that times out neither counts as damage nor erases a torn batch") {
+  for (int failing = 1;; ++failing) {
+    CAPTURE(failing);
+    LogFixture node;
+    REQUIRE(node.open().has_value());
+    REQUIRE(node.append_stable(make_batch()).has_value());
+    node.crash();
+    node.disk.bytes_of(first_segment).resize(70);
+    node.disk.reads = 0;
+    node.disk.before_call = [&](DiskCall call) {
+      const bool fails = call == DiskCall::read && node.disk.reads == failing;
+      return fails ? Error(Errc::timed_out) : Result<>();
+    };
+    const Result<> opened = node.open(LogOpen::existing);
+    if (node.disk.reads < failing) {
+      CHECK(node.disk.bytes_of(first_segment).empty());
+      break;
+    }
+    if (opened) {
+      CHECK(node.report.strays.size() == 1);
+    } else {
+      CHECK(opened.error() == Errc::timed_out);
+      CHECK(node.disk.bytes_of(first_segment).size() == 70);
+    }
+  }
+}
+
+TEST_CASE_METHOD(LogFixture, "recovery: a marker whose producer id has rotted is not skipped") {
+  REQUIRE(open().has_value());
+  REQUIRE(append_stable(protocol::marker_batch(7, 0, {.commit = true}, 0).bytes()).has_value());
+  in_fiber([&] { REQUIRE(log->close().has_value()); });
+  crash();
+  disk.bytes_of(first_segment)[43] ^= 0x80;    // The producer id becomes negative.
+  CHECK(open(LogOpen::existing).has_value());  // The producer file covers the marker.
+  crash();
+  disk.bytes_of("t-0/producer-state").clear();
+  CHECK(open(LogOpen::existing).error() == Errc::corrupt);
 }

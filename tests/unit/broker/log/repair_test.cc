@@ -206,3 +206,36 @@ TEST_CASE_METHOD(RepairFixture,
   CHECK(cut.error() == Errc::corrupt);
   CHECK(log->log_end() == 6);
 }
+
+TEST_CASE_METHOD(RepairFixture, "repair: a last batch that claims too few offsets is damage") {
+  fill();
+  REQUIRE(append_stable(make_batch(5), 1).has_value());
+  CHECK(read(10).has_value());
+  rot(6, 26);  // The last offset delta 4 becomes 0.
+  CHECK(read(10).error().detail.ends_with("the segment ends too early"));
+  CHECK(log->take_damage().value().begin == 6);
+}
+
+TEST_CASE_METHOD(RepairFixture, "repair: damage in deleted or truncated batches is not reported") {
+  fill();
+  const int offset = GENERATE(1, 4);
+  rot(offset, 70);
+  REQUIRE(read(offset).error() == Errc::corrupt);
+  REQUIRE(log->has_damage());
+  in_fiber([&] {
+    REQUIRE((offset < 3 ? log->delete_records_before(3, 6) : log->truncate_to(3)).has_value());
+    CHECK(log->scrub(6, 1000).value() == 6);
+  });
+  CHECK_FALSE(log->take_damage().has_value());
+}
+
+TEST_CASE_METHOD(RepairFixture, "repair: it is refused while a failed append is being taken back") {
+  fill();
+  rot(4, 70);
+  disk.space_left = 10;
+  disk.fail_next(DiskCall::truncate, Errc::no_space);
+  REQUIRE(append_stable(make_batch(), 1).error() == Errc::no_space);
+  CHECK(repair(copy(3, 6)).error() == Errc::no_space);
+  pass(5s);
+  CHECK(repair(copy(3, 6)).value());
+}

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -35,6 +36,8 @@ class ScriptedDisk : public Disk {
     failing_ = {call, code};
     partial_bytes_ = partial_bytes;
   }
+  /// If this is set, it runs before each call, and its error fails the call.
+  std::function<Result<>(DiskCall)> before_call;
   /// After this many calls, all further calls fail.
   std::optional<int> calls_left;
   /// Files can grow by only this many more bytes. Truncation does not free any space.
@@ -214,6 +217,7 @@ class ScriptedDisk : public Disk {
   };
 
   Result<> maybe_fail(DiskCall call) {
+    if (before_call) TRY(before_call(call));
     if (calls_left && --*calls_left < 0) return Error(Errc::io_error, {}, true);
     if (!failing_.has_value() || failing_->first != call) return {};
     const Errc code = failing_->second;

@@ -193,3 +193,19 @@ TEST_CASE("fetcher: a replica counts as catching up only while it lacks committe
     late.partition->retire();
   });
 }
+
+TEST_CASE("fetcher: only a registered broker fetches and it ignores unrequested partitions") {
+  const bool is_registered = GENERATE(false, true);
+  on_a_node([&](sim::World&, sim::NodeId, Env& env) {
+    LonePartition lone(env, {});
+    FetcherRun fetching(env, [&](FetchRequest request) -> Result<FetchResponse> {
+      TRY(sleep_until(after(env.clock.now(), 100ms)));
+      for (auto& topic : request.topics)
+        topic.partitions.emplace(topic.partitions.begin())->partition = 9;
+      return one_record_where(request, [](std::int32_t) { return true; });
+    });
+    if (!is_registered) fetching.fetcher.set_broker_epoch(metadata::no_broker_epoch);
+    fetching.run({&lone}, 150ms);
+    CHECK(lone.partition->log_end_offset() == (is_registered ? 1 : 0));
+  });
+}

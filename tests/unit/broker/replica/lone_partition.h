@@ -15,7 +15,7 @@ struct LonePartition {
   std::shared_ptr<Partition> partition;
 
   LonePartition(Env& env, const TopicConfig& settings, std::int32_t index = 0,
-                const std::vector<BrokerId>& isr = {1, 2})
+                const std::vector<BrokerId>& isr = {1, 2}, const LogContext* context = nullptr)
       : host{.env = env,
              .self = self,
              .lag_time_max = 10s,
@@ -31,9 +31,10 @@ struct LonePartition {
         config(settings) {
     RecoveryReport report;
     const LogConfig log_config = log_config_of(config, host.disk_timeout);
-    auto log = PartitionLog::open(LogContext::of(env), "orders-" + std::to_string(index),
-                                  LogOpen::create, log_config, report)
-                   .value();
+    auto log =
+        PartitionLog::open(context != nullptr ? *context : LogContext::of(env),
+                           "orders-" + std::to_string(index), LogOpen::create, log_config, report)
+            .value();
     partition = std::make_shared<Partition>(host, Uuid::of(1, 1), TopicPartition{"orders", index},
                                             config, std::move(log));
     REQUIRE(partition->configure(config).has_value());

@@ -7,12 +7,12 @@ using namespace faultline::testing;
 
 namespace {
 
-constexpr std::int32_t next_epoch = epoch + 1;
+constexpr std::int32_t later_epoch = epoch + 1;
 
 void lead(LonePartition& lone, std::vector<BrokerId> isr) {
   lone.partition->end_role();
   const replication::PartitionState state{.leader = self,
-                                          .leader_epoch = next_epoch,
+                                          .leader_epoch = later_epoch,
                                           .partition_epoch = 1,
                                           .replicas = {leader, self},
                                           .isr = std::move(isr)};
@@ -30,7 +30,7 @@ void forget_in_memory(LonePartition& lone) {
 ReplicaFetch fetch_at(std::int64_t offset) {
   ReplicaFetch fetch;
   fetch.follower = {.replica = leader, .fetch_offset = offset};
-  fetch.leader_epoch = next_epoch;
+  fetch.leader_epoch = later_epoch;
   fetch.max_bytes = 1 << 20;
   return fetch;
 }
@@ -148,6 +148,117 @@ TEST_CASE(
     CHECK(lone.partition->leading()->isr().in_maximal(leader) == repeated);
     tasks.cancel();
     tasks.join();
+    lone.partition->retire();
+  });
+}
+
+TEST_CASE("partition: a transactional write needs a current guard and room within the limits") {
+  int warnings = 0;
+  on_a_node([&](sim::World& world, sim::NodeId, Env& env) {
+    world.on_event([&](const sim::TraceEvent& event) {
+      warnings += event.point != nullptr && event.point->name == "limit.write_refused";
+    });
+    LogCommons commons;
+    LogContext context = LogContext::of(env);
+    context.commons = &commons;
+    LonePartition lone(env, {}, 0, {1, 2}, &context);
+    Partition& partition = *lone.partition;
+    lead(lone, {self});
+    const auto append = [&](std::int32_t sequence, const TransactionGuard* guard) {
+      const Slice batch = batch_of("a", {.producer_id = 7,
+                                         .producer_epoch = 0,
+                                         .base_sequence = sequence,
+                                         .transactional = true});
+      const Outcome<AppendedBatch> appended = partition.append(batch, 1, 11, guard);
+      return appended ? ErrorCode::none : appended.error().code;
+    };
+    TransactionGuard guard;
+    for (int i = 0; i < 100; ++i) {  // Each log may have this many aborted transactions.
+      guard = partition.take_guard(7, 0).value();
+      REQUIRE(append(i, &guard) == ErrorCode::none);
+      REQUIRE(partition.append_marker({7, 0, false, false, {0, i}}).has_value());
+    }
+
+    CHECK(append(100, nullptr) == ErrorCode::invalid_txn_state);
+    CHECK(append(100, &guard) == ErrorCode::not_enough_replicas);
+    guard = partition.take_guard(7, 0).value();
+    commons.aborted_transactions.max = 1;
+    for (const Duration pause : {0s, 9s, 1s}) {
+      wait(env, pause);
+      CHECK(append(100, &guard) == ErrorCode::throttling_quota_exceeded);
+    }
+    CHECK(warnings == 2);
+    lone.host.producers_max = 1;
+    CHECK(partition.append_marker({8, 0}).error().code == ErrorCode::throttling_quota_exceeded);
+    CHECK(partition.log_end_offset() == 200);
+    partition.retire();
+  });
+}
+
+TEST_CASE("partition: only a leader with an open log appends the broker's own batches") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    LonePartition lone(env, {});
+    const auto append = [&] {
+      return lone.partition->append_own(protocol::BatchView::parse(batch_of("a")).value());
+    };
+    CHECK(append().error().code == ErrorCode::not_leader_or_follower);
+    lead(lone, {self});
+    CHECK(append().has_value());
+    REQUIRE(lone.partition->log().close().has_value());
+    CHECK(append().has_error());
+    CHECK(lone.partition->append_marker({7, 0}).has_error());
+    CHECK(lone.partition->log_end_offset() == 1);
+    lone.partition->retire();
+  });
+}
+
+TEST_CASE("partition: a leader ignores stale reports and sends no consumer to a leaving broker") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    LonePartition lone(env, {});
+    Partition& partition = *lone.partition;
+    int proposals = 0;
+    lone.host.propose = [&](Partition&, const replication::IsrProposal&) { ++proposals; };
+    lone.host.rack_of = [](BrokerId id) -> std::string_view {
+      return id == self ? "east" : "west";
+    };
+    partition.on_follower_cannot_write({leader, 5}, epoch);  // This replica still follows.
+    lead(lone, {leader, self});
+    REQUIRE(partition.read_for_replica(fetch_at(0)).error_code == ErrorCode::none);
+    for (const replication::BrokerStatus next :
+         {replication::BrokerStatus{5, true, false}, {5, false, true}, {5, false, false}}) {
+      CHECK_FALSE(partition.preferred_read_replica("west", 0));
+      lone.host.brokers[leader] = next;
+    }
+    CHECK(partition.preferred_read_replica("west", 0) == leader);
+
+    partition.learn({.leader = self,
+                     .leader_epoch = later_epoch + 1,
+                     .partition_epoch = 2,
+                     .replicas = {leader, self},
+                     .isr = {self}},
+                    1);
+    REQUIRE(partition.append(batch_of("a"), 1, 11).has_value());
+    wait(env, 100ms);
+    partition.on_follower_cannot_write({leader, 5}, epoch);
+    partition.on_follower_cannot_write({leader, 4}, later_epoch);
+    partition.on_follower_cannot_write({9, 5}, later_epoch);
+    CHECK(proposals == 0);
+    partition.on_follower_cannot_write({leader, 5}, later_epoch);
+    CHECK(proposals == 1);
+    partition.retire();
+  });
+}
+
+TEST_CASE("partition: a search by time is refused until a new leader knows what was committed") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    LonePartition lone(env, {});
+    REQUIRE(lone.partition->log()
+                .append_as_follower(batch_of("a", {.leader_epoch = epoch}))
+                .has_value());
+    lead(lone, {leader, self});
+    CHECK(lone.partition->find_offset(1).error().code == ErrorCode::offset_not_available);
+    REQUIRE(lone.partition->read_for_replica(fetch_at(1)).error_code == ErrorCode::none);
+    CHECK(lone.partition->find_offset(1).value().offset == 0);
     lone.partition->retire();
   });
 }

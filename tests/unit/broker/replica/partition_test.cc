@@ -164,3 +164,58 @@ TEST_CASE("partition: Kafka's value for an unlimited time maps to the log's maxi
   config.retention_ms = -1;
   CHECK(log_config_of(config, 30s).retention_ms == -1);
 }
+
+TEST_CASE("partition: a follower stores no fragment of a batch") {
+  const DiskBudget budget{.spare_bytes = GENERATE(600, 1 << 20), .reserve_bytes = 1000};
+  on_a_node([&](sim::World&, sim::NodeId, Env& env) {
+    LogContext context = LogContext::of(env);
+    context.budget = &budget;
+    LonePartition follower(env, {}, 0, {1, 2}, &context);
+    const Slice marker = protocol::marker_batch(7, 0, {true, 0, 0}, 1).bytes();
+    protocol::FetchResponse::Topic::Partition response;
+    response.records.append(Slice::copy_of("\xff\xff\xff"));
+    follower.partition->fetched(follower.partition->fetch_position(), response);
+    CHECK_FALSE(follower.partition->being_cut());
+    wait(env, 1s);
+    CHECK(follower.partition->log_end_offset() == 0);
+    follower.respond(std::vector{marker});  // A marker may use the disk's reserve.
+    CHECK(follower.partition->log_end_offset() == 1);
+    follower.partition->retire();
+  });
+}
+
+TEST_CASE("partition: a lower flush.ms also applies to records that already wait for a sync") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    TopicConfig config;
+    config.flush_messages = 1000;
+    LonePartition follower(env, config);
+    for (const int flush_ms : {20'000, 100}) {
+      config.flush_ms = flush_ms;
+      REQUIRE(follower.partition->configure(config).has_value());
+      follower.respond(1);
+      wait(env, 1s);
+      CHECK(follower.partition->log().durable_end() == (flush_ms == 100 ? 2 : 0));
+    }
+    follower.partition->retire();
+  });
+}
+
+TEST_CASE("partition: an empty compacted log forgets its open transactions before it copies") {
+  const bool is_open = GENERATE(false, true);
+  on_a_node([&](sim::World&, sim::NodeId, Env& env) {
+    TopicConfig config;
+    config.cleanup_policy = "compact,delete";
+    LonePartition follower(env, config);
+    follower.respond(std::vector{batch_of(
+        "a",
+        {.producer_id = 7, .producer_epoch = 0, .base_sequence = 0, .transactional = is_open})});
+    wait(env, 1s);
+    PartitionLog& log = follower.partition->log();
+    REQUIRE(log.delete_records_before(1, 1).has_value());
+    follower.respond(1);
+    wait(env, 1s);
+    CHECK(log.log_end() == (is_open ? 1 : 2));
+    CHECK(log.producers().transactions().unstable_producers().empty());
+    follower.partition->retire();
+  });
+}

@@ -1,5 +1,9 @@
 // Tests that a replica restores lost data from the other replicas while it keeps leading or
 // following.
+#include "broker/replica/repair/repair.h"
+#include "broker/compaction/thinned_batch.h"
+#include "broker/replica/repair/recopy.h"
+#include "broker/replica/repair/salvage.h"
 #include "broker/replica/repair/scrubber.h"
 #include "lone_partition.h"
 
@@ -317,6 +321,141 @@ TEST_CASE("repair: a search by time finds its record after damage") {
   CHECK(found->offset == 0);
 }
 
+TEST_CASE("repair: a segment is replaced only by a stable copy of the same offsets and epoch") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    LonePartition lone(env, {});
+    Partition& partition = *lone.partition;
+    lone.respond(std::vector{batch_of("a")});
+    wait(env, 1s);
+    const auto copy = [&](std::int64_t damaged, Slice first_pass, const Slice& second_pass) {
+      return recopy(partition, damaged, [&](std::int64_t) -> Result<PeerResponse> {
+        PeerResponse response;
+        response.aborted_transactions.reset();
+        response.records.append(std::exchange(first_pass, second_pass));
+        return response;
+      });
+    };
+    const auto held = [&] {
+      return values_of(partition.read(0, 1, true, ReadFrom::any_log)->records);
+    };
+    const Slice good = batch_of("b", {.leader_epoch = epoch});
+    const Slice rotten =
+        concatenate(std::vector{good.part(0, good.size() - 1), Slice::copy_of("x")});
+    for (const Slice& bad : {rotten, batch_of("b", {.leader_epoch = epoch + 1}),
+                             batch_of("b", {.base_offset = 1, .leader_epoch = epoch})})
+      CHECK(copy(0, bad, bad).error() == Errc::malformed);
+    CHECK(copy(0, {}, good).error() == Errc::not_found);
+    CHECK(copy(0, good, compaction::filler(0, 1, epoch, true).bytes()).error() == Errc::not_found);
+    CHECK(copy(1, good, good).error() == Errc::closed);
+    CHECK(held() == Values{"a"});
+    CHECK(copy(0, good, good).has_value());
+    CHECK(held() == Values{"b"});
+
+    const Slice uncommitted = batch_of("c", {.base_offset = 1, .leader_epoch = epoch});
+    REQUIRE(partition.log().append_as_follower(uncommitted).has_value());
+    wait(env, 1s);
+    CHECK(copy(1, uncommitted, uncommitted).error() == Errc::not_found);
+    partition.retire();
+  });
+}
+
+TEST_CASE("repair: a malformed or refused response of another replica repairs nothing") {
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1});
+  cluster.set_config("orders", "cleanup.policy", "compact");
+  cluster.run_for(100ms);
+  cluster.forget_tail(1, name);
+  cluster.rot(1, name, 1);
+  cluster.in_fiber(1, [&] {
+    Partition& partition = *cluster.partition(1, name);
+    const std::int32_t written_in = partition.leader_epoch();
+    protocol::FetchResponse response;
+    ErrorCode committed_read = ErrorCode::kafka_storage_error;
+    Peers peers;
+    peers.read = [&](BrokerId, const protocol::FetchRequest& request, Time) {
+      protocol::FetchResponse sent = response;
+      if (request.isolation_level == 1) sent.responses[0].partitions[0].error_code = committed_read;
+      return Result<protocol::FetchResponse>(sent);
+    };
+    const auto damage_after_repair = [&] {
+      REQUIRE(partition.log().read(1, {3, 1 << 20, true}).has_error());
+      Repair(cluster.world().env(cluster.node(1)), peers, partition, {{2}, 1, 1s}).run();
+      const std::optional<std::int64_t> offset = first_unrepaired(partition);
+      wait(cluster.world().env(cluster.node(1)), 100ms);  // That call starts the broker's repair.
+      return offset;
+    };
+    CHECK(damage_after_repair() == 1);  // The response has no topic.
+    auto& partitions = response.responses.emplace_back().partitions;
+    CHECK(damage_after_repair() == 1);
+    protocol::Records& records = partitions.emplace_back().records;
+    const Slice lost = batch_of("b", {.base_offset = 1, .leader_epoch = written_in});
+    // The filler does not fit in place, so the repair goes on to a read_committed fetch.
+    for (const Slice& bytes :
+         {lost.part(0, lost.size() - 1), batch_of("a", {.leader_epoch = written_in}),
+          compaction::filler(0, 3, written_in, false).bytes()}) {
+      records = bytes;
+      CHECK(damage_after_repair() == 1);
+    }
+    committed_read = ErrorCode::none;
+    CHECK_FALSE(damage_after_repair());
+  });
+}
+
+TEST_CASE("repair: the last in-sync replica trims damaged records that another has deleted") {
+  const int start = GENERATE(1, 2, 3);  // The other replica's log start.
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2});
+  const auto trim = [&](BrokerId id, std::int64_t offset) {
+    cluster.in_fiber(id, [&] {
+      REQUIRE(cluster.partition(id, name)->log().delete_records_before(offset, 3).has_value());
+    });
+  };
+  trim(2, start);
+  cluster.world().crash(cluster.node(2));
+  REQUIRE(cluster.produce_now(1, name, "d") == ErrorCode::none);
+  for (const int offset : {0, start == 3 ? 2 : 1}) cluster.rot(1, name, offset);
+  cluster.power_loss(1, 10ms);
+  cluster.run_for(5s);
+  cluster.start(2);
+  REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
+  const Values all{"a", "b", "c", "d"};
+  CHECK(cluster.log_of(1, name) == Values(all.begin() + start, all.end()));
+}
+
+TEST_CASE("repair: a follower copies a salvaged or renamed log again") {
+  const bool is_salvaged = GENERATE(false, true);
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2});
+  if (is_salvaged) cluster.rot(2, name, 1);
+  cluster.in_fiber(2, [&] {
+    Env& env = cluster.world().env(cluster.node(2));
+    if (is_salvaged) {
+      PartitionDirectories directories(env, 5s);
+      REQUIRE(salvage_log(directories, find_damaged_logs(directories)->at(0)).has_value());
+    } else {
+      REQUIRE(env.disk.rename("orders-0", "other-0", no_deadline).has_value());
+      REQUIRE(env.disk.remove(inventory_file, no_deadline).has_value());
+      REQUIRE(env.disk.sync_dir("", no_deadline).has_value());
+    }
+  });
+  cluster.power_loss(2, 10ms);
+  cluster.run_for(5s);
+  REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
+  CHECK(cluster.partition(2, name)->name() == "orders-0");
+  CHECK(cluster.log_of(2, name) == Values{"a", "b", "c"});
+}
+
+TEST_CASE("repair: damage that a truncation finds is repaired and is not a disk failure") {
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2});
+  cluster.rot(2, name, 1, 16);
+  cluster.in_fiber(
+      2, [&] { CHECK(cluster.partition(2, name)->log().truncate_to(1).error() == Errc::corrupt); });
+  REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
+  CHECK_FALSE(cluster.replicas(2).disk_failure());
+  CHECK(cluster.log_of(2, name) == Values{"a", "b", "c"});
+}
+
 // --- a log is lost together with its extent ---
 
 namespace {
@@ -402,4 +541,25 @@ TEST_CASE("repair: the only replica begins anew if no record of its lost log is 
       [&] { return cluster.has(1, name) && cluster.partition(1, name)->leads(); }));
   CHECK(cluster.produce_now(1, name, "d") == ErrorCode::none);
   CHECK(cluster.log_of(1, name) == Values{"d"});
+}
+
+TEST_CASE("repair: the only replica takes its log back from a stray unless that is gone too") {
+  const bool is_gone = GENERATE(false, true);
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1});
+  const auto rename = [&](const char* from, const char* to) {
+    cluster.run_for(2s);
+    Disk& disk = cluster.world().env(cluster.node(1)).disk;
+    cluster.in_fiber(1, [&] {
+      REQUIRE(disk.rename(from, to, no_deadline).has_value());
+      REQUIRE(disk.sync_dir("", no_deadline).has_value());
+    });
+  };
+  rename("orders-0", "stray~orders-0~1");
+  cluster.cut_from_controller(1);
+  cluster.power_loss(1, 10ms);
+  if (is_gone) rename("stray~orders-0~1", "backup");
+  cluster.cut_from_controller(1, false);
+  REQUIRE(cluster.run_until([&] { return cluster.settled(name); }) == !is_gone);
+  if (!is_gone) CHECK(cluster.consume(1, name) == Values{"a", "b", "c"});
 }

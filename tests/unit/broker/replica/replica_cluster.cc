@@ -366,6 +366,7 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
           Outcome<PartitionRead> read = epoch ? (*found)->read(wanted.fetch_offset, max_bytes, true,
                                                                from, OnDamage::refuse, reader)
                                               : Outcome<PartitionRead>(epoch.error());
+          if (read) reply.log_start_offset = read->log_start_offset;
           if (read) reply.aborted_transactions = read->aborted;
           if (read) reply.records = std::move(read->records);
           if (!read) reply.error_code = read.error().code;

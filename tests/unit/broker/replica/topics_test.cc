@@ -334,3 +334,14 @@ TEST_CASE(
   for (const std::shared_ptr<Partition>& partition : cluster.replicas(1).partitions())
     CHECK_FALSE(partition->leads());
 }
+
+TEST_CASE("topics: a broker at its own partition limit creates a log only when another is gone") {
+  ReplicaCluster::Options options;
+  options.replicas.partitions_max = 1;
+  ReplicaCluster cluster(options);
+  const TopicIdPartition first = cluster.topic("first", {1});
+  const TopicIdPartition second = cluster.topic("second", {1});
+  CHECK_FALSE(cluster.has(1, second));
+  REQUIRE(cluster.controller().delete_topic(first.topic_id).has_value());
+  CHECK(cluster.run_until([&] { return cluster.has(1, second); }));
+}

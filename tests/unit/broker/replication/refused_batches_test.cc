@@ -113,3 +113,13 @@ TEST_CASE("refused batches: a full table forgets the stream whose last refusal i
   CHECK_FALSE(table.contains(of(1)));
   CHECK(table.contains(of(2)));
 }
+
+TEST_CASE("refused batches: renaming a stream moves its refusal and does not invent one") {
+  const ProducerStream renamed{{"events", 0}, 7, 1};
+  RefusedBatches table;
+  table.rename(stream, renamed);
+  CHECK(table.empty());
+  table.refused(stream, {5, 6});
+  table.rename(stream, renamed);
+  CHECK(table.defers(renamed, 7, start));
+}

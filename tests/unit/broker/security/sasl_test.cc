@@ -99,6 +99,32 @@ TEST_CASE("jaas: quotes around options are optional, and errors never contain a 
   for (const char* wrong : {"", "a.B;", "a.B required p=\"hidden\"", "a.B required p=\"hidden;",
                             "a.B required hidden;"})
     CHECK(parse_jaas(wrong).error().detail.find("hidden") == std::string::npos);
+  CHECK(parse_jaas("a.B required; c.D required;").has_error());
+}
+
+TEST_CASE("sasl: a well-formed message is refused if it is one byte too long") {
+  const std::size_t excess = GENERATE(0u, 1u);
+  const auto padded = [&](std::string head, std::size_t limit, const std::string& tail = "") {
+    head.resize(limit + excess - tail.size(), 'x');
+    return head + tail;
+  };
+  const auto is_malformed = [](const auto& result) {
+    return !result && result.error() == Errc::malformed;
+  };
+  ScramServer server = server_for(sha_256, "user", "salt", "S");
+  ScramClient client(sha_256, "user", "C");
+  CHECK(is_malformed(ScramServer(server)(padded("n,,n=user,r=C,x=", 8192))) == (excess > 0));
+  const std::string challenge = padded(server(client.first_message())->response + ",x=", 8192);
+  CHECK(is_malformed(client.final_message(challenge, password(sha_256, "pencil"))) == (excess > 0));
+  const std::string wrong_proof = ",p=" + to_base64(std::string(32, 'p'));
+  CHECK(is_malformed(server(padded("c=biws,r=CS,x=", 16'384, wrong_proof))) == (excess > 0));
+  BearerServer bearer([](std::string_view) { return Identity{"user"}; });
+  CHECK(is_malformed(bearer(padded("n,,\1auth=Bearer ", 65'536, "\1\1"))) == (excess > 0));
+}
+
+TEST_CASE("sasl: base64 that ends inside a group of four letters is refused") {
+  CHECK(from_base64("c2FsdA==") == "salt");
+  for (const char* cut : {"c2Fsd", "c2FsdA", "c2FsdA="}) CHECK(!from_base64(cut));
 }
 
 }  // namespace faultline::sasl

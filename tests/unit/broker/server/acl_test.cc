@@ -178,4 +178,56 @@ TEST_CASE("acls: a node that trusts all peers does not start with an authorizer"
                  Catch::Matchers::ContainsSubstring("faultline key"));
 }
 
+TEST_CASE_METHOD(AclWorld, "acls: an envelope needs a principal and a whole request") {
+  as_client([&](Env& env) {
+    RawClient controller(connect_as_member(env, 1, controller_address));
+    const Slice frame =
+        concatenate(protocol::request_frame(1, "raw", 2, protocol::ElectLeadersRequest{}));
+    const Bytes request = Bytes(frame).subspan(protocol::frame_length_bytes);
+    const auto error_of = [&](Bytes data, const std::optional<Blob>& principal) {
+      return controller
+          .call(protocol::EnvelopeRequest{Blob(data.begin(), data.end()), principal, {}}, 0)
+          .error_code;
+    };
+    const std::vector errors{error_of(request, Blob{'u'}), error_of(request, std::nullopt),
+                             error_of(request.first(request.size() - 1), Blob{'u'})};
+    CHECK(errors ==
+          std::vector{ErrorCode::none, ErrorCode::invalid_request, ErrorCode::invalid_request});
+  });
+}
+
+TEST_CASE_METHOD(AclWorld, "acls: null or missing or internal topics each get their own error") {
+  as_client([&](Env& env) {
+    RawClient admin(connect_as_member(env, 2));
+    RawClient client(env, address(2));
+    create_topic(admin, "t");
+    start_coordinators(env, admin);
+    set_acls(admin, {allowed(Operation::write, ResourceType::topic, "*"),
+                     allowed(Operation::write, ResourceType::transactional_id, "x")});
+    const std::vector deleted{delete_topic(client, "t"), delete_topic(client, "missing")};
+    CHECK(deleted == std::vector{ErrorCode::topic_authorization_failed,
+                                 ErrorCode::unknown_topic_or_partition});
+
+    protocol::ElectLeadersRequest everywhere;
+    everywhere.topic_partitions.reset();
+    const auto elected = client.call(everywhere, 2);
+    CHECK(elected.error_code == ErrorCode::cluster_authorization_failed);
+    CHECK(elected.replica_election_results.empty());
+
+    const auto page =
+        client.call(protocol::DescribeTopicPartitionsRequest{{{"t"}}, 1, {{"not-listed", 0}}}, 0);
+    CHECK(page.topics.at(0).error_code == ErrorCode::invalid_request);
+    const auto nameless = client.call(protocol::MetadataRequest{{{{Uuid(), std::nullopt}}}}, 12);
+    CHECK(nameless.topics.at(0).error_code == ErrorCode::unknown_topic_id);
+
+    const protocol::AddPartitionsToTxnRequest add{
+        {}, "x", 0, 0, {{"t", {0}}, {"__consumer_offsets", {0}}}};
+    std::vector<ErrorCode> added;
+    for (const auto& topic : client.call(add, 3).results_by_topic_v3_and_below)
+      added.push_back(topic.results_by_partition.at(0).partition_error_code);
+    CHECK(added ==
+          std::vector{ErrorCode::operation_not_attempted, ErrorCode::topic_authorization_failed});
+  });
+}
+
 }  // namespace faultline::acl_tests

@@ -3,6 +3,7 @@
 #include "broker/client/connection.h"
 #include "broker/client/security.h"
 #include "broker/protocol/messages/metadata.h"
+#include "broker/security/web/read_url.h"
 #include "broker/server/login_budget.h"
 #include "broker_world.h"
 
@@ -63,6 +64,38 @@ TEST_CASE("login: a client renews its login between the calls of many fibers, on
     REQUIRE(sleep_until(after(env.clock.now(), 2s)).has_value());
     CHECK(connection->call(protocol::MetadataRequest{}, {}).has_value());
   });
+}
+
+TEST_CASE("login: only a bounded HTTP response with status 200 is accepted from an issuer") {
+  sim::World world({});
+  std::string response;
+  world.add_node("issuer", {"issuer"}, [&](Env& env) {
+    const auto listener = env.network.listen({"issuer", 80}).value();
+    while (const auto stream = listener->accept(no_deadline)) {
+      std::string request;
+      for (Blob piece(256); !request.ends_with("\r\n\r\n");)
+        request += as_text(Bytes(piece).first((*stream)->read_some(piece, no_deadline).value()));
+      CHECK(request.starts_with("GET /keys HTTP/1.0\r\nHost: issuer\r\n"));
+      (void)write_all(**stream, as_bytes(response), no_deadline);
+    }
+  });
+  world.run_for(1s);
+  int clients = 0;
+  const auto read = [&](const std::string& served, const char* url = "http://issuer/keys") {
+    response = served;
+    Result<std::string> body = Error(Errc::timed_out);
+    world.add_node("client-" + std::to_string(++clients), {},
+                   [&](Env& env) { body = web::read_url(env, url, no_deadline); });
+    world.run_for(1min);
+    return body;
+  };
+  const std::string valid = "HTTP/1.1 200 OK\r\nServer: s\r\n\r\n{}";
+  CHECK(read(valid).value() == "{}");
+  CHECK(read(valid, "ftp://issuer/keys").error() == Errc::invalid_argument);
+  CHECK(read(valid + std::string(1 << 20, ' ')).error() == Errc::too_large);
+  CHECK(read("HTTP/1.1 302 Found\r\n\r\n{}").error() == Errc::invalid_argument);
+  for (const char* wrong : {"", "HTTP/1.1 200 OK\r\n", "HTTP/1.1\r\n\r\n", "RTSP/1.0 200\r\n\r\n"})
+    CHECK(read(wrong).error() == Errc::malformed);
 }
 
 }  // namespace faultline

@@ -1,6 +1,8 @@
 // Tests the coordinators' driver through committed offsets: internal topics, failover, and the
 // allowed responses when a log fails.
+#include "base/crc32c.h"
 #include "broker/coordinator/common/key_partition.h"
+#include "broker/coordinator/group_coordinator.h"
 #include "cluster_world.h"
 #include "requests.h"
 
@@ -119,6 +121,46 @@ TEST_CASE("produce: version 13 finds a topic by id, but cannot write to an inter
   CHECK(produce_to(image.topic("t")->id) == ErrorCode::none);
   CHECK(produce_to(Uuid::of(7, 7)) == ErrorCode::unknown_topic_id);
   CHECK(produce_to(image.topic("__consumer_offsets")->id) == ErrorCode::invalid_topic_exception);
+}
+
+TEST_CASE("coordinator: a load skips a record without a key and stops at an unreadable batch") {
+  const bool is_readable = GENERATE(true, false);
+  ShardWorld shards(1);
+  const std::int32_t broker = shards.find(1).node_id;
+  REQUIRE(shards.commit(broker, 1) == ErrorCode::none);
+  shards.cluster.as_client([&](Env&) {
+    std::string bytes(as_text(batch_of({"no key"})));
+    if (!is_readable) bytes[61] = 0x7e;  // The first record is longer than the batch.
+    const std::uint32_t crc = crc32c(as_bytes(bytes).subspan(21));
+    for (std::size_t i = 0; i < 4; ++i) bytes[20 - i] = static_cast<char>(crc >> 8 * i);
+    const auto log = shards.cluster.broker(broker).replicas().partition("__consumer_offsets", 0);
+    log.value()->append_own(protocol::BatchView::parse(Slice::copy_of(bytes)).value()).value();
+  });
+  REQUIRE(shards.commit(broker, 2) == ErrorCode::none);
+  REQUIRE(shards.cluster.stop(broker).has_value());
+  shards.cluster.start(broker);
+  shards.cluster.world.run_for(3s);
+  CHECK(shards.committed(broker) == (is_readable ? std::optional(2) : std::nullopt));
+}
+
+TEST_CASE("coordinator: groups that do not fit into a response of 128 MiB are left out") {
+  ShardWorld shards(1);
+  const std::int32_t broker = shards.find(1).node_id;
+  shards.cluster.as_client([&](Env&) {
+    const std::vector<std::size_t> sizes{1, 128 << 20, (128 << 20) + 1, 1};
+    std::vector<std::size_t> decided;
+    const coordinator::ManyGroups groups{
+        .ids = {"a", "b", "c", "d"},
+        .response_bytes = [&](const auto&, std::size_t i) { return sizes[i]; },
+        .decide = [&](auto&, auto&, std::size_t i) { decided.push_back(i); }};
+    MemoryPool pool(1 << 30);
+    MemoryAccount account(pool);
+    MemoryCharge memory(account);
+    const auto verdicts = shards.cluster.broker(broker).groups().decide_each(groups, memory);
+    CHECK(verdicts.at(1).error == ErrorCode::coordinator_load_in_progress);
+    CHECK(verdicts.at(2).error == ErrorCode::message_too_large);
+    CHECK(decided == std::vector<std::size_t>{0, 3});
+  });
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Tests transactions over the wire protocol: the response to each request version, and what
 // consumers see.
 #include "broker/compaction/thinned_batch.h"
+#include "broker/coordinator/transaction_coordinator.h"
 #include "broker/protocol/client_batches.h"
 #include "broker/protocol/marker.h"
 #include "cluster_world.h"
@@ -336,6 +337,43 @@ TEST_CASE(
     REQUIRE(producer.end(false, 4) == ErrorCode::none);
     producer.rest();
     CHECK(partition.check_guard(guard).error().code == ErrorCode::concurrent_transactions);
+  });
+}
+
+TEST_CASE("transactions: a write is refused if its id is too long or no coordinator exists") {
+  BrokerWorld().as_client([](Env& env) {
+    RawClient client(env);
+    create_topic(client, "t");
+    const std::int64_t id = client.call(protocol::InitProducerIdRequest{}, 4).producer_id;
+    auto request = produce_request(
+        "t", 0,
+        batch_of(
+            {"v"}, 1000,
+            {.producer_id = id, .producer_epoch = 0, .base_sequence = 0, .transactional = true}));
+    request.transactional_id = std::string(INT16_MAX, 'x');
+    const ErrorCode longest = only(client.call(request, 12)).error_code;
+    request.transactional_id->push_back('x');
+    const ErrorCode too_long = only(client.call(request, 12)).error_code;
+    const std::int64_t end = list_offset(client, "t", latest).offset;
+    CHECK(longest == ErrorCode::not_enough_replicas);
+    CHECK(too_long == ErrorCode::invalid_producer_id_mapping);
+    CHECK(end == 0);
+  });
+}
+
+TEST_CASE("transactions: the coordinator reports its limit once long ids have used their share") {
+  ClusterWorld cluster(1, [](BrokerConfig& config) {
+    with_one_coordinator(config);
+    config.transaction_state_log_replication_factor = config.transaction_state_log_min_isr = 1;
+    config.transaction_coordinator_max_bytes = 200'000;
+  });
+  cluster.as_client([&](Env& env) {
+    Transactor producer(env, ClusterWorld::address(1));
+    CHECK_FALSE(cluster.broker(1).transactions().is_full());
+    for (std::size_t size = 30'000; size > 4000; size -= 1000)
+      producer.client.call(protocol::InitProducerIdRequest{std::string(size, 'x'), 20'000}, 4);
+    CHECK(cluster.broker(1).transactions().is_full());
+    producer.init();
   });
 }
 

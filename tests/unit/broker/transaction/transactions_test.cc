@@ -225,4 +225,30 @@ TEST_CASE("txn: records have the layout of Kafka's TransactionLogKey and Transac
     CHECK(!decode_value(Bytes(flexible).first(size)));
 }
 
+TEST_CASE_METHOD(Desk, "txn: damaged records and tombstones of unknown ids change nothing") {
+  begin();
+  const Transaction valid = known();
+  const Blob key = encode_key(id);
+  const auto replay_changed = [&](void (*change)(Transaction&)) {
+    Transaction changed = valid;
+    change(changed);
+    return machine->replay({key, encode_value(changed)});
+  };
+  CHECK(replay_changed([](Transaction&) {}).has_value());
+  for (const auto damage :
+       {+[](Transaction& t) { t.state = static_cast<State>(-1); },
+        +[](Transaction& t) { t.state = static_cast<State>(6); },
+        +[](Transaction& t) { t.producer.id = -1; }, +[](Transaction& t) { t.producer.epoch = -1; },
+        +[](Transaction& t) { t.producer.epoch = exhausted_epoch; },
+        +[](Transaction& t) { t.timeout_ms = 0; },
+        +[](Transaction& t) { t.partitions[0].topic = "../t"; }})
+    CHECK(replay_changed(damage).error() == Errc::malformed);
+  for (const Blob& version : {Blob{0, 2}, Blob{0xff, 0xff}})
+    CHECK(machine->replay({key, version}).error() == Errc::unsupported);
+  for (std::size_t size = 0; size < key.size(); ++size)
+    CHECK(!machine->replay({Bytes(key).first(size), std::nullopt}));
+  CHECK(machine->replay({encode_key("unknown"), std::nullopt}).has_value());
+  CHECK(known() == valid);
+}
+
 }  // namespace faultline::transaction

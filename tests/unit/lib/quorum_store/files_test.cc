@@ -6,7 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "base/crc32c.h"
+#include "base/endian.h"
 #include "catch2.h"
+#include "codec/text_checkpoint.h"
+#include "quorum/wire/frame.h"
 #include "self.h"
 
 using namespace faultline;
@@ -115,4 +119,33 @@ TEST_CASE("quorum store: an empty log records the position at which it continues
   REQUIRE(log.entries.size() == 1);
   CHECK(log.entries[0].at == position_at(51));
   CHECK(decode_log(log_of({empty, record(52, 50)})).error() == Errc::corrupt);
+}
+
+TEST_CASE("quorum store: a record with a valid checksum must also hold an append") {
+  const auto decode = [](raft::MessageBody body, std::uint8_t version_flip) {
+    const Slice frame = concatenate(message_frame({"", {self, self, Term(1), std::move(body)}}));
+    const Slice bytes = log_of({Slice::copy_of("crc."), frame});
+    bytes.writable()[10] ^= version_flip;
+    store_be(bytes.writable().data(), crc32c(bytes.from(length_at).bytes()));
+    return decode_record(bytes);
+  };
+  CHECK(decode(raft::AppendRequest{}, 0).has_value());
+  CHECK(decode(raft::AppendRequest{}, 1).error() == Errc::corrupt);
+  CHECK(decode(raft::TimeoutNow{}, 0).error() == Errc::corrupt);
+}
+
+TEST_CASE("quorum store: promises with a valid checksum must also hold possible numbers") {
+  const auto decode = [](const std::string& term, const std::string& end,
+                         const std::string& commit) {
+    return decode_promises(log_of(
+        {codec::seal_checkpoint("term " + term + "\nlog-end " + end + "\n"),
+         Slice::copy_of(std::string(1, '\0')), codec::seal_checkpoint("commit " + commit + "\n")}));
+  };
+  CHECK(decode("1", "1 5", "1 4 1").value().commit.at == position_at(4));
+  for (const char* term : {"-1", "2147483648"})
+    CHECK(decode(term, "1 5", "1 4 1").error() == Errc::corrupt);
+  for (const char* end : {"1", "1 5 5", "-1 5", "1 -5"})
+    CHECK(decode("1", end, "1 4 1").error() == Errc::corrupt);
+  for (const char* commit : {"1 4", "-1 4 1", "1 4 -1"})
+    CHECK(decode("1", "1 5", commit).value().commit == raft::KnownCommit());
 }

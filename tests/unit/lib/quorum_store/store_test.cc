@@ -8,6 +8,7 @@
 
 #include "base/crc32c.h"
 #include "catch2.h"
+#include "quorum/store/directory_owner.h"
 #include "self.h"
 #include "sim/world.h"
 
@@ -534,4 +535,75 @@ TEST_CASE(
     changed.writable()[at] ^= 0x10;
     CHECK(decode_snapshot(changed).has_error());
   }
+}
+
+TEST_CASE("quorum store: a snapshot must also have the name of its last entry") {
+  const auto misname = [](Env& env) {
+    take_snapshot(env, 3);
+    const Slice file = read_whole(env.disk, snapshot_file, 4096, no_deadline).value();
+    const std::string prefix = "quorum/snapshot-00000000000000000006";
+    for (const char* ignored : {"_0000000000", "-000000000x"})
+      REQUIRE(replace_file(env.disk, prefix + ignored, file, no_deadline));
+    const Store::Opened opened = Store::open(env, options_of_store()).value();
+    CHECK(opened.recovered.snapshot == snapshot_of_five);
+
+    REQUIRE(replace_file(env.disk, prefix + "-0000000000", file, no_deadline));
+    CHECK(opened.store->read_snapshot({{Term(0), Index(6)}, {}, 5}).error() == Errc::corrupt);
+    CHECK(opening(env) == Errc::corrupt);
+  };
+  run_lives({write_some, misname});
+}
+
+TEST_CASE("quorum store: a log that is damaged while the node runs is not rewritten") {
+  const bool discards = GENERATE(false, true);
+  const auto rewrite = [&](Env& env) {
+    Errc failure = Errc::none;
+    const Store::Opened opened = Store::open(env, options_of_store()).value();
+    opened.store->on_failed([&](const Error& error) { failure = error.code; });
+    const auto log = [&] {
+      return env.disk.open("quorum/log", OpenMode::write, no_deadline).value();
+    };
+    const std::uint64_t size = log()->size().value() - (discards ? 1 : 0);
+    REQUIRE(log()->truncate(size, no_deadline));
+    damage(env, "quorum/log", size - 10);
+
+    raft::Writes writes;
+    (discards ? writes.discard_to : writes.truncate_to) = Index(4);
+    opened.store->begin(std::move(writes));
+    REQUIRE(sleep_until(after(env.clock.now(), 100ms)));
+    CHECK(failure == (discards ? Errc::io_error : Errc::corrupt));
+    CHECK(log()->size().value() == size);
+  };
+  run_lives({write_some, rewrite});
+}
+
+TEST_CASE("quorum store: a broker refuses the data directory of another server") {
+  struct Case {
+    std::string path;
+    std::string content;
+    std::string owner;  // This is empty if the broker may use the directory.
+  };
+  for (const Case& row : std::vector<Case>{{"meta.properties", "version=1", "Apache Kafka"},
+                                           {"meta.properties", "# Written once\nversion=1", ""},
+                                           {"bootstrap.checkpoint", "x", "Apache Kafka"},
+                                           {"identity", "x", "a Faultline ZooKeeper server"},
+                                           {"version-2/log.1", "x", "Apache ZooKeeper"},
+                                           {"version-2/", "", ""},
+                                           {"version-2", "x", ""}}) {
+    CAPTURE(row.path, row.owner);
+    run_lives({[&](Env& env) {
+      REQUIRE(create_directories(env.disk, parent_path(row.path), no_deadline));
+      if (!row.content.empty())
+        REQUIRE(replace_file(env.disk, row.path, Slice::copy_of(row.content), no_deadline));
+      const Result<> checked = check_directory_owner(env.disk, env.clock, ServerKind::broker, 1s);
+      CHECK(checked.has_value() == row.owner.empty());
+      if (!checked) CHECK(checked.error().detail.find(row.owner) != std::string::npos);
+      CHECK(check_is_not_of_kafka(env.disk, env.clock, 1s).has_error() ==
+            (row.owner == "Apache Kafka"));
+    }});
+  }
+  run_lives({[](Env& env) {  // An unreadable file does not show who owns the directory.
+    REQUIRE(create_directories(env.disk, "meta.properties", no_deadline));
+    CHECK(!check_directory_owner(env.disk, env.clock, ServerKind::broker, 1s));
+  }});
 }

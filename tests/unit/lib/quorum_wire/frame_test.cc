@@ -216,6 +216,11 @@ TEST_CASE("quorum wire: entries that the core could not append are refused") {
   wire::Entry both = command_at(3, 11);
   both.leader.emplace();
   CHECK(code_of_append({both}) == Errc::malformed);
+  wire::Entry elected = nothing;
+  elected.leader.emplace();
+  CHECK(code_of_append({elected}) == Errc::none);
+  elected.leader->node = -1;
+  CHECK(code_of_append({elected}) == Errc::malformed);
   wire::Entry twice;
   twice.at = {3, 11};
   twice.voters = {{{4, {}}, "a:1"}, {{4, Uuid::of(1, 2)}, "b:1"}};
@@ -262,6 +267,25 @@ TEST_CASE(
   CHECK(decode_forged(chunk).has_value());
   chunk.snapshot.last = {8, 20};
   CHECK(decode_forged(chunk).error() == Errc::malformed);
+}
+
+TEST_CASE("quorum wire: impossible lineages and histories are refused") {
+  const auto decode = [](const std::vector<wire::Position>& starts) {
+    wire::SnapshotChunk chunk;
+    chunk.snapshot.last = {7, 20};
+    chunk.snapshot.lineage.emplace();
+    for (const wire::Position& at : starts) chunk.snapshot.lineage->terms.push_back({at, {}});
+    return decode_forged(chunk);
+  };
+  CHECK(decode({{6, 5}, {7, 20}}).has_value());
+  for (const auto& starts : std::vector<std::vector<wire::Position>>{
+           {{7, 5}, {7, 20}}, {{6, 20}, {7, 20}}, {{6, 5}}, {{7, 21}}, {}})
+    CHECK(decode(starts).error() == Errc::malformed);
+
+  const auto earlier = std::make_shared<const raft::Lineage>();
+  CHECK(wire::from_wire(wire::History{5, 5, 1, {}}, earlier).has_value());
+  CHECK(wire::from_wire(wire::History{5, 6, 1, {}}, earlier).error() == Errc::malformed);
+  CHECK(wire::from_wire(wire::History{5, 5, 1, {}}, nullptr).error() == Errc::malformed);
 }
 
 }  // namespace faultline::quorum

@@ -175,3 +175,14 @@ TEST_CASE("identity: the leader writes only confirmed addresses into the log") {
   CHECK(written(moved, std::nullopt) == addresses_in(voters));
   CHECK(written(at_home, process_at("other:2", Location::moved)) == addresses_in(voters));
 }
+
+TEST_CASE("identity: the settings confirm a move only while there is no leader") {
+  Arrival arrival;
+  arrival.logged = "old:1";
+  arrival.configured = "new:1";
+  arrival.newcomer = process_at("new:1", Location::moved);
+  arrival.has_voters_id = arrival.has_voters_directory = true;
+  CHECK(decided(arrival, Answer::nobody, false) == Admission::admit_at_address);
+  arrival.has_leader = true;
+  CHECK(decided(arrival, Answer::nobody, false) == Admission::refuse_unconfirmed_move);
+}

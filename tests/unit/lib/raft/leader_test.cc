@@ -224,3 +224,16 @@ TEST_CASE(
   talk.hear(9, term, AppendAccepted{.received = Index(1), .durable = Index(1), .read_round = 1});
   CHECK(asked(talk, add) == Rejection::not_caught_up);
 }
+
+TEST_CASE("raft: a second leader of one term is fatal and nothing of it is stored") {
+  const SnapshotChunk chunk{{at(1, 5), voters({1, 2, 3}), 1}, 0, Slice::copy_of("x")};
+  for (const MessageBody& body : std::vector<MessageBody>{append(at(0, 1), {entry(1, 2)}), chunk}) {
+    for (const int sender : {2, 3}) {
+      Talk talk(1, {});
+      talk.hear(2, 1, append(at(0, 1), {}));
+      talk.hear(sender, 1, body);
+      CHECK(talk.last().fatal.has_value() == (sender == 3));
+      CHECK((talk.core().log().last() == at(0, 1)) == (sender == 3));
+    }
+  }
+}
