@@ -134,8 +134,8 @@ function(faultline_compile TARGET KIND)
   # so comes from ccache.
   string(REGEX REPLACE "^faultline_|_cold$" "" library ${TARGET})
   get_property(folders GLOBAL PROPERTY FAULTLINE_${library}_FOLDERS)
-  set(counted
-    "^(lib/quorum|broker/(replica|log|compaction|controller|coordinator|security)|zookeeper/tree)")
+    string(CONCAT counted "^(lib/(quorum|runtime)|zookeeper/|"
+    "broker/(replica|log|compaction|controller|coordinator|security))")
   if(FAULTLINE_COVERAGE AND "${folders}" MATCHES ${counted})
     target_compile_options(${TARGET} PRIVATE -fprofile-instr-generate -fcoverage-mapping
       "SHELL:-mllvm -runtime-counter-relocation" $<$<STREQUAL:${KIND},cold>:-O0>)

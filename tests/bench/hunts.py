@@ -1,5 +1,5 @@
 """Measures how long a blind hunt takes to find a planted mistake: `./dev bench hunt` for known
-bugs, `./dev mutants` for mutants.
+bugs, `./dev mutants written` for mutants.
 
 Every mistake gets a short hunt first. Mistakes that were not found get longer hunts, which continue
 from their corpus, so that the table means something whenever the budget ends. Results are saved

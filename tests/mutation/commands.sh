@@ -5,15 +5,18 @@
 cmd_mutants() {
   need python3 git
   local overlay=("$PYTHON" -B "$ROOT/tests/mutation/overlay.py")
-  local copy=$ROOT/build/mutants tests=()
+  local copy=$ROOT/build/written-mutants tests=()
   [[ ${1:-} != edit && ${1:-} != refresh ]] || exec "${overlay[@]}" "$1"
-  if [[ " $*" == *" --generated"* ]]; then
+  if [[ ${1:-} != written ]]; then
     locked mutants
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B "$ROOT/tests/mutation/generated.py" "$@"
   fi
+
+  shift
   [[ " $* " == *" --no-tests "* ]] ||
     mapfile -t tests < <(sed -nE 's/^\[(\w+)\]$/test_\1/p' "$ROOT/tests/mutation/mutants.toml")
-  (locked mutants && "${overlay[@]}" copy && "$copy/dev" build "$PRESET" faultline "${tests[@]}")
+  [[ " $* " == *" --help "* ]] ||
+    (locked mutants && "${overlay[@]}" copy && "$copy/dev" build "$PRESET" faultline "${tests[@]}")
   exec "$PYTHON" -B "$ROOT/tests/bench/hunts.py" mutant --build "$copy/build/$PRESET" "$@"
 }
 

@@ -12,12 +12,12 @@ PATHS = {
         "broker/replica/partition_compact",
     ),
     "replication": ("broker/replica/",),
-    "log": ("broker/log/",),
+    "log": ("broker/log/", "lib/runtime/disk.cc"),
     "quorum": ("lib/quorum/",),
     "controller": ("broker/controller/",),
     "coordinators": ("broker/coordinator/",),
     "security": ("broker/security/",),
-    "zookeeper": ("zookeeper/tree/",),
+    "zookeeper": ("zookeeper/tree/", "zookeeper/server/"),
 }
 LEFT_OUT = (
     "lib/quorum/catalog/",  # tables of names
@@ -25,12 +25,18 @@ LEFT_OUT = (
     "zookeeper/tree/import",
     "broker/controller/move_plan",
     "broker/replica/repair/salvage",
+    # they read settings, or only report to an operator
+    "lib/quorum/node/reporter",
+    "zookeeper/server/admin_log",
+    "zookeeper/server/config",
+    "zookeeper/server/four_letter_words",
+    "zookeeper/server/metric_list",
+    "zookeeper/server/next_start",
+    "zookeeper/server/server_monitor",
     # they are checkers themselves
     "broker/log/check_invariants",
     "lib/quorum/raft/check_invariants",
 )
-# The systems of `faultline hunt` that run the code of a component.
-SYSTEMS = {"quorum": ("kafka", "zookeeper"), "zookeeper": ("zookeeper",)}
 
 
 def component_of(path):
@@ -40,10 +46,6 @@ def component_of(path):
         if path.startswith(LEFT_OUT)
         else next((name for name, paths in PATHS.items() if path.startswith(paths)), None)
     )
-
-
-def systems_of(component):
-    return SYSTEMS.get(component, ("kafka",))
 
 
 def sources():

@@ -1,8 +1,8 @@
-"""What share of mechanically sampled mutants does the simulator alone kill? README.md describes the
-method.
+"""Measures what the hunt would miss. All generated mutants are built into one program, a hunt
+without a mutant sorts them, and a sample is tried. tests/mutation/README.md has the method.
 
-One build holds the whole sample. The result of each mutant is saved, and the same command goes on
-where the last call ended.
+Results are saved, so the same command goes on where the last call ended.
+`./dev mutants written` tries the mutants that were written by hand.
 """
 
 import argparse
@@ -10,306 +10,228 @@ import collections
 import hashlib
 import json
 import os
-import random
 import re
-import shutil
-import subprocess
 import sys
 import time
 import tomllib
 from concurrent.futures import ThreadPoolExecutor
 
-from components import PATHS, component_of, sources, systems_of
-from operators import mutants_of, with_mutants
-from overlay import COPY, HERE, ROOT, copy_with
+import instrumented
+import recording
+import results
+import unit_tests
+from overlay import HERE, ROOT
 
 from bench.hunts import duration
 
-PROGRAM = COPY / "build" / os.environ.get("FAULTLINE_PRESET", "release") / "cli/faultline"
-FAULT_FREE_SEEDS = "1..20"  # a run plays only some of the conformance scripts
-FAULT_FREE_SECONDS_MAX = 120  # then a server is in an endless loop
-OUTCOMES = ("fault-free", "killed", "equivalent", "not reached", "not noticed")
+SHARES = {"kafka": 0.65, "zookeeper": 0.15, "operations": 0.2}  # of the hunt without a mutant
+SAMPLES = tomllib.loads((HERE / "samples.toml").read_text())
 
 
-def sample_mutants(count, seed):
-    """Each mutant is equally likely. One that shares a name or a line with an earlier one is passed
-    over."""
-    everything = [
-        mutant for path in sources() for mutant in mutants_of(path, (ROOT / path).read_text())
-    ]
-    everything.sort(key=lambda mutant: random.Random(f"{seed} {mutant.name}").random())
-    name_counts = collections.Counter(mutant.name for mutant in everything)
-    sample = []
-    for mutant in everything:
-        overlaps = any(
-            one.path == mutant.path and one.begin <= mutant.end and mutant.begin <= one.end
-            for one in sample
-        )
-        if len(sample) < count and name_counts[mutant.name] == 1 and not overlaps:
-            sample.append(mutant)
-    return sample, len(everything)
+def sample_of(mutants, size, seed):
+    """Half of a sample are guards and syncs. Within a half, each mutant is equally likely."""
+    shuffled = sorted(
+        mutants, key=lambda one: hashlib.sha256(f"{seed} {one.name}".encode()).digest()
+    )
+    subtle = [one for one in shuffled if one.operator in ("guard", "sync")]
+    others = [one for one in shuffled if one.operator not in ("guard", "sync")]
+    return subtle[: size - size // 2] + others[: size // 2]
 
 
-def build(sample):
-    """Returns: the mutants that compile."""
-    while True:
-        copy_with(
-            {
-                path: with_mutants(
-                    (ROOT / path).read_text(), [one for one in sample if one.path == path]
-                )
-                for path in {one.path for one in sample}
-            }
-        )
-        print(f"building {len(sample)} mutants", file=sys.stderr)
-        built = subprocess.run(
-            [COPY / "dev", "build"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
-        )
-        if built.returncode == 0:
-            return sample
-        errors = re.findall(r"(\S+):(\d+):\d+: error", built.stdout)
-        broken = [
-            one
-            for one in sample
-            for file, line in errors
-            if file.endswith(one.path) and 0 <= int(line) - one.line <= one.original.count("\n")
-        ]
-        if not broken:
-            sys.exit(built.stdout)
-        print(
-            "\n".join(f"does not compile: {describe(one)}" for one in set(broken)), file=sys.stderr
-        )
-        sample = [one for one in sample if one not in broken]
+def select(options, mutants):
+    """Returns the mutants to try, and those that reports may show."""
+    held_out = sample_of(mutants, SAMPLES["held_out"]["size"], SAMPLES["held_out"]["seed"])
+    if options.held_out:
+        return held_out, list(mutants)
 
-
-def describe(mutant):
-    return f"{mutant.name}  {mutant.path}:{mutant.line}  {mutant.operator}: {mutant.code[:100]}"
+    hidden = {(one.path, one.line) for one in held_out if SAMPLES["held_out"]["hidden"]}
+    shown = [one for one in mutants if (one.path, one.line) not in hidden]
+    if not options.only:
+        return sample_of(shown, options.sample, options.seed), shown
+    matches = [one for one in shown if options.only.search(str(one))]
+    if not matches:
+        sys.exit(f"no mutant matches {options.only.pattern}: `--only . --list` prints all")
+    return matches, shown
 
 
 class Measurement:
-    def __init__(self, options):
-        self.options = options
-        self.deadline = time.monotonic() + options.budget
-        # The library of the page holds the commit, which also changes with the documentation.
-        libraries = sorted(
-            file
-            for file in PROGRAM.parents[1].rglob("libfaultline_*.a")
-            if file.stem != "libfaultline_html"
+    def __init__(self, options, numbers):
+        self.options, self.numbers = options, numbers
+        version = hashlib.sha256(instrumented.PROGRAM.read_bytes()).hexdigest()[:16]
+        self.folder = ROOT / "build/mutation" / version
+        limits = f"{options.runs}-runs" if options.runs else f"{options.hunt}s-{options.each}s"
+        self.saved = self.folder / (limits + "-blind" * options.held_out)
+        self.saved.mkdir(parents=True, exist_ok=True)
+        self.runs, self.marks, self.deadline = [], b"", None
+
+    def record(self, pool):
+        def runs_of(system):
+            share, runs = SHARES[system], self.options.runs
+            return recording.record(
+                self.folder, system, self.options.hunt * share, runs and max(1, round(runs * share))
+            )
+
+        self.runs = sorted(sum(pool.map(runs_of, SHARES), []), key=lambda run: run.seconds)
+        marks = 0
+        for run in self.runs:
+            marks |= int.from_bytes(run.marks, "little")
+        self.marks = marks.to_bytes(instrumented.SITES_MAX, "little")
+        self.deadline = time.monotonic() + self.options.budget
+
+    def replay(self, number, runs):
+        for count, run in enumerate(runs, 1):
+            if failure := recording.replay(run, number):
+                if recording.replay(run, 0):
+                    raise RuntimeError(f"this run fails without a mutant:\n{run.scenario}")
+                file = self.saved / f"{number}.toml"
+                file.write_text(run.scenario)
+                command = f"{instrumented.PROGRAM} run {file} --seed {run.seed}"
+                return {
+                    "outcome": "killed",
+                    "by": failure,
+                    "runs": count,
+                    "replay": f"FAULTLINE_MUTANT={number} {command}",
+                }
+        return {"outcome": "not noticed", "runs": len(runs)}
+
+    @staticmethod
+    def hunt(number, systems, seconds):
+        runs = 0
+        for system in systems:
+            tally = recording.hunt(system, seconds, {"FAULTLINE_MUTANT": str(number)})
+            runs += tally["runs"]
+            if tally["causes"]:
+                return {"outcome": "killed", "by": tally["causes"][0]["rule"], "runs": runs}
+        return {"outcome": "not noticed", "runs": runs}
+
+    def try_mutant(self, mutant):
+        """The code that both servers share gets half of the time in each. The operator's
+        procedures are slow, and get only the code that nothing else reaches."""
+        number = self.numbers[mutant]
+        reaching = {run.system for run in self.runs if run.marks[number]}
+        systems = sorted(reaching - {"operations"} or reaching)
+        seconds = float("inf") if self.options.runs else self.options.each / len(systems)
+        runs = [
+            run
+            for run in self.runs
+            if run.system in systems
+            and run.seconds <= seconds
+            and run.marks[number] & recording.DIFFERENT
+        ]
+        if not runs:
+            return {"outcome": "too rare", "runs": 0}
+        return (
+            self.hunt(number, systems, seconds)
+            if self.options.held_out
+            else self.replay(number, runs)
         )
-        version = hashlib.sha256(b"".join(file.read_bytes() for file in libraries)).hexdigest()[:16]
-        self.folder = ROOT / "build/generated-mutants" / f"{version}-{options.each}s"
-        self.folder.mkdir(parents=True, exist_ok=True)
 
     def result(self, mutant):
-        file = self.folder / f"{mutant.name}.json"
-        return json.loads(file.read_text()) if file.exists() else None
-
-    def call(self, variables, *words, timeout=None):
-        ran = subprocess.run(
-            [PROGRAM, *map(str, words), "--jobs", "1", "--json"],
-            env=os.environ | variables,
-            capture_output=True,
-            text=True,
-            timeout=timeout,
-        )
-        if not ran.stdout or ran.returncode in (2, 130):
-            raise RuntimeError(
-                f"{variables}: `{words[0]}` ended with status {ran.returncode}: {ran.stderr}"
-            )
-        return json.loads(ran.stdout)
-
-    def fails_without_faults(self, mutant, system, profile):
-        folder = "" if system == "kafka" else f"{system}/"
-        scenario = folder + (profile if profile == "random" else f"hunt/{profile}")
-        try:
-            told = self.call(
-                {"FAULTLINE_MUTANT": mutant.name},
-                "run",
-                scenario,
-                "--seeds",
-                FAULT_FREE_SEEDS,
-                "--no-shrink",
-                "--set",
-                "fault=[]",
-                "--set",
-                "chaos={}",
-                "--set",
-                "buggify=false",
-                *(["--set", "liveness.core=all"] * (not folder)),
-                timeout=FAULT_FREE_SECONDS_MAX,
-            )
-        except subprocess.TimeoutExpired:
-            return True
-        return any(seed["verdict"] not in ("valid", "tested nothing") for seed in told["seeds"])
-
-    def hunt_once(self, variables, system, seconds, out):
-        tally = self.call(
-            variables,
-            "hunt",
-            "--system",
-            system,
-            "--first",
-            "--no-reports",
-            "--out",
-            out,
-            "--budget",
-            f"{seconds}s",
-        )
-        shutil.rmtree(out)
-        return tally
-
-    def find_reached(self, system):
-        """A hunt makes the same runs with a mutant as without it, until it reaches its line. So
-        this one stands for those."""
-        reached, done = self.folder / f"reached-in-{system}", self.folder / f"{system}.done"
-        if done.exists():
-            return
-        reached.mkdir(exist_ok=True)
-        tally = self.hunt_once(
-            {"FAULTLINE_MUTANTS_REACHED": str(reached)},
-            system,
-            self.options.each,
-            self.folder / system,
-        )
-        if tally["causes"]:
-            sys.exit(
-                f"a hunt without a mutant has found something: {tally['causes'][0]['sentence']}"
-            )
-        done.touch()
-
-    def hunt(self, mutant):
-        systems = systems_of(component_of(mutant.path))
-        systems = [
-            one for one in systems if (self.folder / f"reached-in-{one}" / mutant.name).exists()
-        ]
-        result = {"outcome": "not noticed" if systems else "not reached", "runs": 0, "seconds": 0}
-        for system in systems:
-            seconds = max(1, self.options.each // len(systems))
-            tally = self.hunt_once(
-                {"FAULTLINE_MUTANT": mutant.name}, system, seconds, self.folder / mutant.name
-            )
-            result.update(
-                runs=result["runs"] + tally["runs"], seconds=result["seconds"] + tally["seconds"]
-            )
-            if tally["causes"]:
-                cause = tally["causes"][0]
-                outcome = (
-                    "fault-free"
-                    if self.fails_without_faults(mutant, system, cause["profile"])
-                    else "killed"
-                )
-                return result | {
-                    "outcome": outcome,
-                    "by": "{rule} in {profile}".format(**cause),
-                    "strategy": cause["strategy"],
-                }
-        return result
+        mark, file = self.marks[self.numbers[mutant]], self.saved / f"{mutant.name}.json"
+        if not mark & recording.DIFFERENT:
+            return {"outcome": "never different" if mark else "not reached"}
+        return json.loads(file.read_text()) if file.exists() else {"outcome": "not tried"}
 
     def measure(self, mutant):
-        if self.result(mutant) or time.monotonic() > self.deadline:
+        if self.result(mutant)["outcome"] != "not tried" or time.monotonic() > self.deadline:
             return
-        result = self.hunt(mutant)
-        draft = self.folder / f"{mutant.name}.draft"
+        result = self.try_mutant(mutant)
+        draft = self.saved / f"{mutant.name}.draft"
         draft.write_text(json.dumps(result))
         draft.replace(draft.with_suffix(".json"))
-        print(
-            f"{result['outcome']:<12}{result['seconds']:4.0f} s  {describe(mutant)}",
-            file=sys.stderr,
-        )
+        sys.stderr.write(f"{results.describe(result):<44} {mutant}\n")
 
 
-def table(results):
-    """Returns: for each component and for all, the number of mutants with each outcome."""
-    counts = {name: collections.Counter() for name in (*PATHS, "all")}
-    for mutant, result in results.items():
-        for name in component_of(mutant.path), "all":
-            counts[name][result["outcome"]] += 1
-    return counts
+def pattern(text):
+    try:
+        return re.compile(text)
+    except re.error as error:
+        raise argparse.ArgumentTypeError(str(error)) from error
 
 
-def print_results(results, missing):
-    print(
-        f"{'component':<14}{'fail without a fault':>21}"
-        + "".join(f"{one:>13}" for one in OUTCOMES[1:])
-        + "   share killed"
-    )
-    for name, count in table(results).items():
-        open_ones = count["killed"] + count["not reached"] + count["not noticed"]
-        share = f"{100 * count['killed'] / open_ones:.0f} %" if open_ones else "-"
-        print(
-            f"{name:<14}{count['fault-free']:>21}"
-            + "".join(f"{count[one]:>13}" for one in OUTCOMES[1:])
-            + f"{share:>15}"
-        )
-    print("\nThe share is that of the mutants which need a fault and are not equivalent.")
-    kills = collections.Counter(
-        result["strategy"] for result in results.values() if result["outcome"] == "killed"
-    )
-    print(
-        "Killed by strategy: " + ", ".join(f"{name} {count}" for name, count in kills.most_common())
-    )
-    for outcome in OUTCOMES[2:]:
-        lines = [
-            describe(mutant) + (f"\n{'':12}{result['reason']}" if "reason" in result else "")
-            for mutant, result in results.items()
-            if result["outcome"] == outcome
-        ]
-        if lines:
-            print(f"\n{outcome}:\n  " + "\n  ".join(sorted(lines, key=lambda line: line[10:])))
-    if missing:
-        print(f"\n{missing} mutants have not been hunted yet: the same command goes on")
-
-
-def main():
+def parse_options():
     parser = argparse.ArgumentParser(prog="./dev mutants", description=__doc__)
-    parser.add_argument(
-        "--generated", type=int, required=True, metavar="N", help="the size of the sample"
+    which = parser.add_mutually_exclusive_group()
+    which.add_argument(
+        "--sample", type=int, default=40, metavar="N", help="try N random mutants (40)"
+    )
+    which.add_argument(
+        "--only", type=pattern, metavar="REGEX", help="try those whose line in --list matches"
+    )
+    which.add_argument(
+        "--held-out", action="store_true", help="give each of the sample in samples.toml a hunt"
     )
     parser.add_argument("--seed", type=int, default=1, help="another seed is another sample (1)")
     parser.add_argument(
-        "--each", type=duration, default="1m", help="the hunt for one mutant, on one core (1m)"
+        "--hunt",
+        type=duration,
+        default="5m",
+        help="processor time of the hunt without a mutant (5m)",
     )
     parser.add_argument(
-        "--budget", type=duration, default="2h", help="of this call, without the build (2h)"
+        "--each", type=duration, default="1m", help="a mutant gets this much of that hunt (1m)"
+    )
+    parser.add_argument(
+        "--runs",
+        type=int,
+        metavar="N",
+        help="N runs in place of both times: the same on any machine",
+    )
+    parser.add_argument(
+        "--unit-tests",
+        action="store_true",
+        help="name a unit test for each guard that no run fires",
+    )
+    parser.add_argument(
+        "--budget", type=duration, default="2h", help="begin no mutant after this time (2h)"
     )
     parser.add_argument(
         "--jobs", type=int, default=os.cpu_count(), help="mutants at a time (one for each core)"
     )
-    parser.add_argument("--list", action="store_true", help="only print the sample")
-    parser.add_argument("--json", action="store_true")
+    parser.add_argument("--list", action="store_true", help="only print the mutants to try")
+    parser.add_argument("--json", action="store_true", help="print the result as JSON")
     options = parser.parse_args()
-    sample, population = sample_mutants(options.generated, options.seed)
-    print(f"{len(sample)} of {population} possible mutants", file=sys.stderr)
+    if options.held_out and options.runs:
+        parser.error("--held-out limits its hunts by time: leave out --runs")
+    if options.sample < 0 or options.jobs < 1 or (options.runs or 0) < 0:
+        parser.error("--sample, --runs and --jobs take a positive number")
+    return options
+
+
+def main():
+    options, numbers = parse_options(), instrumented.all_mutants()
+    sample, shown = select(options, numbers)
     if options.list:
-        print("\n".join(map(describe, sample)))
+        print("\n".join(map(str, sample)))
         return
-    sample = build(sample)
-    measurement = Measurement(options)
-    with ThreadPoolExecutor(options.jobs) as pool:
-        try:
-            list(pool.map(measurement.find_reached, ("kafka", "zookeeper")))
-            list(pool.map(measurement.measure, sample))
-        except KeyboardInterrupt:
-            pool.shutdown(cancel_futures=True)
-    reasons = tomllib.loads((HERE / "equivalent.toml").read_text())
-    results = {mutant: result for mutant in sample if (result := measurement.result(mutant))}
-    for mutant, result in results.items():
-        if mutant.name in reasons and result["outcome"].startswith("not"):
-            result.update(outcome="equivalent", reason=reasons[mutant.name])
-    if options.json:
-        mutants = {
-            one.name: {
-                "path": one.path,
-                "line": one.line,
-                "operator": one.operator,
-                "code": one.code,
-            }
-            | result
-            for one, result in results.items()
-        }
-        print(json.dumps({"components": table(results), "mutants": mutants}, indent=2))
-    else:
-        print_results(results, len(sample) - len(results))
+
+    instrumented.build(numbers, unit_tests.TARGETS if options.unit_tests else ())
+    measurement = Measurement(options, numbers)
+    pool = ThreadPoolExecutor(options.jobs)
+    try:
+        measurement.record(pool)
+        list(pool.map(measurement.measure, sample))
+        tests = unit_tests.firing_tests(measurement.folder, pool) if options.unit_tests else {}
+    except KeyboardInterrupt:
+        sys.exit("interrupted: the same command goes on from here")
+    finally:
+        pool.shutdown(cancel_futures=True)
+
+    reasons = tomllib.loads((HERE / "harmless.toml").read_text())
+    found = {
+        mutant: measurement.result(mutant) | {"number": number}
+        for mutant, number in numbers.items()
+    }
+    for mutant, result in found.items():
+        if result["outcome"] in results.UNUSED and numbers[mutant] in tests:
+            result["test"] = tests[numbers[mutant]]
+        if result["outcome"] != "killed" and mutant.name in reasons:
+            result["harmless"] = reasons[mutant.name]
+
+    runs = collections.Counter(run.system for run in measurement.runs)
+    report = results.Report(runs, found, sample, shown, options.unit_tests)
+    page = report.write_pages(ROOT / "build/mutation/report")
+    print(report.json() if options.json else f"{report.text()}\n\nBeside the source: {page}")
 
 
 if __name__ == "__main__":

@@ -3,23 +3,15 @@
 #pragma once
 
 #include <cstdlib>
-#include <fstream>
-#include <string>
 #include <string_view>
 #include <type_traits>
-#include <unordered_set>
 
 namespace faultline {
 
-/// Returns whether `name` is the active mutant. Also records that its line ran, as an empty file in
-/// the folder $FAULTLINE_MUTANTS_REACHED.
+/// Returns whether `name` is the active mutant.
 inline bool is_chosen_mutant(std::string_view name) {
   static const char* const variable = std::getenv("FAULTLINE_MUTANT");
   static const std::string_view chosen = variable == nullptr ? "" : variable;
-  static const char* const folder = std::getenv("FAULTLINE_MUTANTS_REACHED");
-  static std::unordered_set<const char*> reached;
-  if (folder != nullptr && reached.insert(name.data()).second)
-    std::ofstream(folder + ("/" + std::string(name)));
   return name == chosen;
 }
 

@@ -1,123 +1,149 @@
 """Finds the mechanical mutations of a source file. This module relies on the layout that
 clang-format gives, and parses no C++.
 
-A mutant keeps the numbers of all lines, and changes nothing while it is off.
+A mutant wraps a piece of code in a switch of sites.h. So mutants nest, all of them fit into one
+program, and each line keeps its number.
 """
 
+import collections
 import hashlib
 import re
 from dataclasses import dataclass
 
-CONDITION = re.compile(r"^ +(?:\} else )?if \(", re.M)
+TEXTS = re.compile(r"""//.*|R"\((?s:.*?)\)"|"(?:\\.|[^"\\])*"|(?<!\w)'(?:\\.|[^'\\])'""")
+CONDITION = re.compile(r"^ +(?:\} )?(?:else )?if \(", re.M)
 FLAG = re.compile(r"^ +const bool \w+ =\s", re.M)
-RETURN = re.compile(r"^ +return (?=.* [<>]=? .*;$)", re.M)
-# A call, an assignment or a count, on a line of its own, after a whole statement or an opening
-# brace.
+DECLARATION = re.compile(r"\s*[\w:<>,*& ]+ (\w+) =\s")
+KNOWN_BUG = re.compile(r"\bif \((?=bug\()")
+LEAVES = re.compile(r"\s*(return|continue|break)\b")
+# A call, an assignment or a count that begins a line, after a whole statement or a brace.
 STATEMENT = re.compile(
-    r"[;{}](?: *//.*)?\n(?: *(?://.*)?\n"
-    r")* +((?:TRY\(|(?:\+\+|--)\w|[a-z_*][\w.:>\[\]()*-]*(?:\(| [-+|&]?= )).*;)(?= *(?://.*)?\n"
-    r"(?! *else))"
+    r"[;{}]\s*\n +(?=TRY\(|(?:\+\+|--)\w|[a-z_*][\w.:>\[\]()*-]*(?:\(| [-+|&]?=\s))"
 )
-COMPARISON = re.compile(r" ([<>]=?)\s")
-OFF_BY_ONE = {"<": "<=", "<=": "<", ">": ">=", ">=": ">"}
+SYNC = re.compile(r"[\w.>-]+(?:\.|->)sync(?:_dir)?\((?=[^;]*deadline)")
+COMPARISON = re.compile(r"(?<= )([<>])(=?)(?=\s)")
 # What only watches the program, or only saves time, and what belongs to a known bug.
 NO_LOGIC = re.compile(
-    r"\b(bug|ENSURE|static_assert|reachable|emit|reserve|shrink_to_fit|maybe_yield)\(|meters|"
-    r"buggify"
+    r"\b(bug|ENSURE|static_assert|reachable|emit|emit_event|caused_by|reserve|shrink_to_fit|"
+    r"maybe_yield|check_invariants)\(|meters|buggify|constexpr"
 )
+SWITCH = "::faultline::mutation::"
 
 
 @dataclass(frozen=True)
 class Mutant:
+    name: str  # It stays the same while other code changes.
     path: str
     line: int
-    operator: str  # negated, true, dropped, or as "< to <="
+    operator: str  # guard, false, true, boundary, dropped or sync: README.md
+    code: str
     begin: int  # in the text of the file
     end: int
-    original: str
-    pattern: str  # of the new text; SWITCH stands for the switch
+    before: str  # the text that is put there; # stands for the mutant's number
+    after: str
 
-    @property
-    def name(self):
-        """It stays the same when other lines of the file change. Equal statements of one file share
-        it."""
-        return hashlib.sha256(f"{self.path} {self.operator} {self.code}".encode()).hexdigest()[:8]
-
-    @property
-    def code(self):
-        return " ".join(self.original.split())
-
-    def text(self):
-        return self.pattern.replace("SWITCH", f'faultline::mutant("{self.name}")')
+    def __str__(self):
+        return f"{self.name}  {self.path}:{self.line}  {self.operator}: {self.code[:100]}"
 
 
-def end_of(text, at, closer):
-    """The position of the first `closer` from `at` on that is outside of brackets, texts and
-    comments."""
+def end_of(code, at, closers):
+    """Returns the position of the first of `closers` outside of brackets, or of the bracket that
+    ends the enclosing pair."""
     depth = 0
-    for token in re.compile(
-        r"""//.*|"(?:\\.|[^"\\])*"|(?<!\w)'(?:\\.|[^'\\])'|[][(){};]"""
-    ).finditer(text, at):
-        if depth == 0 and token[0] == closer:
+    for token in re.compile(r"[][(){};]").finditer(code, at):
+        if depth == 0 and token[0] in closers + ")]}":
             return token.start()
         depth += (token[0] in "([{") - (token[0] in ")]}")
-    return len(text)
+    return len(code)
 
 
-def off_by_one(expression):
-    """Yields each comparison's operator, and the expression with its neighbour in that position, on
-    one line."""
-    for found in COMPARISON.finditer(expression):
-        changed = expression[: found.start(1)] + OFF_BY_ONE[found[1]] + expression[found.end(1) :]
-        yield f"{found[1]} to {OFF_BY_ONE[found[1]]}", " ".join(changed.split())
+def is_guard(code, body):
+    """A guard is an `if` whose last statement leaves the function or the loop's iteration."""
+    if not code.startswith(" {", body):
+        return bool(LEAVES.match(code, body))
+    lines = code[body + 2 : end_of(code, body + 2, "}")].split("\n")
+    statements = [line for line in lines if re.match(rf"{lines[-1]}  \w", line)]
+    return bool(statements and LEAVES.match(statements[-1]))
+
+
+def conditions(code):
+    for start in *CONDITION.finditer(code), *FLAG.finditer(code):
+        is_if = start.re is CONDITION
+        begin, end = start.end(), end_of(code, start.end(), ";")
+        if is_if and code[end] == ";":  # The condition follows an initialiser.
+            begin, end = end + 1, end_of(code, end + 1, ")")
+        false = "guard" if is_if and is_guard(code, end + 1) else "false"
+        if declared := DECLARATION.match(code, begin, end):
+            # The declaration becomes an initialiser. Made true, it would only be a null pointer.
+            yield (
+                false,
+                begin,
+                end,
+                "",
+                f"; {SWITCH}force(#, false, static_cast<bool>({declared[1]}))",
+            )
+            continue
+        for operator, value in (false, "false"), ("true", "true"):
+            yield operator, begin, end, f"{SWITCH}force(#, {value}, static_cast<bool>(", "))"
+
+
+def boundaries(code):
+    for found in COMPARISON.finditer(code):
+        begin = max(code.rfind(mark, 0, found.start()) for mark in ";{}")
+        around = code[begin : end_of(code, found.end(), ";")]
+        line = code[code.rfind("\n", 0, found.start()) : found.start()]
+        if NO_LOGIC.search(around) or re.search(r"\s(<<|>>|<=>)\s", around) or "for (" in line:
+            continue
+        switch = f"{SWITCH}Boundary<'{found[1]}', {'true' if found[2] else 'false'}>{{#}}"
+        yield "boundary", *found.span(), f"<< ({switch}) << /*", "*/"
+
+
+def statements(code):
+    for found in SYNC.finditer(code):
+        end = end_of(code, found.end(), ")") + 1
+        yield "sync", found.start(), end, f"({SWITCH}keeps(#) ? ", " : ::faultline::Result<>())"
+    for start in STATEMENT.finditer(code):
+        end = end_of(code, start.end(), ";")
+        if code[end : end + 1] == ";" and not SYNC.search(code, start.end(), end):
+            yield "dropped", start.end(), end + 1, f"if ({SWITCH}keeps(#)) {{ ", " }"
 
 
 def mutants_of(path, text):
-    def mutant(operator, begin, end, pattern):
-        return Mutant(
-            path, text.count("\n", 0, begin) + 1, operator, begin, end, text[begin:end], pattern
-        )
+    code = TEXTS.sub(lambda found: re.sub(r".", " ", found[0]), text)
+    for start in KNOWN_BUG.finditer(code):
+        body = end_of(code, start.end(), ")") + 1
+        begin, closer = (body + 2, "}") if code.startswith(" {", body) else (body, ";")
+        end = end_of(code, begin, closer)
+        code = code[:begin] + re.sub(r".", " ", code[begin:end]) + code[end:]
 
-    found = []
-    for start, closer in [(start, ")") for start in CONDITION.finditer(text)] + [
-        (start, ";") for start in FLAG.finditer(text)
-    ]:
-        begin, end = start.end(), end_of(text, start.end(), closer)
-        code = text[begin:end]
-        if re.search(r";|//|\bauto\b|\bconst\b|^\S+ \w+ = ", code):
-            continue  # it declares something
-        found.append(mutant("negated", begin, end, f"(SWITCH != static_cast<bool>({code}))"))
-        found.append(mutant("true", begin, end, f"(static_cast<bool>({code}) || SWITCH)"))
-        found += [
-            mutant(
-                operator,
-                begin,
-                end,
-                f"(SWITCH ? static_cast<bool>({changed}) : static_cast<bool>({code}))",
-            )
-            for operator, changed in off_by_one(code)
-        ]
-    for start in RETURN.finditer(text):
-        begin, end = start.end(), end_of(text, start.end(), ";")
-        if not re.search(r'[{"?]|//', text[begin:end]):
-            found += [
-                mutant(operator, begin, end, f"(SWITCH ? ({changed}) : ({text[begin:end]}))")
-                for operator, changed in off_by_one(text[begin:end])
-            ]
-    at = 0
-    while statement := STATEMENT.search(text, at):
-        if end_of(text, statement.start(1), ";") == statement.end(1) - 1:
-            found.append(
-                mutant("dropped", *statement.span(1), f"if (!SWITCH) {{ {statement[1]} }}")
-            )
-        at = statement.end(1) - 1
-    return [
-        one for one in found if not NO_LOGIC.search(text[one.begin : text.index("\n", one.end)])
-    ]
+    mutants, seen = [], collections.Counter()
+    for operator, begin, end, before, after in (
+        *statements(code),
+        *conditions(code),
+        *boundaries(code),
+    ):
+        first, last = code.rfind("\n", 0, begin) + 1, code.index("\n", end)
+        if NO_LOGIC.search(code, first, last):
+            continue
+        shown = text[begin:end]
+        if operator == "boundary":
+            shown = f"{text[first:begin]}[{shown}]{text[end:last]}"
+        shown = " ".join(shown.split())
+
+        key = f"{path} {operator} {shown}"
+        seen[key] += 1
+        name = hashlib.sha256(f"{key} {seen[key]}".encode()).hexdigest()[:8]
+        line = text.count("\n", 0, begin) + 1
+        mutants.append(Mutant(name, path, line, operator, shown, begin, end, before, after))
+    return sorted(mutants, key=lambda one: (one.begin, -one.end))
 
 
-def with_mutants(text, mutants):
-    """Requires: no two of them overlap."""
-    for mutant in sorted(mutants, key=lambda one: one.begin, reverse=True):
-        text = text[: mutant.begin] + mutant.text() + text[mutant.end :]
+def with_mutants(text, numbers):
+    """`numbers` has the number of each mutant of this text, in the order of mutants_of()."""
+    insertions = []
+    for mutant, number in numbers.items():
+        insertions.append((mutant.begin, number, mutant.before.replace("#", str(number))))
+        insertions.append((mutant.end, -number, mutant.after.replace("#", str(number))))
+    for at, _, inserted in sorted(insertions, reverse=True):
+        text = text[:at] + inserted + text[at:]
     return text

@@ -2,7 +2,7 @@
 See README.md.
 
   check    the patch applies, and has exactly the mutants of mutants.toml
-  copy     bring build/mutants/ up to date: the whole tree, with the mutants
+  copy     bring build/written-mutants/ up to date: the whole tree, with the mutants
   edit     make build/mutants-edit/: the sources of lib/ and broker/, with as many mutants as still
            apply
   refresh  write mutants.patch from build/mutants-edit/
@@ -21,10 +21,8 @@ import tomllib
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 PATCH = HERE / "mutants.patch"
-COPY = ROOT / "build/mutants"
+COPY = ROOT / "build/written-mutants"
 EDIT = ROOT / "build/mutants-edit"
-SWITCH = "lib/base/mutant.h"
-INCLUDE = '#include "base/mutant.h"\n#line 1\n'
 
 
 def files_of_tree(*patterns):
@@ -93,22 +91,22 @@ def check():
     check_names()
 
 
-def copy_with(mutated):
-    """Brings COPY up to date. `mutated` has the texts of the sources with mutants, by their
-    names."""
+def copy_with(folder, mutated, header):
+    """Brings a copy of the tree up to date. `mutated` has the texts of the sources with mutants, by
+    their names. They include `header`, a file beside this one."""
+    include = f'#include "base/{header}"\n#line 1\n'
     sources = {name: (ROOT / name).read_bytes() for name in files_of_tree()}
-    sources |= {name: (INCLUDE + text).encode() for name, text in mutated.items()}
-    sources[SWITCH] = (HERE / "mutant.h").read_bytes()
+    sources |= {name: (include + text).encode() for name, text in mutated.items()}
+    sources[f"lib/base/{header}"] = (HERE / header).read_bytes()
     for name, content in sources.items():
-        write_file(COPY / name, content)
-    shutil.copymode(ROOT / "dev", COPY / "dev")
-    for script in files_of_tree("tools/*"):
-        shutil.copymode(ROOT / script, COPY / script)
+        write_file(folder / name, content)
+    for script in files_of_tree("dev", "tools/*"):
+        shutil.copymode(ROOT / script, folder / script)
     # The build finds its sources by their folders, so a file that has left the tree must leave the
     # copy.
-    for part in COPY.iterdir():
+    for part in folder.iterdir():
         for file in part.rglob("*") if part.name != "build" else []:
-            if file.is_file() and str(file.relative_to(COPY)) not in sources:
+            if file.is_file() and str(file.relative_to(folder)) not in sources:
                 file.unlink()
 
 
@@ -116,7 +114,7 @@ def copy():
     with tempfile.TemporaryDirectory() as scratch:
         mutate_or_exit(pathlib.Path(scratch))
         texts = {name: (pathlib.Path(scratch) / name).read_text() for name in mutable_sources()}
-    copy_with({name: text for name, text in texts.items() if "mutant(" in text})
+    copy_with(COPY, {name: text for name, text in texts.items() if "mutant(" in text}, "mutant.h")
 
 
 def edit():
