@@ -179,3 +179,8 @@ def test_the_chain_of_each_known_bug_names_its_mistake():
             one for one in pool.map(wrong_with_chain_of, (bugs[name] for name in CHAINS)) if one
         ]
     assert not wrong, "\n".join(wrong)
+
+
+def test_a_snapshot_over_a_kept_log_is_no_claim_of_durability(folder):
+    scenario = pathlib.Path(__file__).parents[1] / "testdata/snapshot-over-kept-log.toml"
+    call(0, "run", scenario, "--seed", "770983726346", "--no-shrink")

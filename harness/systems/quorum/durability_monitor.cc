@@ -83,6 +83,11 @@ void DurabilityMonitor::stepped(const raft::Core& core) {
     check_promises("new entries of the quorum's log", {}, end);
   }
   const raft::Position& last = core.snapshot().last;
+  // A leader's snapshot of entries that the node may have already is installed before it is saved.
+  // Until then, the durable index rests on those entries and claims nothing about the snapshot.
+  if (claims_->commit < last.index && last.index <= claims_->last_entry) claims_->snapshot = last;
+  claims_->commit = core.commit_index();
+  claims_->last_entry = core.log().last().index;
   if (last.index <= durable && std::exchange(claims_->snapshot, last) != last) check_snapshot(last);
 }
 

@@ -35,6 +35,8 @@ class DurabilityMonitor {
     bool has_vote = false;
     raft::Position log_end{};
     raft::Position snapshot{};
+    raft::Index commit{};
+    raft::Index last_entry{};
   };
 
   void take(const sim::DiskStep& step);
