@@ -48,6 +48,12 @@ constexpr std::array built_in_rules{
          "a leader serves a read only after a commit in its term, and after a majority has "
          "answered it since the read began",
          "Ongaro's thesis, section 6.4"},
+    Rule{anomaly::election_too_early, safety, "quorum",
+         "a node supports no election while it has a recent message of its leader",
+         "Ongaro's thesis, sections 4.2.3 and 9.6; KIP-996"},
+    Rule{anomaly::leader_without_majority, safety, "quorum",
+         "a leader resigns when it has not heard from a majority for 1.5 election timeouts",
+         "Ongaro's thesis, section 6.2; KIP-595"},
     Rule{anomaly::two_leaders_in_term, safety, "quorum", "a term has at most one leader",
          "Raft, figure 3: election safety"},
     Rule{anomaly::term_went_back, safety, "quorum",

@@ -159,6 +159,7 @@ class Hunt {
     tally_.affected += run.impact.any() ? 1 : 0;
     tally_.impact += run.impact;
     tally_.statistics += run.statistics;
+    tally_.events += run.events;
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
 
     ++profile.finished;

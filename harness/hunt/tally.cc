@@ -12,7 +12,7 @@ namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run,
                                    first_seconds, failures, folder, impact, all_symptoms)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, affected, impact,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, events, profiles, runs, forked, vacuous, affected, impact,
                                    seconds, simulated_seconds, states, probes, causes, statistics,
                                    conditions, own_rules)
 
@@ -74,6 +74,7 @@ void Tally::add_metrics(const Tally& other) {
   own_rules.insert(other.own_rules.begin(), other.own_rules.end());
   seconds += other.seconds;
   simulated_seconds += other.simulated_seconds;
+  events += other.events;
   states.insert(other.states.begin(), other.states.end());
   for (const auto& [probe, count] : other.probes) probes[probe] += count;
 }
@@ -99,7 +100,9 @@ std::string tally_json(const Tally& tally) {
 
 Result<Tally> tally_from_json(std::string_view text) {
   try {
-    Tally tally = nlohmann::json::parse(text).get<Tally>();
+    nlohmann::json json = nlohmann::json::parse(text);
+    json.emplace("events", 0);  // Older programs did not count them.
+    Tally tally = json.get<Tally>();
     for (const Cause& cause : tally.causes) {
       if (cause.symptoms.empty()) return Error(Errc::malformed, "a cause has no symptoms");
       if ((cause.folder + cause.rule).find_first_of("/.") != std::string::npos)

@@ -51,6 +51,7 @@ struct Tally {
   checkers::Impact impact;     // The total impact of all runs.
   double seconds = 0;
   double simulated_seconds = 0;
+  std::uint64_t events = 0;  // Simulated events.
   std::set<std::uint64_t> states;
   /// The number of runs that reached each probe of the catalog.
   std::map<std::string, std::uint64_t> probes;

@@ -88,7 +88,7 @@ class BrokerService final : public Service {
       watch.on_ready = [&](Broker&, const BrokerServer&) { process.on_ready(); };
       watch.on_opened = [&](Broker& broker) {
         logs_.note_opened(process.node, broker);
-        process.on_opened();
+        process.on_opened(broker.quorum());
       };
       if (cluster_.directories.low == 1 || !config.has_broker_role())
         return run_broker(process.env, config, process.stop, watch);

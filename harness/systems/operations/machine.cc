@@ -55,8 +55,12 @@ void Machine::run_unit(Env& env) {
   stop_ = &stop;
   ++starts_;
 
-  const Result<> ended =
-      (*unit)({env, stop, node_, [this] { has_opened_ = true; }, [this] { is_ready_ = true; }});
+  durability_.started();
+  const auto opened = [this](quorum::Node& node) {
+    has_opened_ = true;
+    durability_.watch(node);
+  };
+  const Result<> ended = (*unit)({env, stop, node_, opened, [this] { is_ready_ = true; }});
   if (!ended && ended.error() == Errc::cancelled) return;
   if (!ended) run_.events.add("server.gave_up", "exited: " + to_string(ended.error()));
   if (unit_ != nullptr) run_.world.restart(node_, restart_pause);

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/run/run.h"
+#include "harness/systems/quorum/durability_monitor.h"
 #include "harness/systems/quorum/erasure_monitor.h"
 #include "runtime/sync.h"
 
@@ -19,7 +20,7 @@ struct Process {
   Env& env;
   Event& stop;
   sim::NodeId node;
-  std::function<void()> on_opened;
+  std::function<void(quorum::Node&)> on_opened;
   std::function<void()> on_ready;
 };
 using Unit = std::function<Result<>(const Process& process)>;
@@ -54,6 +55,9 @@ class Machine {
   Run& run_;
   const std::string address_;
   const sim::NodeId node_;
+
+  DurabilityMonitor durability_{
+      run_, node_, [this](checkers::Finding finding) { run_.report(std::move(finding)); }};
 
   /// The running process shares its unit, because the operator may replace the unit meanwhile.
   std::shared_ptr<Unit> unit_;

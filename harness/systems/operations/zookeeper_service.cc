@@ -43,9 +43,9 @@ class ZooKeeperService final : public Service {
         TRY(recover(process.env));
       zookeeper::ServerConfig config = settings;
       TRY(config.complete());
-      const auto opened = [&](zookeeper::Service&) {
+      const auto opened = [&](zookeeper::Service& service) {
         erasures_.note_opened(process.node);
-        process.on_opened();
+        process.on_opened(service.replica.node());
       };
       return zookeeper::run_server(
           process.env, config, process.stop,

@@ -30,9 +30,18 @@ DurabilityMonitor::DurabilityMonitor(Run& run, sim::NodeId node,
   run.world.on_disk_step(node, [this](const sim::DiskStep& step) { take(step); });
 }
 
-void DurabilityMonitor::started() {
-  order_.interrupted();
+void DurabilityMonitor::started() { order_.interrupted(); }
+
+void DurabilityMonitor::watch(quorum::Node& node) {
   claims_.reset();
+  stepped(node.core(), {});
+  node.on_input([this](Time, const raft::Input& input) {
+    if (const auto* done = std::get_if<raft::Persisted>(&input))
+      claims_->persisted = done->sequence;
+  });
+  node.on_step([this](const raft::Core& core, const raft::Effects& effects) {
+    stepped(core, effects.writes);
+  });
 }
 
 void DurabilityMonitor::take(const sim::DiskStep& step) {
@@ -69,7 +78,7 @@ void DurabilityMonitor::check_file(std::string_view claim, std::string_view path
 
 // The core learns of durable writes from the store's own fiber. So no later write is in progress
 // when a claim grows, and the files must be durable as a whole.
-void DurabilityMonitor::stepped(const raft::Core& core) {
+void DurabilityMonitor::stepped(const raft::Core& core, const raft::Writes& writes) {
   const raft::Index durable = core.durable_index();
   const raft::Position end{core.log().term_at(durable).value_or(raft::Term()), durable};
   if (!claims_) claims_ = {core.vote_is_durable(), end};
@@ -83,11 +92,10 @@ void DurabilityMonitor::stepped(const raft::Core& core) {
     check_promises("new entries of the quorum's log", {}, end);
   }
   const raft::Position& last = core.snapshot().last;
-  // A leader's snapshot of entries that the node may have already is installed before it is saved.
+  // A leader's snapshot of entries that the node has already is installed before it is saved.
   // Until then, the durable index rests on those entries and claims nothing about the snapshot.
-  if (claims_->commit < last.index && last.index <= claims_->last_entry) claims_->snapshot = last;
-  claims_->commit = core.commit_index();
-  claims_->last_entry = core.log().last().index;
+  if (writes.install && !writes.reset_log) claims_->snapshot_write = writes.sequence;
+  if (claims_->persisted < claims_->snapshot_write) return;
   if (last.index <= durable && std::exchange(claims_->snapshot, last) != last) check_snapshot(last);
 }
 

@@ -8,7 +8,7 @@
 
 #include "checkers/invariants/durability.h"
 #include "harness/run/run.h"
-#include "quorum/raft/core.h"
+#include "quorum/node/node.h"
 
 namespace faultline::harness {
 
@@ -21,8 +21,8 @@ class DurabilityMonitor {
 
   /// Call it when a process starts on the node.
   void started();
-  /// Call it after every step of the node's core.
-  void stepped(const raft::Core& core);
+  /// Call it when that process has opened its quorum node.
+  void watch(quorum::Node& node);
   /// Checks that the whole file is durable, if it exists.
   void check_file(std::string_view claim, std::string_view path);
   void check(std::string_view claim, const checkers::FileAtRisk& file);
@@ -35,11 +35,12 @@ class DurabilityMonitor {
     bool has_vote = false;
     raft::Position log_end{};
     raft::Position snapshot{};
-    raft::Index commit{};
-    raft::Index last_entry{};
+    std::uint64_t persisted = 0;       // The last write that the store has called durable.
+    std::uint64_t snapshot_write = 0;  // The write that saves a snapshot over a kept log.
   };
 
   void take(const sim::DiskStep& step);
+  void stepped(const raft::Core& core, const raft::Writes& writes);
   void check_promises(std::string_view claim, raft::Term term, const raft::Position& log_end);
   void check_snapshot(const raft::Position& last);
 

@@ -6,6 +6,7 @@
 
 #include "harness/run/restart_delay.h"
 #include "harness/systems/quorum/replica_state.h"
+#include "harness/systems/quorum/timer_monitor.h"
 #include "quorum/node/recovery.h"
 #include "zookeeper/server/directory.h"
 
@@ -119,12 +120,13 @@ void ServerHost::opened(zookeeper::Service& service) {
   });
 
   replicas_.loaded(name_, replica.state());
-  durability_.stepped(replica.core());
+  durability_.watch(replica.node());
+  watch_timers(state_.run, replica.node(),
+               [this](checkers::Finding finding) { state_.run.report(std::move(finding)); });
   histories_.watch(name_, replica.node());
   erasures_.note_opened(node_);
   replica.node().on_step([this](const raft::Core& core, const raft::Effects& effects) {
     votes_.stepped(core, effects);
-    durability_.stepped(core);
     stepped(core);
   });
   replica.node().on_rejection([this](const Error& why) {

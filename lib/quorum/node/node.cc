@@ -186,7 +186,9 @@ void Node::received(ClusterMessage received) {
 std::optional<raft::ProposalOutcome> Node::step(raft::Input input) {
   if (ended_) return std::nullopt;
   const NoSuspend whole;
-  raft::Effects effects = core_.step(env_.clock.now(), std::move(input));
+  const Time now = env_.clock.now();
+  for (const auto& listener : input_listeners_) listener(now, input);
+  raft::Effects effects = core_.step(now, std::move(input));
   if (effects.fatal) {
     fail(Error(Errc::internal, *effects.fatal));
     return std::nullopt;

@@ -119,6 +119,10 @@ class Node {
   void on_step(std::function<void(const raft::Core&, const raft::Effects&)> listener) {
     step_listeners_.push_back(std::move(listener));
   }
+  /// Likewise for the input of each step, before the core gets it.
+  void on_input(std::function<void(Time now, const raft::Input&)> listener) {
+    input_listeners_.push_back(std::move(listener));
+  }
 
   /// Calls `listener` with the reason for each refused message and each ignored entry. Either means
   /// that some node is faulty.
@@ -395,6 +399,7 @@ class Node {
 
   std::optional<Error> ended_;  // The reason why the node takes no more steps.
   std::vector<std::function<void(const raft::Core&, const raft::Effects&)>> step_listeners_;
+  std::vector<std::function<void(Time, const raft::Input&)>> input_listeners_;
   std::function<void(const Error&)> rejection_listener_;
   std::function<void(raft::NodeId)> link_listener_;
   std::function<void(const raft::ReplicaKey&, const Slice&)> note_listener_;

@@ -1,15 +1,16 @@
 #include "harness/systems/kafka/monitors/process_monitor.h"
 
 #include "broker/controller/service/trace_points.h"
+#include "harness/systems/quorum/timer_monitor.h"
 
 namespace faultline::harness {
 
 ProcessMonitor::ProcessMonitor(RunState& state, DurabilityMonitor& durability, sim::NodeId node,
                                Broker& broker, std::string second_root)
     : state_(state), broker_(broker) {
-  durability.stepped(broker.quorum().core());
-  broker.quorum().on_step(
-      [&durability](const raft::Core& core, const raft::Effects&) { durability.stepped(core); });
+  durability.watch(broker.quorum());
+  watch_timers(state.run, broker.quorum(),
+               [&state](checkers::Finding finding) { state.report({std::move(finding)}); });
   if (!broker.config().has_broker_role()) return;
   coordinators_.emplace(state, broker);
   segments_.emplace(state, durability, node, broker, std::move(second_root)).check_recovered();
