@@ -80,17 +80,20 @@ class Transactions(unittest.TestCase):
         self.expect_committed("successor")
 
     def test_records_and_offsets_share_their_fate_when_a_coordinator_is_lost(self):
-        producer = self.producer()
         consumer = self.enterContext(
             contextlib.closing(Consumer({"bootstrap.servers": self.address, "group.id": self.name}))
         )
 
         def begin(offset):
+            # A producer that has seen its group's coordinator die can hang in the next call:
+            # https://github.com/confluentinc/librdkafka/issues/5511
+            producer = self.producer()
             self.begin(producer, str(offset))
             offsets = [TopicPartition(self.name, 0, offset)]
             producer.send_offsets_to_transaction(
                 offsets, consumer.consumer_group_metadata(), SECONDS
             )
+            return producer
 
         def committed_offset():
             wait_until(
@@ -106,15 +109,15 @@ class Transactions(unittest.TestCase):
                 "committed"
             ]
 
-        begin(1)
+        producer = begin(1)
         with coordinator_lost(self.cluster, "__transaction_state", "kill"):
             producer.commit_transaction(SECONDS)
             self.assertEqual(committed_offset(), 1)
-        begin(2)
+        producer = begin(2)
         with coordinator_lost(self.cluster, "__consumer_offsets", "kill"):
             producer.abort_transaction(SECONDS)
             self.assertEqual(committed_offset(), 1)
-        begin(3)
+        producer = begin(3)
         with (
             ThreadPoolExecutor() as pool,
             coordinator_lost(self.cluster, "__transaction_state", "pause"),
